@@ -171,7 +171,10 @@ public final class NettyServer implements AutoCloseable {
           .addLast(
               new ClientConnection(
                   shared,
-                  new Peer(String.valueOf(channel.remoteAddress()), channel.eventLoop()),
+                  new Peer(
+                      String.valueOf(channel.remoteAddress()),
+                      ((InetSocketAddress) channel.remoteAddress()).getAddress(),
+                      channel.eventLoop()),
                   decoder,
                   frames));
     }

@@ -2,6 +2,8 @@ package io.millrace.server.network;
 
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.protocol.ApiKey;
+import io.millrace.server.identity.Identity;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,18 +32,25 @@ public final class Peer {
   private final Executor loop;
   private final Map<Object, Runnable> watches = new LinkedHashMap<>();
   private @Nullable Consumer<ApiKey> onNextRequest;
+  private Identity identity;
   private String software = "";
   private long fetchSentAfterNanos = NEVER;
   private long fetchEndedNanos = NEVER;
   private long silentNanos;
   private volatile boolean open = true;
 
+  /** A peer on this machine. */
+  public Peer(String remote, Executor loop) {
+    this(remote, InetAddress.getLoopbackAddress(), loop);
+  }
+
   /**
-   * @param remote the peer's address, for logs
+   * @param remote the peer's address and port, for logs
    * @param loop the connection's event loop
    */
-  public Peer(String remote, Executor loop) {
+  public Peer(String remote, InetAddress address, Executor loop) {
     this.remote = remote;
+    this.identity = Identity.anonymous(address);
     this.loop = loop;
   }
 
@@ -61,6 +70,16 @@ public final class Peer {
 
   public Executor loop() {
     return loop;
+  }
+
+  /** The identity for new requests. Handlers use {@link RequestContext#identity()}. */
+  public Identity identity() {
+    return identity;
+  }
+
+  /** Records an authentication. Requests that arrived before it keep their identity. */
+  public void identify(Identity proven) {
+    identity = proven;
   }
 
   /** The client's name in ApiVersions (KIP-511); empty if unknown. */

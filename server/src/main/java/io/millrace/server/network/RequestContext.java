@@ -1,6 +1,7 @@
 package io.millrace.server.network;
 
 import io.millrace.protocol.ApiKey;
+import io.millrace.server.identity.Identity;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *     (KIP-511)
  * @param listener name of the listener that received it
  * @param peer who sent it
+ * @param identity what the peer had proven when the request arrived
  */
 public record RequestContext(
     ApiKey apiKey,
@@ -20,7 +22,28 @@ public record RequestContext(
     int correlationId,
     @Nullable String clientId,
     String listener,
-    Peer peer) {
+    Peer peer,
+    Identity identity) {
+
+  /** A request that arrives now. Called on the connection's event loop. */
+  public RequestContext(
+      ApiKey apiKey,
+      short version,
+      boolean versionUnsupported,
+      int correlationId,
+      @Nullable String clientId,
+      String listener,
+      Peer peer) {
+    this(
+        apiKey,
+        version,
+        versionUnsupported,
+        correlationId,
+        clientId,
+        listener,
+        peer,
+        peer.identity());
+  }
 
   /** The peer's address, for logs. */
   public String remote() {

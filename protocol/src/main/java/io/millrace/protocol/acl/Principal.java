@@ -1,0 +1,41 @@
+package io.millrace.protocol.acl;
+
+/**
+ * The name of a client in ACLs and logs, written like {@code User:alice}. Both parts are
+ * case-sensitive.
+ *
+ * @param type {@code User} for every client that logs in
+ * @param name a SASL user, or what the mapping rules make of a certificate's subject
+ */
+public record Principal(String type, String name) {
+  public static final String USER_TYPE = "User";
+
+  /** A client that did not authenticate. */
+  public static final Principal ANONYMOUS = user("ANONYMOUS");
+
+  /** Stands for every principal in an ACL. */
+  public static final Principal EVERYONE = user("*");
+
+  public static Principal user(String name) {
+    return new Principal(USER_TYPE, name);
+  }
+
+  /**
+   * Reads {@code TYPE:NAME}. The name may contain further colons.
+   *
+   * @throws IllegalArgumentException if the type or the name is missing
+   */
+  public static Principal parse(String text) {
+    int colon = text.indexOf(':');
+    if (colon <= 0 || colon == text.length() - 1) {
+      throw new IllegalArgumentException(
+          "principal '" + text + "' must have the form TYPE:NAME, such as User:alice");
+    }
+    return new Principal(text.substring(0, colon), text.substring(colon + 1));
+  }
+
+  @Override
+  public String toString() {
+    return type + ":" + name;
+  }
+}

@@ -1,0 +1,43 @@
+package io.millrace.server.identity;
+
+import io.millrace.protocol.acl.Principal;
+import java.net.InetAddress;
+
+/**
+ * What a connection has proven about its client. It starts as {@link #anonymous}; TLS and SASL
+ * replace it.
+ *
+ * @param address where the connection comes from
+ * @param byToken whether it logged in with a delegation token; the principal is the token's owner
+ * @param nodeId the node of this cluster that its certificate names, or {@link #NO_NODE}
+ */
+public record Identity(Principal principal, InetAddress address, boolean byToken, int nodeId) {
+  public static final int NO_NODE = -1;
+
+  public static Identity anonymous(InetAddress address) {
+    return new Identity(Principal.ANONYMOUS, address, false, NO_NODE);
+  }
+
+  /** The same client after it authenticated with its own credentials. */
+  public Identity as(Principal authenticated) {
+    return new Identity(authenticated, address, false, NO_NODE);
+  }
+
+  /** The same client after it authenticated with a delegation token. */
+  public Identity asTokenOf(Principal owner) {
+    return new Identity(owner, address, true, NO_NODE);
+  }
+
+  /** The same client after it proved to be a node of this cluster. Nodes need no ACLs. */
+  public Identity asNode(int id) {
+    return new Identity(new Principal("Node", Integer.toString(id)), address, false, id);
+  }
+
+  public boolean isNode() {
+    return nodeId != NO_NODE;
+  }
+
+  public boolean isAnonymous() {
+    return principal.equals(Principal.ANONYMOUS);
+  }
+}
