@@ -1,0 +1,55 @@
+package io.millrace.server.coordinator.share;
+
+import io.millrace.server.coordinator.CoordinatorException;
+import io.millrace.server.coordinator.share.partition.OpenRecord;
+import io.millrace.server.coordinator.share.partition.Redrive;
+import io.millrace.server.coordinator.share.partition.SharePartitionStatus;
+import io.millrace.server.coordinator.share.state.SharePartitionKey;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Administers the share partitions that this broker leads. Any thread.
+ *
+ * <p>A future completes on a coordinator loop, when the change is committed. It fails with a {@link
+ * CoordinatorException}: {@code NOT_LEADER_OR_FOLLOWER}, {@code UNKNOWN_TOPIC_ID}, {@code
+ * UNKNOWN_TOPIC_OR_PARTITION}, or {@code REQUEST_TIMED_OUT} if the outcome is unknown. Every
+ * operation may be repeated.
+ */
+public interface SharePartitionAdmin {
+  /** For {@link #reset}: the end of what the group may read, which purges the queue. */
+  long END = Long.MAX_VALUE;
+
+  /**
+   * A share partition as its leader sees it.
+   *
+   * @param oldestTimestamp of the first open record; -1 if there is none
+   * @param problem why dead letters or the look-ahead make no progress; empty if all is well
+   */
+  record Description(
+      SharePartitionStatus status, int leaderEpoch, long oldestTimestamp, String problem) {}
+
+  /** Creates the state as the first fetch would, unless it exists. Returns the start offset. */
+  CompletableFuture<Long> initialize(SharePartitionKey key);
+
+  /** Empty if the group has no state for the partition. Creates none. */
+  CompletableFuture<Optional<Description>> describe(SharePartitionKey key);
+
+  /** The first open records at or after an offset, at most 10,000. Acquires nothing. */
+  CompletableFuture<List<OpenRecord>> peek(SharePartitionKey key, long fromOffset, int maxRecords);
+
+  /**
+   * Settles everything before an offset, and makes everything else available with no attempts. Ends
+   * all locks. Creates the state if necessary.
+   *
+   * @return the new start offset: the nearest one within the log
+   */
+  CompletableFuture<Long> reset(SharePartitionKey key, long startOffset);
+
+  /** Deletes the state, if there is any. */
+  CompletableFuture<Void> delete(SharePartitionKey key);
+
+  /** Reopens the originals of dead letters, and stores how far it got in the same record. */
+  CompletableFuture<Redrive.Outcome> redrive(SharePartitionKey key, Redrive redrive);
+}

@@ -1,0 +1,9 @@
+/**
+ * Queues (KIP-932) at the leaders of their partitions: sessions, waiting fetches, and the input and
+ * output of share partitions. Everything that a group has on a broker belongs to one coordinator
+ * loop. Decisions 200 to 202 explain the design.
+ */
+@NullMarked
+package io.millrace.server.coordinator.share;
+
+import org.jspecify.annotations.NullMarked;
