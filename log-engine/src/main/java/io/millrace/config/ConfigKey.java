@@ -184,6 +184,20 @@ public record ConfigKey<T>(
     return new ConfigKey<>(name, ConfigType.STRING, defaultValue, allowed, sentence, text -> text);
   }
 
+  /**
+   * A text with a syntax of its own.
+   *
+   * @param parser returns null for a text that is not allowed
+   */
+  public static <T> ConfigKey<T> parsed(
+      String name,
+      String defaultValue,
+      String allowed,
+      String sentence,
+      Function<String, @Nullable T> parser) {
+    return new ConfigKey<>(name, ConfigType.STRING, defaultValue, allowed, sentence, parser);
+  }
+
   public static ConfigKey<String> oneOf(
       String name, String defaultValue, List<String> choices, String sentence) {
     return new ConfigKey<>(

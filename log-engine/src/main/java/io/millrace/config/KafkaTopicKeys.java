@@ -12,7 +12,6 @@ final class KafkaTopicKeys {
   private KafkaTopicKeys() {}
 
   static void addTo(List<TopicConfigKey> keys) {
-    add(keys, ConfigKey.bool("errors.deadletterqueue.group.enable", false, SENTENCE));
     add(keys, ConfigKey.bigInteger("local.retention.bytes", -2, -2, Long.MAX_VALUE, SENTENCE));
     add(keys, ConfigKey.bigInteger("local.retention.ms", -2, -2, Long.MAX_VALUE, SENTENCE));
     add(

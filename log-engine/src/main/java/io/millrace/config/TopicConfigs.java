@@ -5,9 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Every key a topic can have: Kafka's names, and {@code flush.before.ack}. Constants; any thread.
- */
+/** Every key a topic can have: Kafka's names, and a few of our own. Constants; any thread. */
 public final class TopicConfigs {
   private static final long WEEK_MS = 7L * 24 * 3600 * 1000;
 
@@ -210,6 +208,24 @@ public final class TopicConfigs {
           "Replicas that copy records only as fast as follower.replication.throttled.rate of their"
               + " broker allows, until they are in sync.");
 
+  public static final ConfigKey<Boolean> DEAD_LETTERS_ENABLED =
+      ConfigKey.bool(
+          "errors.deadletterqueue.group.enable",
+          false,
+          "Lets share groups write their dead letters to the topic.");
+  public static final ConfigKey<Boolean> SHARE_HEADERS =
+      ConfigKey.bool(
+          "share.headers.enable",
+          false,
+          "Makes share groups obey the record headers deliver-at and priority.");
+  public static final ConfigKey<Long> SHARE_DELAY_MAX_MS =
+      ConfigKey.bigInteger(
+          "share.delay.max.ms",
+          WEEK_MS,
+          0,
+          Long.MAX_VALUE,
+          "How far in the future the header deliver-at of a record may lie.");
+
   private static final List<TopicConfigKey> ALL = declare();
 
   private TopicConfigs() {}
@@ -297,6 +313,9 @@ public final class TopicConfigs {
     works(keys, FLUSH_MS, "log.flush.interval.ms");
     keys.add(new TopicConfigKey(FOLLOWER_THROTTLED_REPLICAS, null, true));
     keys.add(new TopicConfigKey(LEADER_THROTTLED_REPLICAS, null, true));
+    keys.add(new TopicConfigKey(DEAD_LETTERS_ENABLED, null, true));
+    works(keys, SHARE_HEADERS, "share.headers.enable");
+    works(keys, SHARE_DELAY_MAX_MS, "share.delay.max.ms");
     KafkaTopicKeys.addTo(keys);
     return List.copyOf(keys);
   }

@@ -15,7 +15,10 @@ public enum Feature {
   /** At level 2, clients use a new producer epoch for each transaction (KIP-890). */
   TRANSACTION_VERSION("transaction.version", 0, 2, 2),
   /** At level 1, Kafka Streams programs can use the streams protocol (KIP-1071). */
-  STREAMS_VERSION("streams.version", 0, 1, 1);
+  STREAMS_VERSION("streams.version", 0, 1, 1),
+
+  /** At level 1 there are share groups (KIP-932), at level 2 also dead letters (KIP-1191). */
+  SHARE_VERSION("share.version", 0, 2, 2);
 
   private final String key;
   private final int lowest;

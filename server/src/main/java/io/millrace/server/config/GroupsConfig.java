@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 public record GroupsConfig(
     GroupConfig rules,
     InternalTopicConfig topic,
+    ShareStateConfig shareState,
     int threads,
     int loadChunkBytes,
     long expiryIntervalMs) {
@@ -268,6 +269,7 @@ public record GroupsConfig(
                 values.get(STREAMS_STANDBYS),
                 values.get(STREAMS_INITIAL_DELAY),
                 values.get(STREAMS_ASSIGNMENT_INTERVAL)),
+            ShareKeys.from(values),
             new GroupConfig.Offsets(
                 values.get(METADATA_MAX),
                 values.get(RETENTION_MINUTES) * 60_000L,
@@ -286,6 +288,7 @@ public record GroupsConfig(
             values.isGiven(TOPIC_FACTOR),
             values.get(TOPIC_SEGMENT),
             0),
+        ShareStateConfig.from(values),
         values.get(THREADS),
         values.get(LOAD_CHUNK),
         values.get(RETENTION_CHECK));
@@ -300,6 +303,7 @@ public record GroupsConfig(
     }
     checkHeartbeat(values, CONSUMER_HEARTBEAT, CONSUMER_SESSION);
     checkHeartbeat(values, STREAMS_HEARTBEAT, STREAMS_SESSION);
+    checkHeartbeat(values, ShareKeys.HEARTBEAT, ShareKeys.SESSION);
     List<String> assignors = assignors(values);
     if (assignors.isEmpty()
         || !ASSIGNORS.containsAll(assignors)

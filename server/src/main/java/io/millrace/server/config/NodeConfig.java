@@ -87,6 +87,8 @@ public record NodeConfig(
     keys.addAll(ReplicationConfig.keys());
     keys.addAll(TopicDefaults.keys());
     keys.addAll(GroupsConfig.keys());
+    keys.addAll(ShareKeys.keys());
+    keys.addAll(ShareStateConfig.keys());
     keys.addAll(TransactionsConfig.keys());
     keys.addAll(TopicFileDefaults.keys());
     return List.copyOf(keys);

@@ -23,12 +23,14 @@ import io.millrace.server.config.NodeConfig;
 import io.millrace.server.coordinator.group.membership.GroupConfig;
 import io.millrace.server.coordinator.group.membership.GroupSettings;
 import io.millrace.server.coordinator.group.membership.StreamsSettings;
+import io.millrace.server.coordinator.share.settings.ShareSettings;
 import io.millrace.server.handler.ControllerCalls;
 import io.millrace.server.handler.InternalTopics;
 import io.millrace.server.network.RequestContext;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -288,6 +290,7 @@ final class ConfigChanges {
       }
       try {
         GroupSettings.check(change.key(), change.value());
+        ShareSettings.checkAllowed(change.key(), change.value(), groups.share());
       } catch (ConfigException e) {
         return Result.of(ErrorCode.INVALID_CONFIG, String.valueOf(e.getMessage()));
       }
@@ -295,11 +298,16 @@ final class ConfigChanges {
     }
     GroupSettings consumer = GroupSettings.of(after, wanted.name(), groups);
     StreamsSettings streams = StreamsSettings.of(after, wanted.name(), groups);
-    Result problem =
-        problemOfHeartbeat("consumer", consumer.heartbeatIntervalMs(), consumer.sessionTimeoutMs());
-    return problem != null
-        ? problem
-        : problemOfHeartbeat("streams", streams.heartbeatIntervalMs(), streams.sessionTimeoutMs());
+    ShareSettings share = ShareSettings.of(after, wanted.name(), groups.share());
+    return Stream.of(
+            problemOfHeartbeat(
+                "consumer", consumer.heartbeatIntervalMs(), consumer.sessionTimeoutMs()),
+            problemOfHeartbeat(
+                "streams", streams.heartbeatIntervalMs(), streams.sessionTimeoutMs()),
+            problemOfHeartbeat("share", share.heartbeatIntervalMs(), share.sessionTimeoutMs()))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
   }
 
   private static @Nullable Result problemOfHeartbeat(

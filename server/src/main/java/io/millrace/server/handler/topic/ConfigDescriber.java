@@ -166,9 +166,11 @@ final class ConfigDescriber {
 
   List<Entry> group(MetadataImage image, String groupId) {
     List<Entry> entries = new ArrayList<>();
+    List<ConfigKey<?>> nodeKeys = NodeConfig.keys();
     for (ConfigKey<?> key : GroupSettings.KEYS) {
       String own = image.configs().get(ConfigResource.group(groupId), key.name());
-      String nodeName = GROUP_PREFIX + key.name();
+      ConfigKey<?> nodeKey = ConfigKey.find(nodeKeys, GROUP_PREFIX + key.name());
+      String nodeName = nodeKey == null ? key.name() : nodeKey.name();
       List<Synonym> synonyms = new ArrayList<>();
       add(synonyms, key.name(), own, Source.DYNAMIC_GROUP);
       add(synonyms, nodeName, node.settings().get(nodeName), Source.STATIC_BROKER);

@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.group.membership;
 
+import io.millrace.server.coordinator.share.settings.ShareConfig;
 import java.util.List;
 
 /**
@@ -16,6 +17,7 @@ public record GroupConfig(
     Classic classic,
     Consumer consumer,
     Streams streams,
+    ShareConfig share,
     Offsets offsets,
     int maxRecordBytes,
     MigrationPolicy migrationPolicy,
@@ -27,6 +29,7 @@ public record GroupConfig(
           new Classic(6_000, 1_800_000, Integer.MAX_VALUE, 0, 300_000, true),
           new Consumer(45_000, 5_000, Integer.MAX_VALUE, List.of("uniform", "range")),
           new Streams(45_000, 5_000, Integer.MAX_VALUE, 0, 500, 1_000),
+          ShareConfig.DEFAULT,
           new Offsets(4_096, 7L * 24 * 3_600_000, true),
           900_000,
           MigrationPolicy.BIDIRECTIONAL,

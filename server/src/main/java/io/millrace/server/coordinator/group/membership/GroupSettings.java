@@ -4,6 +4,7 @@ import io.millrace.config.ConfigException;
 import io.millrace.config.ConfigKey;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.ConfigsImage;
+import io.millrace.server.coordinator.share.settings.ShareSettings;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -32,8 +33,12 @@ public record GroupSettings(int sessionTimeoutMs, int heartbeatIntervalMs) {
           "Time between two heartbeats of a member.");
 
   /** The configs of groups of all types. */
-  public static final List<ConfigKey<Integer>> KEYS =
-      Stream.concat(Stream.of(HEARTBEAT_INTERVAL, SESSION_TIMEOUT), StreamsSettings.KEYS.stream())
+  public static final List<ConfigKey<?>> KEYS =
+      Stream.of(
+              List.of(HEARTBEAT_INTERVAL, SESSION_TIMEOUT),
+              StreamsSettings.KEYS,
+              ShareSettings.KEYS)
+          .<ConfigKey<?>>flatMap(List::stream)
           .toList();
 
   /** The settings of a group: its own, then those of the node. */

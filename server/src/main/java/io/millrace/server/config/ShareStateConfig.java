@@ -1,0 +1,101 @@
+package io.millrace.server.config;
+
+import io.millrace.config.ConfigKey;
+import java.util.List;
+
+/**
+ * The internal topic that keeps the state of share partitions.
+ *
+ * @param loadChunkBytes how much of a partition is read at a time when its state is loaded
+ * @param updatesPerSnapshot updates of a share partition after which its whole state is written
+ * @param idleSnapshotIntervalMs time after which the state of an idle share partition is written
+ *     again
+ * @param pruneIntervalMs time between two deletions of records that snapshots have replaced
+ */
+public record ShareStateConfig(
+    InternalTopicConfig topic,
+    int loadChunkBytes,
+    int updatesPerSnapshot,
+    int idleSnapshotIntervalMs,
+    int pruneIntervalMs) {
+  private static final ConfigKey<Integer> TOPIC_PARTITIONS =
+      positive(
+              "state.topic.num.partitions",
+              50,
+              "Partitions of the internal topic of queues; fixed once the topic exists.")
+          .usable(1, 10_000);
+  private static final ConfigKey<Integer> TOPIC_FACTOR =
+      positive(
+              "state.topic.replication.factor",
+              3,
+              "Replicas of the internal topic of queues; when not set, 3 or as many as there are"
+                  + " brokers.")
+          .usable(1, (int) Short.MAX_VALUE);
+  private static final ConfigKey<Integer> TOPIC_MIN_ISR =
+      positive(
+          "state.topic.min.isr",
+          2,
+          "min.insync.replicas of the internal topic of queues; when not set, 2 with three or"
+              + " more replicas, otherwise 1.");
+  private static final ConfigKey<Integer> TOPIC_SEGMENT =
+      positive(
+              "state.topic.segment.bytes",
+              100 << 20,
+              "Segment size of the internal topic of queues when it is created.")
+          .usable(1024, Integer.MAX_VALUE);
+  private static final ConfigKey<Integer> LOAD_CHUNK =
+      positive(
+              "load.buffer.size",
+              5 << 20,
+              "Bytes that are read at a time when the state of queues is loaded.")
+          .usable(1024, 256 << 20);
+  private static final ConfigKey<Integer> UPDATES_PER_SNAPSHOT =
+      ConfigKey.integer(
+          "share.coordinator.snapshot.update.records.per.snapshot",
+          500,
+          0,
+          Integer.MAX_VALUE,
+          "Updates of a share partition after which its whole state is written.");
+  private static final ConfigKey<Integer> IDLE_SNAPSHOT_INTERVAL =
+      positive(
+          "cold.partition.snapshot.interval.ms",
+          300_000,
+          "Time after which the state of an idle share partition is written again.");
+  private static final ConfigKey<Integer> PRUNE_INTERVAL =
+      positive(
+          "state.topic.prune.interval.ms",
+          300_000,
+          "Time between two deletions of outdated records in the internal topic of queues.");
+
+  private static ConfigKey<Integer> positive(String name, int byDefault, String sentence) {
+    return ConfigKey.integer(
+        "share.coordinator." + name, byDefault, 1, Integer.MAX_VALUE, sentence);
+  }
+
+  static List<ConfigKey<?>> keys() {
+    return List.of(
+        TOPIC_PARTITIONS,
+        TOPIC_FACTOR,
+        TOPIC_MIN_ISR,
+        TOPIC_SEGMENT,
+        LOAD_CHUNK,
+        UPDATES_PER_SNAPSHOT,
+        IDLE_SNAPSHOT_INTERVAL,
+        PRUNE_INTERVAL);
+  }
+
+  static ShareStateConfig from(ConfigValues values) {
+    return new ShareStateConfig(
+        new InternalTopicConfig(
+            "__share_group_state",
+            values.get(TOPIC_PARTITIONS),
+            values.get(TOPIC_FACTOR),
+            values.isGiven(TOPIC_FACTOR),
+            values.get(TOPIC_SEGMENT),
+            values.isGiven(TOPIC_MIN_ISR) ? values.get(TOPIC_MIN_ISR) : 0),
+        values.get(LOAD_CHUNK),
+        values.get(UPDATES_PER_SNAPSHOT),
+        values.get(IDLE_SNAPSHOT_INTERVAL),
+        values.get(PRUNE_INTERVAL));
+  }
+}
