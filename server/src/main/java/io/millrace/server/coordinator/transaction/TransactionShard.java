@@ -399,7 +399,13 @@ public final class TransactionShard implements CoordinatorShard<TransactionRecor
     }
     TransactionValue value = transaction.value();
     Producer named = new Producer(request.producerId(), request.producerEpoch());
-    boolean previous = epochPerTransaction && named.equals(value.previous());
+    // After a restart, Flink repeats a commit from a new producer, which uses the older protocol.
+    boolean repeatsCommit =
+        request.committed()
+            && (value.state() == TransactionState.PREPARE_COMMIT
+                || value.state() == TransactionState.COMPLETE_COMMIT)
+            && value.protocol() == TransactionValue.EPOCH_PER_TRANSACTION;
+    boolean previous = (epochPerTransaction || repeatsCommit) && named.equals(value.previous());
     ErrorCode error = previous ? ErrorCode.NONE : check(value, named);
     if (error == ErrorCode.NONE
         && !epochPerTransaction

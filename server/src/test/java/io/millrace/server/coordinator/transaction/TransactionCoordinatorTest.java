@@ -98,6 +98,30 @@ class TransactionCoordinatorTest {
   }
 
   @Test
+  void commitRepeatedWithTheOlderProtocol_succeedsUntilTheNextTransactionBegins() {
+    Producer producer = fixture.start();
+    fixture.now(fixture.addAsLeader(producer, false, 0));
+    Producer next = next(fixture.now(fixture.end(NEW, producer, true)));
+
+    assertThat(endAsOlderClient(producer)).isEqualTo(ErrorCode.NONE);
+
+    fixture.now(fixture.addAsLeader(next, false, 0));
+    assertThat(endAsOlderClient(producer)).isEqualTo(ErrorCode.PRODUCER_FENCED);
+    assertThat(fixture.value().state()).isEqualTo(TransactionState.ONGOING);
+  }
+
+  @Test
+  void commitWithTheEpochOfAnAbortedTransaction_isNotTakenForTheNextCommit() {
+    Producer first = beginAsOlderClient();
+    fixture.now(fixture.end(OLD, first, false));
+    Producer second = TransactionFixture.producer(fixture.now(fixture.init(first)));
+    fixture.now(fixture.addAsClient(second, 0));
+    assertThat(endAsOlderClient(second)).isEqualTo(ErrorCode.NONE);
+
+    assertThat(endAsOlderClient(first)).isEqualTo(ErrorCode.PRODUCER_FENCED);
+  }
+
+  @Test
   void markerOfAPartitionWithoutALeader_isRetried() {
     fixture.leadersAnswer = false;
     Producer producer = fixture.start();
