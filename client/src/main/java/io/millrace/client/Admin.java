@@ -178,6 +178,13 @@ public interface Admin extends AutoCloseable {
    */
   Map<TopicPartition, CompletableFuture<Long>> recordTimestamps(Map<TopicPartition, Long> offsets);
 
+  /**
+   * Deletes the records before an offset in each partition, and returns its new start offset
+   * (KIP-107). Fails with {@code OFFSET_OUT_OF_RANGE} beyond the high watermark, and with {@code
+   * POLICY_VIOLATION} if the topic is only compacted.
+   */
+  Map<TopicPartition, CompletableFuture<Long>> deleteRecords(Map<TopicPartition, Long> before);
+
   /** Lists all groups of the cluster, of any type. */
   default CompletableFuture<GroupListings> listGroups() {
     return listGroups(Set.of(), Set.of());

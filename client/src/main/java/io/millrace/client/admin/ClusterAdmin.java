@@ -318,6 +318,12 @@ public final class ClusterAdmin implements Admin {
   }
 
   @Override
+  public Map<TopicPartition, CompletableFuture<Long>> deleteRecords(
+      Map<TopicPartition, Long> before) {
+    return counted(RecordDeletion.before(cluster, Map.copyOf(before), timeoutNanos));
+  }
+
+  @Override
   public Map<TopicPartition, CompletableFuture<Long>> recordTimestamps(
       Map<TopicPartition, Long> offsets) {
     return counted(RecordTimes.find(cluster, offsets, timeoutNanos));

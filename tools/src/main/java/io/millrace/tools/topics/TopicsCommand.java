@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "topics",
     aliases = "topic",
-    description = "Creates, lists, describes, alters and deletes topics.",
+    description = "Creates, lists, describes, alters, truncates and deletes topics.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
@@ -15,6 +15,7 @@ import picocli.CommandLine.Command;
       TopicsListCommand.class,
       TopicsDescribeCommand.class,
       TopicsAlterCommand.class,
+      TopicsTruncateCommand.class,
       TopicsDeleteCommand.class,
     },
     footerHeading = "%nExamples:%n",

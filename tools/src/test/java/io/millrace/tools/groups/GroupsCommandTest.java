@@ -1,5 +1,6 @@
 package io.millrace.tools.groups;
 
+import static io.millrace.tools.CommandNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.Admin;
@@ -9,22 +10,16 @@ import io.millrace.client.Producer;
 import io.millrace.client.ProducerRecord;
 import io.millrace.client.Serializers;
 import io.millrace.client.TopicPartition;
-import io.millrace.protocol.network.FreePorts;
-import io.millrace.server.Node;
-import io.millrace.server.config.NodeConfig;
-import io.millrace.tools.Main;
+import io.millrace.tools.CommandNode;
+import io.millrace.tools.CommandNode.Ended;
 import io.millrace.tools.cli.ExitCode;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -35,7 +30,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 
 /** {@code millrace groups} against a real node, with Kafka's own consumers as members. */
 @Timeout(60)
@@ -47,25 +41,17 @@ class GroupsCommandTest {
 
   @TempDir static Path directory;
 
-  private static Node node;
+  private static CommandNode node;
   private static Admin admin;
 
   @BeforeAll
   static void startNode() throws Exception {
-    int controllerPort = FreePorts.find();
-    Properties properties = new Properties();
-    properties.setProperty("node.id", "1");
-    properties.setProperty(
-        "listeners", "PLAINTEXT://localhost:0,CONTROLLER://localhost:" + controllerPort);
-    properties.setProperty("controller.quorum.voters", "1@localhost:" + controllerPort);
-    properties.setProperty("log.dirs", directory.resolve("data").toString());
-    properties.setProperty("offsets.topic.num.partitions", "2");
-    node = get(Node.start(NodeConfig.from(properties)));
-    admin = Admin.builder().bootstrapServers(bootstrap()).build();
+    node = new CommandNode(directory, Map.of());
+    admin = node.admin();
     get(admin.createTopic(NewTopic.of(TOPIC, 2, 1)));
     try (Producer<byte[], byte[]> producer =
         Producer.builder(Serializers.bytes(), Serializers.bytes())
-            .bootstrapServers(bootstrap())
+            .bootstrapServers(node.bootstrap())
             .build()) {
       for (int i = 0; i < 2 * RECORDS; i++) {
         producer.send(
@@ -78,34 +64,11 @@ class GroupsCommandTest {
 
   @AfterAll
   static void stopNode() {
-    admin.close();
-    get(node.stop());
+    node.close();
   }
-
-  private static String bootstrap() {
-    return "localhost:" + node.port();
-  }
-
-  private static <T> T get(CompletableFuture<T> future) {
-    return future.orTimeout(30, TimeUnit.SECONDS).join();
-  }
-
-  /** How a command ended and what it printed. */
-  private record Ended(int code, String out, String err) {}
 
   private static Ended groups(String... arguments) {
-    CommandLine commandLine = Main.commandLine();
-    StringWriter out = new StringWriter();
-    StringWriter err = new StringWriter();
-    commandLine.setOut(new PrintWriter(out));
-    commandLine.setErr(new PrintWriter(err));
-    String[] all = new String[arguments.length + 3];
-    all[0] = "groups";
-    System.arraycopy(arguments, 0, all, 1, arguments.length);
-    all[all.length - 2] = "-b";
-    all[all.length - 1] = bootstrap();
-    int code = commandLine.execute(all);
-    return new Ended(code, out.toString(), err.toString());
+    return node.run("groups", arguments);
   }
 
   private static Map<TopicPartition, OffsetAndMetadata> committed(String group) {
@@ -315,7 +278,7 @@ class GroupsCommandTest {
 
   private static KafkaConsumer<byte[], byte[]> member(String group, String protocol) {
     Map<String, Object> config = new HashMap<>();
-    config.put("bootstrap.servers", bootstrap());
+    config.put("bootstrap.servers", node.bootstrap());
     config.put("group.id", group);
     config.put("group.protocol", protocol);
     config.put("client.id", "member-" + protocol);

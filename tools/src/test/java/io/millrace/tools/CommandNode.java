@@ -1,0 +1,75 @@
+package io.millrace.tools;
+
+import io.millrace.client.Admin;
+import io.millrace.protocol.network.FreePorts;
+import io.millrace.server.Node;
+import io.millrace.server.config.NodeConfig;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine;
+
+/** A real node in this process, to run commands against. */
+public final class CommandNode implements AutoCloseable {
+
+  /** How a command ended and what it printed. */
+  public record Ended(int code, String out, String err) {}
+
+  private final Node node;
+  private final Admin admin;
+
+  public CommandNode(Path directory, Map<String, String> settings) throws Exception {
+    int controllerPort = FreePorts.find();
+    Properties properties = new Properties();
+    properties.setProperty("node.id", "1");
+    properties.setProperty(
+        "listeners", "PLAINTEXT://localhost:0,CONTROLLER://localhost:" + controllerPort);
+    properties.setProperty("controller.quorum.voters", "1@localhost:" + controllerPort);
+    properties.setProperty("log.dirs", directory.resolve("data").toString());
+    properties.setProperty("offsets.topic.num.partitions", "2");
+    properties.putAll(settings);
+    node = get(Node.start(NodeConfig.from(properties)));
+    admin = Admin.builder().bootstrapServers(bootstrap()).build();
+  }
+
+  public static <T> T get(CompletableFuture<T> future) {
+    return future.orTimeout(30, TimeUnit.SECONDS).join();
+  }
+
+  public String bootstrap() {
+    return "localhost:" + node.port();
+  }
+
+  public Admin admin() {
+    return admin;
+  }
+
+  /**
+   * Runs {@code millrace COMMAND ARGUMENTS} against this node. Spaces separate the words of the
+   * command.
+   */
+  public Ended run(String command, String... arguments) {
+    List<String> words = new ArrayList<>(List.of(command.split(" ")));
+    words.addAll(List.of(arguments));
+    words.addAll(List.of("-b", bootstrap()));
+    CommandLine commandLine = Main.commandLine();
+    StringWriter out = new StringWriter();
+    StringWriter err = new StringWriter();
+    commandLine.setOut(new PrintWriter(out));
+    commandLine.setErr(new PrintWriter(err));
+    int code = commandLine.execute(words.toArray(String[]::new));
+    return new Ended(code, out.toString(), err.toString());
+  }
+
+  @Override
+  public void close() {
+    admin.close();
+    get(node.stop());
+  }
+}
