@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param topics topics and partitions
  * @param configs dynamic configs
  * @param nextProducerId the first producer id that no broker has yet
+ * @param credentials users and delegation tokens
  */
 public record MetadataImage(
     long revision,
@@ -19,7 +20,19 @@ public record MetadataImage(
     ClusterImage cluster,
     TopicsImage topics,
     ConfigsImage configs,
-    long nextProducerId) {
+    long nextProducerId,
+    CredentialsImage credentials) {
+
+  /** An image without security settings. */
+  public MetadataImage(
+      long revision,
+      long term,
+      ClusterImage cluster,
+      TopicsImage topics,
+      ConfigsImage configs,
+      long nextProducerId) {
+    this(revision, term, cluster, topics, configs, nextProducerId, CredentialsImage.EMPTY);
+  }
 
   public static final MetadataImage EMPTY =
       new MetadataImage(0, 0, ClusterImage.EMPTY, TopicsImage.EMPTY, ConfigsImage.EMPTY, 0);

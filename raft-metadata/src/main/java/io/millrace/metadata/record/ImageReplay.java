@@ -5,6 +5,7 @@ import io.millrace.metadata.image.BrokerStorage;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.ConfigsImage;
+import io.millrace.metadata.image.CredentialsImage;
 import io.millrace.metadata.image.Membership;
 import io.millrace.metadata.image.MetadataDelta;
 import io.millrace.metadata.image.MetadataImage;
@@ -36,6 +37,7 @@ public final class ImageReplay {
   private final boolean fromScratch;
   private @Nullable String clusterId;
   private PersistentMap<Integer, BrokerImage> brokers;
+  private CredentialsImage credentials;
   private TopicsImage topics;
   private ConfigsImage configs;
   private long nextProducerId;
@@ -51,6 +53,7 @@ public final class ImageReplay {
     this.fromScratch = fromScratch;
     this.clusterId = start.cluster().clusterId();
     this.brokers = start.cluster().brokers();
+    this.credentials = start.credentials();
     this.topics = start.topics();
     this.configs = start.configs();
     this.nextProducerId = start.nextProducerId();
@@ -115,6 +118,8 @@ public final class ImageReplay {
       edit(partition.topicId()).partitions().put(partition.state().partition(), partition.state());
     } else if (record instanceof MetadataRecord.TopicRecord topic) {
       edit(topic.id()).rename(topic.name());
+    } else if (record instanceof MetadataRecord.CredentialRecord credential) {
+      credentials = credential.addTo(credentials);
     } else if (record instanceof MetadataRecord.BrokerRecord broker) {
       put(broker, revision);
     } else if (record instanceof MetadataRecord.BrokerStateRecord state) {
@@ -180,6 +185,10 @@ public final class ImageReplay {
       touchedTopics.add(topic.id());
       edits.remove(topic.id());
       topics = topics.without(topic.id());
+    } else if (key instanceof RecordKey.User user) {
+      credentials = credentials.withoutUser(user.name());
+    } else if (key instanceof RecordKey.Token token) {
+      credentials = credentials.withoutToken(token.id());
     } else if (key instanceof RecordKey.Broker broker) {
       touchedBrokers.add(broker.id());
       brokers = brokers.without(broker.id());
@@ -216,7 +225,13 @@ public final class ImageReplay {
     }
     MetadataImage image =
         new MetadataImage(
-            revision, term, new ClusterImage(clusterId, brokers), topics, configs, nextProducerId);
+            revision,
+            term,
+            new ClusterImage(clusterId, brokers),
+            topics,
+            configs,
+            nextProducerId,
+            credentials);
     if (fromScratch) {
       before.cluster().brokers().forEach(entry -> touchedBrokers.add(entry.getKey()));
       before.topics().byId().forEach(entry -> touchedTopics.add(entry.getKey()));

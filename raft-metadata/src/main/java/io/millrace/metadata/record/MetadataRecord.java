@@ -3,10 +3,13 @@ package io.millrace.metadata.record;
 import com.google.protobuf.ByteString;
 import io.millrace.metadata.image.BrokerStorage;
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.CredentialsImage;
+import io.millrace.metadata.image.DelegationToken;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.Membership;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.sasl.ScramCredential;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +66,56 @@ public sealed interface MetadataRecord {
     @Override
     public RecordKey key() {
       return new RecordKey.BrokerMembership(id);
+    }
+  }
+
+  /** A part of the {@link CredentialsImage}. */
+  sealed interface CredentialRecord extends MetadataRecord {
+    CredentialsImage addTo(CredentialsImage image);
+  }
+
+  /** The SCRAM credentials of a user. */
+  record UserRecord(String name, List<ScramCredential> credentials) implements CredentialRecord {
+    public UserRecord {
+      credentials = List.copyOf(credentials);
+    }
+
+    @Override
+    public RecordKey key() {
+      return new RecordKey.User(name);
+    }
+
+    @Override
+    public CredentialsImage addTo(CredentialsImage image) {
+      return new CredentialsImage(
+          image.users().with(name, credentials), image.tokens(), image.setup());
+    }
+  }
+
+  /** A delegation token. */
+  record TokenRecord(DelegationToken token) implements CredentialRecord {
+    @Override
+    public RecordKey key() {
+      return new RecordKey.Token(token.id());
+    }
+
+    @Override
+    public CredentialsImage addTo(CredentialsImage image) {
+      return new CredentialsImage(
+          image.users(), image.tokens().with(token.id(), token), image.setup());
+    }
+  }
+
+  /** What is written together with the first user. */
+  record LoginSetupRecord(CredentialsImage.Setup setup) implements CredentialRecord {
+    @Override
+    public RecordKey key() {
+      return new RecordKey.LoginSetup();
+    }
+
+    @Override
+    public CredentialsImage addTo(CredentialsImage image) {
+      return new CredentialsImage(image.users(), image.tokens(), setup);
     }
   }
 

@@ -57,6 +57,33 @@ public sealed interface RecordKey {
     }
   }
 
+  /** A key whose value contains secrets. */
+  sealed interface Credential extends RecordKey {}
+
+  /** A user's SCRAM credentials. */
+  record User(String name) implements Credential {
+    @Override
+    public String text() {
+      return "/users/" + URLEncoder.encode(name, StandardCharsets.UTF_8);
+    }
+  }
+
+  /** A delegation token. */
+  record Token(String id) implements Credential {
+    @Override
+    public String text() {
+      return "/delegation-tokens/" + id;
+    }
+  }
+
+  /** What is written together with the first user. */
+  record LoginSetup() implements Credential {
+    @Override
+    public String text() {
+      return "/logins/setup";
+    }
+  }
+
   /** A topic. */
   record Topic(Uuid id) implements RecordKey {
     @Override
@@ -110,6 +137,12 @@ public sealed interface RecordKey {
         case "producer-ids" ->
             parts.length == 3 && parts[2].equals("next") ? new ProducerIds() : null;
         case "brokers" -> parseBroker(parts);
+        case "users" ->
+            parts.length == 3
+                ? new User(URLDecoder.decode(parts[2], StandardCharsets.UTF_8))
+                : null;
+        case "delegation-tokens" -> parts.length == 3 ? new Token(parts[2]) : null;
+        case "logins" -> parts.length == 3 && parts[2].equals("setup") ? new LoginSetup() : null;
         case "topics" -> parseTopic(parts);
         case "configs" -> parseConfig(parts);
         default -> null;

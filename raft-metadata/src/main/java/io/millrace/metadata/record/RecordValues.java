@@ -66,6 +66,9 @@ public final class RecordValues {
     if (key instanceof RecordKey.Topic topic) {
       return new TopicRecord(topic.id(), TopicValue.parseFrom(value).getName());
     }
+    if (key instanceof RecordKey.Credential credential) {
+      return CredentialValues.decode(credential, value);
+    }
     if (key instanceof RecordKey.Broker broker) {
       return broker(broker.id(), BrokerValue.parseFrom(value));
     }
@@ -96,6 +99,9 @@ public final class RecordValues {
     }
     if (record instanceof TopicRecord topic) {
       return TopicValue.newBuilder().setName(topic.name()).build().toByteString();
+    }
+    if (record instanceof MetadataRecord.CredentialRecord credential) {
+      return CredentialValues.encode(credential).toByteString();
     }
     if (record instanceof BrokerRecord broker) {
       return encode(broker);

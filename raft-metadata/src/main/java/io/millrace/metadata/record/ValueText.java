@@ -54,6 +54,9 @@ public final class ValueText {
             text.add(name + ": " + from + " -> " + to);
           }
         });
+    if (RecordKey.parse(key) instanceof RecordKey.User) {
+      text.setEmptyValue("new password");
+    }
     return (before == null ? "created " : after == null ? "deleted " : "") + text;
   }
 
@@ -79,6 +82,8 @@ public final class ValueText {
         return PartitionValue.parseFrom(value);
       } else if (parsed instanceof RecordKey.Topic) {
         return TopicValue.parseFrom(value);
+      } else if (parsed instanceof RecordKey.Credential credential) {
+        return CredentialValues.encode(CredentialValues.decode(credential, value));
       } else if (parsed instanceof RecordKey.Broker) {
         return BrokerValue.parseFrom(value);
       } else if (parsed instanceof RecordKey.BrokerState) {
@@ -96,8 +101,11 @@ public final class ValueText {
     }
   }
 
-  /** Optional and empty fields say nothing. */
+  /** Optional and empty fields say nothing, and secrets are never shown. */
   private static boolean isShown(Message message, FieldDescriptor field) {
+    if (field.getOptions().getDebugRedact()) {
+      return false;
+    }
     if (field.isRepeated()) {
       return message.getRepeatedFieldCount(field) > 0;
     }

@@ -27,6 +27,10 @@ public final class Operations {
           new Operation<>(
               14, AlterPartitionReassignments.class, AlterPartitionReassignments.Response.class),
           new Operation<>(15, ReportSizes.class, Result.class),
+          new Operation<>(16, AlterUsers.class, AlterUsers.Response.class),
+          new Operation<>(17, AddInitialUser.class, Result.class),
+          new Operation<>(18, CreateToken.class, Result.class),
+          new Operation<>(19, ChangeTokenExpiry.class, ChangeTokenExpiry.Response.class),
           new Operation<>(20, ReadMetadata.class, ReadMetadata.Response.class),
           new Operation<>(21, UpdateFeatures.class, Result.class),
           new Operation<>(22, ChangeVoters.class, Result.class));

@@ -8,11 +8,16 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.millrace.metadata.image.BrokerStorage;
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.CredentialsImage;
+import io.millrace.metadata.image.DelegationToken;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.kv.QuorumStatus;
 import io.millrace.metadata.kv.VoterChange;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.acl.Principal;
+import io.millrace.protocol.sasl.ScramCredential;
+import io.millrace.protocol.sasl.ScramMechanism;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -31,7 +36,23 @@ class OperationsTest {
   private record Example<R extends ControllerResponse>(ControllerRequest<R> request, R response) {}
 
   static Stream<Example<?>> examples() {
+    List<ScramCredential> keys = ScramCredential.allFor("secret");
+    Principal alice = Principal.user("alice");
     return Stream.of(
+        new Example<>(
+            new AlterUsers(
+                Map.of("alice", new AlterUsers.Change(keys, List.of(ScramMechanism.SHA_512))),
+                CredentialsImage.Setup.random()),
+            new AlterUsers.Response(Map.of("alice", ERROR))),
+        new Example<>(
+            new AddInitialUser("id", "alice", keys, CredentialsImage.Setup.random()), ERROR),
+        new Example<>(
+            new CreateToken(
+                new DelegationToken("id", alice, alice, List.of(alice), 1, 2, 3, "f", keys)),
+            ERROR),
+        new Example<>(
+            new ChangeTokenExpiry("f", alice, -1, 2),
+            new ChangeTokenExpiry.Response(ErrorCode.NONE, 2)),
         new Example<>(
             new RegisterBroker(1, ID, ID, null, List.of(new Endpoint("P", "h", 9092, "PLAINTEXT"))),
             new RegisterBroker.Response(ERROR, -1)),

@@ -1,0 +1,73 @@
+package io.millrace.protocol.sasl;
+
+import java.io.IOException;
+import java.io.StreamTokenizer;
+import java.io.StringReader;
+import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Reads the value of {@code sasl.jaas.config}. The login module is never loaded, because modules
+ * such as the one for JNDI can run foreign code (CVE-2023-25194).
+ */
+public final class JaasText {
+  private static final Set<String> FLAGS =
+      Set.of("required", "requisite", "sufficient", "optional");
+
+  private JaasText() {}
+
+  /**
+   * The options in {@code MODULE required name="value" ...;}.
+   *
+   * @throws IllegalArgumentException if the text has another form; the message quotes none of it
+   */
+  public static Map<String, String> options(String text) {
+    StreamTokenizer tokens = new StreamTokenizer(new StringReader(text));
+    tokens.ordinaryChars('-', '9'); // numbers are words here
+    tokens.wordChars('0', '9');
+    "-._$@".chars().forEach(c -> tokens.wordChars(c, c));
+    tokens.slashSlashComments(true);
+    tokens.slashStarComments(true);
+    try {
+      word(tokens, "the login module is missing");
+      String noFlag = "'required' is missing after the login module";
+      if (!FLAGS.contains(word(tokens, noFlag).toLowerCase(Locale.ROOT))) {
+        throw malformed(noFlag);
+      }
+      Map<String, String> options = new LinkedHashMap<>();
+      while (tokens.nextToken() != ';') {
+        tokens.pushBack();
+        String name = word(tokens, "a quote or the final semicolon is missing");
+        String noValue = "option " + (options.size() + 1) + " has no value";
+        if (tokens.nextToken() != '=') {
+          throw malformed(noValue);
+        }
+        options.put(name, word(tokens, noValue));
+      }
+      if (tokens.nextToken() != StreamTokenizer.TT_EOF) {
+        throw malformed("text follows the semicolon");
+      }
+      return options;
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible);
+    }
+  }
+
+  private static String word(StreamTokenizer tokens, String ifMissing) throws IOException {
+    tokens.nextToken();
+    if (tokens.sval == null) {
+      throw malformed(ifMissing);
+    }
+    return tokens.sval;
+  }
+
+  private static IllegalArgumentException malformed(String problem) {
+    return new IllegalArgumentException(
+        "sasl.jaas.config is malformed: "
+            + problem
+            + ". Expected: MODULE required name=\"value\" name=\"value\";");
+  }
+}

@@ -1,0 +1,47 @@
+package io.millrace.metadata.image;
+
+import io.millrace.protocol.acl.Principal;
+import io.millrace.protocol.sasl.ScramCredential;
+import java.util.List;
+
+/**
+ * A temporary credential that acts as its owner (KIP-48). Its HMAC is not stored: brokers compute
+ * it from the id. Times are milliseconds since the epoch.
+ *
+ * @param requester who created it, possibly for another owner (KIP-373)
+ * @param expiryMs when it ends unless it is renewed
+ * @param maxMs the latest possible expiry
+ * @param fingerprint a hash of the HMAC, by which requests name the token
+ * @param keys for logging in with the HMAC as the password
+ */
+public record DelegationToken(
+    String id,
+    Principal owner,
+    Principal requester,
+    List<Principal> renewers,
+    long issuedMs,
+    long expiryMs,
+    long maxMs,
+    String fingerprint,
+    List<ScramCredential> keys) {
+  public DelegationToken {
+    renewers = List.copyOf(renewers);
+    keys = List.copyOf(keys);
+  }
+
+  /** Whether the principal may see, renew and expire this token without an ACL. */
+  public boolean isManagedBy(Principal principal) {
+    return owner.equals(principal) || requester.equals(principal) || renewers.contains(principal);
+  }
+
+  public boolean isExpired(long nowMs) {
+    return expiryMs <= nowMs;
+  }
+
+  /** The same token, expiring after this period or at the end of its maximum lifetime. */
+  public DelegationToken validFor(long periodMs, long nowMs) {
+    long expiry = nowMs + Math.min(periodMs, maxMs - nowMs);
+    return new DelegationToken(
+        id, owner, requester, renewers, issuedMs, expiry, maxMs, fingerprint, keys);
+  }
+}

@@ -1,0 +1,37 @@
+package io.millrace.metadata.request;
+
+import io.millrace.metadata.image.CredentialsImage;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.record.MetadataChange;
+import io.millrace.metadata.record.MetadataRecord.LoginSetupRecord;
+import io.millrace.metadata.record.MetadataRecord.UserRecord;
+import io.millrace.protocol.sasl.ScramCredential;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Applies an entry of a node's configuration that sets a user's credentials. Each entry is applied
+ * once per cluster, so a restart neither resets a changed password nor brings back a removed user.
+ *
+ * @param entryId the same on all nodes that have this entry
+ * @param setup see {@link AlterUsers}
+ */
+public record AddInitialUser(
+    String entryId, String name, List<ScramCredential> credentials, CredentialsImage.Setup setup)
+    implements ControllerRequest<Result> {
+  @Override
+  public ControlDecision<Result> decide(MetadataImage image, DecisionContext context) {
+    CredentialsImage.Setup before = image.credentials().setup();
+    if (before.initialUsers().contains(entryId)) {
+      return ControlDecision.answer(Result.OK);
+    }
+    List<String> applied = new ArrayList<>(before.initialUsers());
+    applied.add(entryId);
+    String secret = before.decoySecret().isEmpty() ? setup.decoySecret() : before.decoySecret();
+    return new ControlDecision<>(
+        List.of(
+            MetadataChange.put(new UserRecord(name, credentials)),
+            MetadataChange.put(new LoginSetupRecord(new CredentialsImage.Setup(secret, applied)))),
+        Result.OK);
+  }
+}
