@@ -1,5 +1,7 @@
 package io.millrace.client;
 
+import io.millrace.client.network.NettyLinks;
+import io.millrace.protocol.security.SecuritySettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,6 +33,7 @@ public abstract sealed class ClientBuilder<B extends ClientBuilder<B>>
   private Duration retryBackoff = Duration.ofMillis(50);
   private Duration retryBackoffMax = Duration.ofSeconds(1);
   private Duration connectTimeout = Duration.ofSeconds(10);
+  private SecuritySettings security = SecuritySettings.PLAINTEXT;
   private final Set<String> withoutEffect = new TreeSet<>();
 
   ClientBuilder(String kind) {
@@ -144,23 +147,14 @@ public abstract sealed class ClientBuilder<B extends ClientBuilder<B>>
       case "retry.backoff.ms" -> retryBackoff = value.millis();
       case "retry.backoff.max.ms" -> retryBackoffMax = value.millis();
       case "socket.connection.setup.timeout.ms" -> connectTimeout = value.millis();
-      case "security.protocol" -> requirePlaintext(value);
       default -> {
-        return false;
+        if (!NettyLinks.isSecuritySetting(key)) {
+          return false;
+        }
+        security = security.with(key, value.text());
       }
     }
     return true;
-  }
-
-  /** A client with settings for encryption must not connect without it. */
-  private static void requirePlaintext(PropertyText value) {
-    if (!value.text().trim().equalsIgnoreCase("PLAINTEXT")) {
-      throw new IllegalArgumentException(
-          value.key()
-              + " is '"
-              + value.text()
-              + "', must be PLAINTEXT; TLS and SASL are not supported yet");
-    }
   }
 
   ClientConfig clientConfig() {
@@ -176,7 +170,8 @@ public abstract sealed class ClientBuilder<B extends ClientBuilder<B>>
         max(reconnectBackoff, reconnectBackoffMax),
         retryBackoff,
         max(retryBackoff, retryBackoffMax),
-        connectTimeout);
+        connectTimeout,
+        security);
   }
 
   private static Duration max(Duration one, Duration other) {

@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.protocol.security.SecuritySettings;
 import java.time.Duration;
 import java.util.List;
 
@@ -21,6 +22,7 @@ import java.util.List;
  * @param retryBackoffMax {@code retry.backoff.max.ms}: the longest pause
  * @param connectTimeout {@code socket.connection.setup.timeout.ms}: how long to wait for a
  *     connection
+ * @param security {@code security.protocol} and the settings for TLS and SASL
  */
 public record ClientConfig(
     List<String> bootstrapServers,
@@ -32,7 +34,8 @@ public record ClientConfig(
     Duration reconnectBackoffMax,
     Duration retryBackoff,
     Duration retryBackoffMax,
-    Duration connectTimeout) {
+    Duration connectTimeout,
+    SecuritySettings security) {
 
   public ClientConfig {
     bootstrapServers = List.copyOf(bootstrapServers);

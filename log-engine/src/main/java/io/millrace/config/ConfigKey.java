@@ -111,6 +111,10 @@ public record ConfigKey<T>(
     key.parse(value);
   }
 
+  public boolean isSecret() {
+    return type == ConfigType.PASSWORD;
+  }
+
   public T defaultValue() {
     return parse(defaultText);
   }
@@ -196,6 +200,11 @@ public record ConfigKey<T>(
       String sentence,
       Function<String, @Nullable T> parser) {
     return new ConfigKey<>(name, ConfigType.STRING, defaultValue, allowed, sentence, parser);
+  }
+
+  /** A secret, empty by default. Any text is accepted, so that no error message repeats it. */
+  public static ConfigKey<String> password(String name, String sentence) {
+    return new ConfigKey<>(name, ConfigType.PASSWORD, "", "a secret", sentence, text -> text);
   }
 
   public static ConfigKey<String> oneOf(

@@ -8,7 +8,9 @@ public enum ConfigType {
   SHORT(4),
   LONG(5),
   DOUBLE(6),
-  LIST(7);
+  LIST(7),
+  /** A secret. Its value appears in no answer, message or log. */
+  PASSWORD(9);
 
   private final byte wireCode;
 

@@ -12,7 +12,6 @@ import java.util.List;
 
 /** Determines the addresses that clients, brokers and voters connect to. */
 final class Advertised {
-  private static final String PLAINTEXT = "PLAINTEXT";
 
   private Advertised() {}
 
@@ -26,14 +25,15 @@ final class Advertised {
     List<Endpoint> endpoints = new ArrayList<>();
     for (io.millrace.server.config.Endpoint listener : bound) {
       io.millrace.server.config.Endpoint told = listeners.advertised().get(listener.listener());
+      String protocol = listeners.protocol(listener.listener()).name();
       if (told != null) {
         int port = told.port() == 0 ? listener.port() : told.port();
         String host = told.host().isEmpty() ? nameOfThisMachine() : told.host();
-        endpoints.add(new Endpoint(listener.listener(), host, port, PLAINTEXT));
+        endpoints.add(new Endpoint(listener.listener(), host, port, protocol));
       } else {
         endpoints.add(
             new Endpoint(
-                listener.listener(), host(listener.host(), quorum), listener.port(), PLAINTEXT));
+                listener.listener(), host(listener.host(), quorum), listener.port(), protocol));
       }
     }
     return endpoints;

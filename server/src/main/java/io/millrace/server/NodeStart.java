@@ -308,7 +308,7 @@ final class NodeStart {
     List<Endpoint> bound = new ArrayList<>();
     try {
       for (Endpoint listener : config.listeners().client()) {
-        bound.add(server.bind(listener));
+        bound.add(server.bind(listener, config.listeners().protocol(listener.listener())));
       }
     } catch (PortTakenException e) {
       throw new NodeStartException(

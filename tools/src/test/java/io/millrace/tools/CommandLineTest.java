@@ -124,7 +124,7 @@ class CommandLineTest {
         "node start --override log.dirs=",
         "produce --topic a --partition -1 -b 127.0.0.1:1",
         "produce --topic a --producer-property lingr.ms=5",
-        "produce --topic a --producer-property security.protocol=SSL",
+        "produce --topic a --producer-property security.protocol=TLS",
         "consume --topic a --consumer-property auto.offset.rest=earliest",
       })
   void wrongCommandLine_isRefusedBeforeAnythingIsTried(String line) {

@@ -44,14 +44,14 @@ public final class ClientRuntime {
    * @param autoCreateTopics whether brokers may create topics that this client asks about
    */
   public static ClientRuntime start(ClientConfig config, boolean autoCreateTopics) {
+    BrokerLinks links = NettyLinks.shared(config); // first, because it can refuse the settings
     Clock clock = Clock.system();
     EventLoop loop =
         new ThreadEventLoop(
             config.clientId(),
             clock,
             (failed, failure) -> LOG.error("a task failed loop={}", failed.name(), failure));
-    return new ClientRuntime(
-        config, loop, clock, NettyLinks.shared(config), new SplittableRandom(), autoCreateTopics);
+    return new ClientRuntime(config, loop, clock, links, new SplittableRandom(), autoCreateTopics);
   }
 
   public EventLoop loop() {

@@ -5,6 +5,7 @@ import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.network.Connection;
 import io.millrace.protocol.network.ConnectionConfig;
+import io.millrace.protocol.network.ConnectionSecurity;
 import io.millrace.protocol.network.NetworkLoops;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -33,8 +34,18 @@ public final class NettyLinks implements BrokerLinks {
     this.config = config;
   }
 
+  /** Whether a key belongs in {@link ClientConfig#security}. */
+  public static boolean isSecuritySetting(String key) {
+    return ConnectionSecurity.reads(key);
+  }
+
   /** Links on the shared thread; {@link #close} them. */
   public static BrokerLinks shared(ClientConfig config) {
+    ConnectionConfig connections =
+        ConnectionConfig.withClientId(config.clientId())
+            .withConnectTimeout(config.connectTimeout())
+            .withMaxInFlight(MAX_IN_FLIGHT)
+            .withSecurity(config.security());
     synchronized (LOCK) {
       NetworkLoops loops = shared;
       if (loops == null) {
@@ -42,11 +53,7 @@ public final class NettyLinks implements BrokerLinks {
         shared = loops;
       }
       users++;
-      return new NettyLinks(
-          loops,
-          ConnectionConfig.withClientId(config.clientId())
-              .withConnectTimeout(config.connectTimeout())
-              .withMaxInFlight(MAX_IN_FLIGHT));
+      return new NettyLinks(loops, connections);
     }
   }
 

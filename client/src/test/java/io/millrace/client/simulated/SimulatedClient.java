@@ -5,6 +5,7 @@ import io.millrace.client.cluster.ClusterClient;
 import io.millrace.client.network.BrokerLinks;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
+import io.millrace.protocol.security.SecuritySettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -28,7 +29,8 @@ public final class SimulatedClient {
             Duration.ofSeconds(1),
             Duration.ofMillis(50),
             Duration.ofSeconds(1),
-            Duration.ofSeconds(5));
+            Duration.ofSeconds(5),
+            SecuritySettings.PLAINTEXT);
     return new ClusterClient(config, loop, clock, links, new SplittableRandom(1), false);
   }
 }

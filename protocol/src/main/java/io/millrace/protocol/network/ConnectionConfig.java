@@ -1,6 +1,7 @@
 package io.millrace.protocol.network;
 
 import io.millrace.protocol.codec.FrameLimits;
+import io.millrace.protocol.security.SecuritySettings;
 import java.time.Duration;
 
 /**
@@ -22,7 +23,8 @@ public record ConnectionConfig(
     FrameLimits limits,
     boolean shareFrames,
     String softwareName,
-    String softwareVersion) {
+    String softwareVersion,
+    ConnectionSecurity security) {
 
   public ConnectionConfig {
     if (maxInFlight < 1) {
@@ -42,17 +44,32 @@ public record ConnectionConfig(
         FrameLimits.DEFAULT.withMaxFrameBytes(Integer.MAX_VALUE - 8),
         false,
         "millrace",
-        "0.1.0");
+        "0.1.0",
+        ConnectionSecurity.NONE);
   }
 
   public ConnectionConfig withConnectTimeout(Duration timeout) {
     return new ConnectionConfig(
-        clientId, timeout, maxInFlight, limits, shareFrames, softwareName, softwareVersion);
+        clientId,
+        timeout,
+        maxInFlight,
+        limits,
+        shareFrames,
+        softwareName,
+        softwareVersion,
+        security);
   }
 
   public ConnectionConfig withMaxInFlight(int requests) {
     return new ConnectionConfig(
-        clientId, connectTimeout, requests, limits, shareFrames, softwareName, softwareVersion);
+        clientId,
+        connectTimeout,
+        requests,
+        limits,
+        shareFrames,
+        softwareName,
+        softwareVersion,
+        security);
   }
 
   public ConnectionConfig withLimits(FrameLimits frameLimits) {
@@ -63,11 +80,36 @@ public record ConnectionConfig(
         frameLimits,
         shareFrames,
         softwareName,
-        softwareVersion);
+        softwareVersion,
+        security);
   }
 
   public ConnectionConfig withSharedFrames() {
     return new ConnectionConfig(
-        clientId, connectTimeout, maxInFlight, limits, true, softwareName, softwareVersion);
+        clientId,
+        connectTimeout,
+        maxInFlight,
+        limits,
+        true,
+        softwareName,
+        softwareVersion,
+        security);
+  }
+
+  /** See {@link ConnectionSecurity#of}. */
+  public ConnectionConfig withSecurity(SecuritySettings settings) {
+    return withSecurity(ConnectionSecurity.of(settings));
+  }
+
+  public ConnectionConfig withSecurity(ConnectionSecurity newSecurity) {
+    return new ConnectionConfig(
+        clientId,
+        connectTimeout,
+        maxInFlight,
+        limits,
+        shareFrames,
+        softwareName,
+        softwareVersion,
+        newSecurity);
   }
 }

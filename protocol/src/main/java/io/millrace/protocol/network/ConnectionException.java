@@ -35,6 +35,8 @@ public final class ConnectionException extends IOException {
     UNSUPPORTED_VERSION,
     /** The port belongs to a controller, which does not serve clients; nothing was sent. */
     NOT_FOR_CLIENTS,
+    /** The TLS handshake or the login was refused; nothing was sent. A retry does not help. */
+    NOT_AUTHENTICATED,
     /** The peer sent an invalid answer; the connection is closed. */
     MALFORMED_ANSWER
   }
@@ -59,6 +61,7 @@ public final class ConnectionException extends IOException {
     return kind == Kind.NOT_CONNECTED
         || kind == Kind.TOO_MANY_IN_FLIGHT
         || kind == Kind.NOT_FOR_CLIENTS
+        || kind == Kind.NOT_AUTHENTICATED
         || kind == Kind.UNSUPPORTED_VERSION;
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.server.config;
 
 import io.millrace.config.ConfigException;
 import io.millrace.config.ConfigKey;
+import java.util.HashMap;
 import java.util.Map;
 
 /** The configured values. Immutable; any thread. */
@@ -29,6 +30,28 @@ final class ConfigValues {
     if (text != null && text.chars().allMatch(c -> c == ',' || Character.isWhitespace(c))) {
       throw bad(key, text, key.allowed() + "; remove the key to use its default");
     }
+  }
+
+  /** The values that apply to a listener; see {@link ListenerKeys}. */
+  ConfigValues ofListener(String listener) {
+    return overriddenBy(ListenerKeys.PREFIX + listener + ".");
+  }
+
+  /** The values that apply to a SASL mechanism of a listener. */
+  ConfigValues ofListener(String listener, String mechanism) {
+    return ofListener(listener)
+        .overriddenBy(ListenerKeys.PREFIX + listener + "." + mechanism + ".");
+  }
+
+  private ConfigValues overriddenBy(String prefix) {
+    Map<String, String> merged = new HashMap<>(given);
+    given.forEach(
+        (name, value) -> {
+          if (name.regionMatches(true, 0, prefix, 0, prefix.length())) {
+            merged.put(name.substring(prefix.length()), value);
+          }
+        });
+    return new ConfigValues(merged);
   }
 
   boolean isGiven(ConfigKey<?> key) {

@@ -38,9 +38,11 @@ public final class KnownKafkaKeys {
   }
 
   /** Whether the key belongs to a listener, a config provider or an extension of Kafka. */
-  static boolean hasKnownPrefix(String key) {
-    return key.startsWith("listener.name.")
-        || key.startsWith("config.providers.")
-        || key.startsWith("confluent.");
+  static boolean hasKnownPrefix(String key, Set<String> names) {
+    if (key.startsWith(ListenerKeys.PREFIX)) {
+      // A typo here could leave a listener open, so the rest must be a key too.
+      return names.stream().anyMatch(name -> key.endsWith("." + name));
+    }
+    return key.startsWith("config.providers.") || key.startsWith("confluent.");
   }
 }

@@ -2,11 +2,11 @@ package io.millrace.server.config;
 
 import io.millrace.config.ConfigException;
 import io.millrace.config.ConfigKey;
+import io.millrace.protocol.security.SecurityProtocol;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -18,13 +18,13 @@ import java.util.stream.Collectors;
  * @param advertised the addresses that clients connect to, by listener name; for a controller's
  *     listener, the address for other voters
  * @param interBroker name of the listener that other brokers fetch from
+ * @param protocols the entries of {@code listener.security.protocol.map}
  */
 public record ListenerConfig(
-    List<Endpoint> client, Map<String, Endpoint> advertised, String interBroker) {
-
-  private static final String PLAINTEXT = "PLAINTEXT";
-  private static final List<String> ENCRYPTED_OR_AUTHENTICATED =
-      List.of("SSL", "SASL_PLAINTEXT", "SASL_SSL");
+    List<Endpoint> client,
+    Map<String, Endpoint> advertised,
+    String interBroker,
+    Map<String, SecurityProtocol> protocols) {
 
   static final ConfigKey<List<String>> LISTENERS =
       ConfigKey.list(
@@ -44,7 +44,7 @@ public record ListenerConfig(
       ConfigKey.list(
           "listener.security.protocol.map",
           "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
-          "a comma-separated list of NAME:PLAINTEXT (TLS and SASL are not implemented yet)",
+          "a comma-separated list of NAME:PROTOCOL, with " + SecurityProtocol.NAMES,
           "Security protocol of each listener name.");
   static final ConfigKey<List<String>> CONTROLLER_NAMES =
       ConfigKey.list(
@@ -62,6 +62,12 @@ public record ListenerConfig(
   public ListenerConfig {
     client = List.copyOf(client);
     advertised = Map.copyOf(advertised);
+    protocols = Map.copyOf(protocols);
+  }
+
+  /** The security protocol of a listener. */
+  public SecurityProtocol protocol(String listener) {
+    return protocols.getOrDefault(listener, SecurityProtocol.PLAINTEXT);
   }
 
   static List<ConfigKey<?>> keys() {
@@ -69,7 +75,7 @@ public record ListenerConfig(
   }
 
   static ListenerConfig from(ConfigValues values) {
-    checkProtocols(values);
+
     Set<String> controllerNames = controllerNames(values);
     List<Endpoint> client = new ArrayList<>();
     Set<String> names = new HashSet<>();
@@ -96,7 +102,7 @@ public record ListenerConfig(
       }
       advertised.put(endpoint.listener(), endpoint);
     }
-    return new ListenerConfig(client, advertised, interBroker(values, client));
+    return new ListenerConfig(client, advertised, interBroker(values, client), protocols(values));
   }
 
   private static String interBroker(ConfigValues values, List<Endpoint> client) {
@@ -118,31 +124,28 @@ public record ListenerConfig(
         .collect(Collectors.toSet());
   }
 
-  private static void checkProtocols(ConfigValues values) {
+  private static Map<String, SecurityProtocol> protocols(ConfigValues values) {
     // A listener that is named after a protocol uses it unless the map says otherwise.
-    Map<String, String> protocols = new HashMap<>();
-    ENCRYPTED_OR_AUTHENTICATED.forEach(protocol -> protocols.put(protocol, protocol));
+    Map<String, SecurityProtocol> protocols = new HashMap<>();
+    for (SecurityProtocol protocol : SecurityProtocol.values()) {
+      protocols.put(protocol.name(), protocol);
+    }
     for (String entry : values.get(SECURITY_MAP)) {
       int colon = entry.lastIndexOf(':');
-      if (colon < 1) {
+      SecurityProtocol protocol = SecurityProtocol.find(entry.substring(colon + 1));
+      if (colon < 1 || protocol == null) {
         throw ConfigValues.bad(SECURITY_MAP, entry, SECURITY_MAP.allowed());
       }
-      protocols.put(
-          Endpoint.listenerName(entry.substring(0, colon)),
-          entry.substring(colon + 1).trim().toUpperCase(Locale.ROOT));
+      protocols.put(Endpoint.listenerName(entry.substring(0, colon)), protocol);
     }
-    // Only the names of configured listeners matter. Kafka's sample files map more.
     for (String text : values.get(LISTENERS)) {
       String name = Endpoint.parse(LISTENERS.name(), text).listener();
-      String protocol = protocols.getOrDefault(name, PLAINTEXT);
-      if (!protocol.equals(PLAINTEXT)) {
+      SecurityProtocol protocol = protocols.getOrDefault(name, SecurityProtocol.PLAINTEXT);
+      if (protocol.usesTls()) {
         throw new ConfigException(
-            "listener "
-                + name
-                + " uses "
-                + protocol
-                + ": TLS and SASL are not implemented yet, only PLAINTEXT is");
+            "listener " + name + " uses " + protocol + ": TLS is not implemented yet");
       }
     }
+    return protocols;
   }
 }

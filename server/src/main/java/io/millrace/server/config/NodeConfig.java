@@ -12,7 +12,8 @@ import java.util.Properties;
  * A node's configuration, with a record per subject. Immutable.
  *
  * @param topicConfigDefaults node-wide defaults of topic configs, under the topics' names
- * @param settings the settings of the file that have an effect, with the values in use
+ * @param settings the settings of the file that have an effect, with the values in use; secrets are
+ *     hidden
  * @param warnings what the operator should know about the file, in complete sentences
  */
 public record NodeConfig(
@@ -73,7 +74,7 @@ public record NodeConfig(
         GroupsConfig.from(values),
         TransactionsConfig.from(values),
         TopicFileDefaults.from(values),
-        TopicFileDefaults.inAllUnits(values),
+        TopicFileDefaults.inAllUnits(file.valuesWithoutSecrets()),
         warnings(values, file.warnings()));
   }
 

@@ -44,6 +44,10 @@ final class NodeFile {
     Map<String, String> others = new TreeMap<>();
     for (String name : properties.stringPropertyNames()) {
       String value = properties.getProperty(name).trim();
+      ConfigKey<?> ofListener = ListenerKeys.find(name, keys);
+      if (ofListener != null) {
+        file.keys.put(name, ofListener);
+      }
       if (file.keys.containsKey(name)) {
         file.settings.put(name, value);
       } else {
@@ -59,6 +63,15 @@ final class NodeFile {
   /** The settings by their names. */
   ConfigValues values() {
     return new ConfigValues(settings);
+  }
+
+  /** The same with a placeholder for each secret. */
+  ConfigValues valuesWithoutSecrets() {
+    Map<String, String> shown = new TreeMap<>(settings);
+    keys.values().stream()
+        .filter(ConfigKey::isSecret)
+        .forEach(key -> shown.replace(key.name(), "[hidden]"));
+    return new ConfigValues(shown);
   }
 
   /** Complete sentences, for the log. */
@@ -94,7 +107,7 @@ final class NodeFile {
         accessControl.add(key);
       } else if (key.startsWith("jmx.")) {
         jmx.add(key);
-      } else if (kafkas.contains(key) || KnownKafkaKeys.hasKnownPrefix(key)) {
+      } else if (kafkas.contains(key) || KnownKafkaKeys.hasKnownPrefix(key, kafkas)) {
         ignored.add(key);
       } else {
         unknown.add("unknown key " + key + hint(key, kafkas));
@@ -162,7 +175,10 @@ final class NodeFile {
     }
     ConfigValues given = values();
     for (ConfigKey<?> key : keys.values()) {
-      given.refuseEmpty(key);
+      // An empty security setting has a meaning: it turns off a default or an inherited value.
+      if (!ListenerKeys.isPerListener(key.name()) && !key.name().startsWith(ListenerKeys.PREFIX)) {
+        given.refuseEmpty(key);
+      }
       limit(key);
     }
   }

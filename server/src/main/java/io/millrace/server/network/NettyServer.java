@@ -6,8 +6,10 @@ import io.millrace.protocol.codec.FrameLimits;
 import io.millrace.protocol.network.FrameDecoder;
 import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.protocol.network.OutboundFrameWriter;
+import io.millrace.protocol.security.SecurityProtocol;
 import io.millrace.server.config.Endpoint;
 import io.millrace.server.config.NetworkConfig;
+import io.millrace.server.identity.Identity;
 import io.millrace.server.metrics.ServerMetrics;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -17,6 +19,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +74,10 @@ public final class NettyServer implements AutoCloseable {
    * @return the endpoint with its actual port
    * @throws PortTakenException if the address cannot be bound
    */
-  public Endpoint bind(Endpoint endpoint) {
+  public Endpoint bind(Endpoint endpoint, SecurityProtocol protocol) {
+    if (protocol.usesSasl()) {
+      throw new IllegalArgumentException("SASL is not implemented yet");
+    }
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(loops.group())
@@ -81,7 +87,7 @@ public final class NettyServer implements AutoCloseable {
             .option(ChannelOption.AUTO_READ, false)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
-            .childHandler(new Connections(endpoint.listener()));
+            .childHandler(new Connections(endpoint.listener(), protocol));
     if (config.sendBufferBytes() > 0) {
       bootstrap.childOption(ChannelOption.SO_SNDBUF, config.sendBufferBytes());
     }
@@ -134,8 +140,10 @@ public final class NettyServer implements AutoCloseable {
   /** Creates the pipeline of each connection, or closes it if there are too many. */
   private final class Connections extends ChannelInitializer<Channel> {
     private final RequestDecoder decoder;
+    private final SecurityProtocol protocol;
 
-    Connections(String listener) {
+    Connections(String listener, SecurityProtocol protocol) {
+      this.protocol = protocol;
       this.decoder =
           new RequestDecoder(
               shared.processor(),
@@ -162,21 +170,25 @@ public final class NettyServer implements AutoCloseable {
                 connectionCount.decrementAndGet();
                 shared.metrics().connectionClosed();
               });
+      InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+      serve(channel, new Transport(protocol, Identity.anonymous(address)));
+    }
+
+    /** Adds the handlers for requests. */
+    private void serve(Channel channel, Transport transport) {
+      Peer peer =
+          new Peer(
+              String.valueOf(channel.remoteAddress()),
+              transport.identity().address(),
+              channel.eventLoop());
+      peer.identify(transport.identity());
       FrameDecoder frames = new FrameDecoder(config.maxRequestBytes());
       channel
           .pipeline()
           .addLast(new IdleStateHandler(0, 0, config.idleTimeoutMs(), TimeUnit.MILLISECONDS))
           .addLast(frames)
           .addLast(OutboundFrameWriter.INSTANCE)
-          .addLast(
-              new ClientConnection(
-                  shared,
-                  new Peer(
-                      String.valueOf(channel.remoteAddress()),
-                      ((InetSocketAddress) channel.remoteAddress()).getAddress(),
-                      channel.eventLoop()),
-                  decoder,
-                  frames));
+          .addLast(new ClientConnection(shared, peer, decoder, frames));
     }
   }
 }

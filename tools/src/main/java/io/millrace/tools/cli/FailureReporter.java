@@ -74,7 +74,8 @@ public final class FailureReporter implements IExecutionExceptionHandler {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof ConnectionException connection
           && (connection.kind() == Kind.NOT_CONNECTED
-              || connection.kind() == Kind.NOT_FOR_CLIENTS)) {
+              || connection.kind() == Kind.NOT_FOR_CLIENTS
+              || connection.kind() == Kind.NOT_AUTHENTICATED)) {
         return String.valueOf(connection.getMessage());
       }
     }

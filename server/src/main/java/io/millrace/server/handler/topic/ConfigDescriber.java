@@ -9,10 +9,12 @@ import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.replication.TopicSettings;
 import io.millrace.server.config.InternalTopicConfig;
+import io.millrace.server.config.ListenerKeys;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.coordinator.group.membership.GroupSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,8 +95,15 @@ final class ConfigDescriber {
 
   List<Entry> broker(MetadataImage image) {
     List<Entry> entries = new ArrayList<>();
-    for (ConfigKey<?> key : NodeConfig.keys()) {
+    List<ConfigKey<?>> keys = NodeConfig.keys();
+    for (ConfigKey<?> key : keys) {
       entries.add(broker(image, key));
+    }
+    for (String name : new TreeSet<>(node.settings().keySet())) {
+      ConfigKey<?> ofListener = ListenerKeys.find(name, keys);
+      if (ofListener != null) {
+        entries.add(broker(image, ofListener));
+      }
     }
     DynamicBrokerConfigs.ONLY_DYNAMIC.forEach(key -> entries.add(broker(image, key)));
     return entries;

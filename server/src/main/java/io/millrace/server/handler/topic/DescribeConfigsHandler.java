@@ -172,16 +172,19 @@ final class DescribeConfigsHandler implements RequestHandler<DescribeConfigsRequ
 
   private static DescribeConfigsResourceResult result(
       ConfigDescriber.Entry entry, DescribeConfigsRequest request) {
+    boolean secret = entry.key().isSecret();
     List<DescribeConfigsSynonym> synonyms = new ArrayList<>();
     if (request.includeSynonyms()) {
       for (ConfigDescriber.Synonym synonym : entry.synonyms()) {
         synonyms.add(
-            new DescribeConfigsSynonym(synonym.name(), synonym.value(), synonym.source().code()));
+            new DescribeConfigsSynonym(
+                synonym.name(), secret ? null : synonym.value(), synonym.source().code()));
       }
     }
     return DescribeConfigsResourceResult.builder()
         .name(entry.name())
-        .value(entry.value())
+        .value(secret ? null : entry.value())
+        .isSensitive(secret)
         .readOnly(entry.readOnly())
         .configSource(entry.source().code())
         .synonyms(synonyms)
