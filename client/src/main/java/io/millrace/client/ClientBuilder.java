@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param <B> the type of the builder
  */
 public abstract sealed class ClientBuilder<B extends ClientBuilder<B>>
-    permits ProducerBuilder, ConsumerBuilder, AdminBuilder {
+    permits ProducerBuilder, ConsumerBuilder, QueueBuilder, AdminBuilder {
 
   private static final AtomicInteger NEXT_ID = new AtomicInteger(1);
 

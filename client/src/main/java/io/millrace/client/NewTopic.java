@@ -51,4 +51,12 @@ public record NewTopic(
   public NewTopic withConfigs(Map<String, String> chosen) {
     return new NewTopic(name, partitions, replicationFactor, assignments, chosen);
   }
+
+  /**
+   * A topic for a {@link Queue} on Millrace, in which delays and priorities count. It has one
+   * partition, so that priorities are strict. That does not limit the number of receivers.
+   */
+  public static NewTopic queue(String name) {
+    return of(name, 1, BROKER_DEFAULT).withConfigs(Map.of("share.headers.enable", "true"));
+  }
 }

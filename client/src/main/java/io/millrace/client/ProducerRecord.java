@@ -1,5 +1,8 @@
 package io.millrace.client;
 
+import io.millrace.concurrent.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -60,5 +63,40 @@ public record ProducerRecord<K, V>(
     List<RecordHeader> more = new ArrayList<>(headers);
     more.add(new RecordHeader(name, content));
     return new ProducerRecord<>(topic, partition, timestamp, key, value, more);
+  }
+
+  /**
+   * The same record, which queues deliver after this delay from now. See {@link #withDeliveryTime}.
+   */
+  public ProducerRecord<K, V> withDelay(Duration delay) {
+    Checks.notNegative("the delay", delay);
+    return withDeliveryTime(Instant.ofEpochMilli(Clock.system().wallMillis()).plus(delay));
+  }
+
+  /**
+   * The same record, which queues do not deliver before this time on the broker's clock. Ordinary
+   * consumers see it at once. Has an effect only on Millrace, in topics with {@code
+   * share.headers.enable=true}; see {@link NewTopic#queue}.
+   */
+  public ProducerRecord<K, V> withDeliveryTime(Instant time) {
+    return withOnlyHeader("deliver-at", time.toEpochMilli());
+  }
+
+  /**
+   * The same record with a priority. Within a partition, queues deliver higher priorities first.
+   * Needs the same topic config as {@link #withDeliveryTime}.
+   *
+   * @param priority 0 to 9; other records have 4
+   */
+  public ProducerRecord<K, V> withPriority(int priority) {
+    Checks.range("the priority", priority, 0, 9);
+    return withOnlyHeader("priority", priority);
+  }
+
+  private ProducerRecord<K, V> withOnlyHeader(String name, long number) {
+    List<RecordHeader> changed = new ArrayList<>(headers);
+    changed.removeIf(header -> header.key().equals(name));
+    changed.add(RecordHeader.of(name, Long.toString(number)));
+    return new ProducerRecord<>(topic, partition, timestamp, key, value, changed);
   }
 }

@@ -4,17 +4,11 @@ import io.millrace.client.ConsumerConfig;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.Deserializer;
 import io.millrace.client.MillraceException;
-import io.millrace.client.RecordHeader;
-import io.millrace.client.RecordReadException;
 import io.millrace.client.TopicPartition;
 import io.millrace.client.consumer.FetchEvent.Failed;
 import io.millrace.client.consumer.FetchEvent.Fetched;
 import io.millrace.client.consumer.FetchEvent.Settled;
-import io.millrace.protocol.ErrorCode;
-import io.millrace.protocol.record.Header;
 import io.millrace.protocol.record.Record;
-import io.millrace.protocol.record.TimestampType;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class RecordReader<K, V> {
 
   private final ConsumerConfig config;
-  private final Deserializer<K> keys;
-  private final Deserializer<V> values;
+  private final RecordDecoder<K, V> decoder;
   private final EventQueue events;
   private final Backchannel loop;
   private final Map<TopicPartition, PartitionCursor> cursors = new LinkedHashMap<>();
@@ -49,8 +42,7 @@ final class RecordReader<K, V> {
       EventQueue events,
       Backchannel loop) {
     this.config = config;
-    this.keys = keys;
-    this.values = values;
+    this.decoder = new RecordDecoder<>(keys, values);
     this.events = events;
     this.loop = loop;
   }
@@ -113,7 +105,7 @@ final class RecordReader<K, V> {
       Record record = reader.peek();
       cursor.position = reader.position();
       if (record != null) {
-        ConsumerRecord<K, V> decoded = decode(cursor.partition, reader, record);
+        ConsumerRecord<K, V> decoded = decoder.decode(cursor.partition, reader.batch(), record);
         reader.take(record);
         cursor.position = reader.position();
         cursor.leaderEpoch = decoded.leaderEpoch();
@@ -147,60 +139,5 @@ final class RecordReader<K, V> {
         loop.retry(cursor.partition, cursor.generation);
       }
     }
-  }
-
-  private ConsumerRecord<K, V> decode(TopicPartition partition, ChunkReader reader, Record record) {
-    byte[] key = bytes(record.key());
-    byte[] value = bytes(record.value());
-    List<RecordHeader> headers = List.of();
-    if (!record.headers().isEmpty()) {
-      headers = new ArrayList<>(record.headers().size());
-      for (Header header : record.headers()) {
-        headers.add(new RecordHeader(header.key(), bytes(header.value())));
-      }
-      headers = List.copyOf(headers);
-    }
-    return new ConsumerRecord<>(
-        partition.topic(),
-        partition.partition(),
-        record.offset(),
-        reader.batch().partitionLeaderEpoch(),
-        record.timestamp(),
-        reader.batch().timestampType() == TimestampType.LOG_APPEND_TIME,
-        key == null ? -1 : key.length,
-        value == null ? -1 : value.length,
-        deserialize(keys, partition, record.offset(), key, "key"),
-        deserialize(values, partition, record.offset(), value, "value"),
-        headers);
-  }
-
-  private static <T> @Nullable T deserialize(
-      Deserializer<T> deserializer,
-      TopicPartition partition,
-      long offset,
-      byte @Nullable [] data,
-      String what) {
-    if (data == null) {
-      return null;
-    }
-    try {
-      return deserializer.deserialize(partition.topic(), data);
-    } catch (RuntimeException refused) {
-      throw new RecordReadException(
-          ErrorCode.INVALID_RECORD,
-          partition,
-          offset,
-          "the deserializer failed for the " + what + ": " + refused.getMessage(),
-          refused);
-    }
-  }
-
-  private static byte @Nullable [] bytes(@Nullable ByteBuffer view) {
-    if (view == null) {
-      return null;
-    }
-    byte[] copy = new byte[view.remaining()];
-    view.get(view.position(), copy);
-    return copy;
   }
 }

@@ -1,0 +1,89 @@
+package io.millrace.client;
+
+import io.millrace.client.queue.ShareQueue;
+import java.time.Duration;
+
+/** Builds a {@link Queue}. Not thread-safe. */
+public final class QueueBuilder<K, V> extends ClientBuilder<QueueBuilder<K, V>> {
+
+  private final String topic;
+  private final Deserializer<K> keys;
+  private final Deserializer<V> values;
+  private String groupId;
+  private int concurrency = 1;
+  private int prefetch;
+  private Duration maxRenewal = Duration.ofHours(1);
+
+  QueueBuilder(String topic, Deserializer<K> keys, Deserializer<V> values) {
+    super("queue");
+    this.topic = topic;
+    this.groupId = topic;
+    this.keys = keys;
+    this.values = values;
+  }
+
+  @Override
+  QueueBuilder<K, V> self() {
+    return this;
+  }
+
+  @Override
+  boolean applyOwn(String key, PropertyText value) {
+    if (!key.equals("group.id")) {
+      return false;
+    }
+    groupId = value.text();
+    return true;
+  }
+
+  /** The share group. Each group gets every message of the topic. Default: the topic's name. */
+  public QueueBuilder<K, V> groupId(String id) {
+    groupId = id;
+    return this;
+  }
+
+  /** How many messages are handled at a time, each on its own thread: 1 to 1,000. Default: 1. */
+  public QueueBuilder<K, V> concurrency(int threads) {
+    concurrency = threads;
+    return this;
+  }
+
+  /**
+   * How many messages to fetch ahead of the handlers: 0 to 10,000. This speeds up quick handlers,
+   * but keeps these messages from other receivers. Default: 0.
+   *
+   * <p>The queue stops fetching when it holds {@code concurrency + prefetch} messages. Fetches that
+   * already wait at other brokers can still deliver their part of that number.
+   */
+  public QueueBuilder<K, V> prefetch(int messages) {
+    prefetch = messages;
+    return this;
+  }
+
+  /**
+   * How long the lock of a message is renewed. After that it expires, so that a handler that hangs
+   * does not keep its message forever. Default: 1 hour.
+   */
+  public QueueBuilder<K, V> maxRenewal(Duration time) {
+    maxRenewal = time;
+    return this;
+  }
+
+  /**
+   * The settings so far.
+   *
+   * @throws IllegalArgumentException if one is invalid
+   */
+  public QueueConfig config() {
+    return new QueueConfig(clientConfig(), topic, groupId, concurrency, prefetch, maxRenewal);
+  }
+
+  /**
+   * Creates the queue. It connects in {@link Queue#receive}.
+   *
+   * @throws IllegalArgumentException if a setting is invalid
+   */
+  public Queue<K, V> build() {
+    return new ShareQueue<>(config(), keys, values);
+  }
+}

@@ -1,0 +1,27 @@
+package io.millrace.client;
+
+import io.millrace.protocol.TopicNames;
+import java.time.Duration;
+
+/** The checked settings of a {@link Queue}. {@link QueueBuilder} describes them. */
+public record QueueConfig(
+    ClientConfig client,
+    String topic,
+    String groupId,
+    int concurrency,
+    int prefetch,
+    Duration maxRenewal) {
+
+  public QueueConfig {
+    String problem = TopicNames.problem(topic);
+    if (problem != null) {
+      throw new IllegalArgumentException(problem);
+    }
+    if (groupId.isBlank()) {
+      throw new IllegalArgumentException("group.id is empty");
+    }
+    Checks.range("concurrency", concurrency, 1, 1_000);
+    Checks.range("prefetch", prefetch, 0, 10_000);
+    Checks.notNegative("maxRenewal", maxRenewal);
+  }
+}

@@ -1,0 +1,80 @@
+package io.millrace.client.consumer;
+
+import io.millrace.client.ConsumerRecord;
+import io.millrace.client.Deserializer;
+import io.millrace.client.RecordHeader;
+import io.millrace.client.RecordReadException;
+import io.millrace.client.TopicPartition;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.record.Header;
+import io.millrace.protocol.record.Record;
+import io.millrace.protocol.record.RecordBatch;
+import io.millrace.protocol.record.TimestampType;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the records of a batch into those that the application sees. */
+public record RecordDecoder<K, V>(Deserializer<K> keys, Deserializer<V> values) {
+
+  /**
+   * Copies and deserializes a record of this batch.
+   *
+   * @throws RecordReadException if a deserializer fails
+   */
+  public ConsumerRecord<K, V> decode(TopicPartition partition, RecordBatch batch, Record record) {
+    byte[] key = bytes(record.key());
+    byte[] value = bytes(record.value());
+    List<RecordHeader> headers = List.of();
+    if (!record.headers().isEmpty()) {
+      headers = new ArrayList<>(record.headers().size());
+      for (Header header : record.headers()) {
+        headers.add(new RecordHeader(header.key(), bytes(header.value())));
+      }
+      headers = List.copyOf(headers);
+    }
+    return new ConsumerRecord<>(
+        partition.topic(),
+        partition.partition(),
+        record.offset(),
+        batch.partitionLeaderEpoch(),
+        record.timestamp(),
+        batch.timestampType() == TimestampType.LOG_APPEND_TIME,
+        key == null ? -1 : key.length,
+        value == null ? -1 : value.length,
+        deserialize(keys, partition, record.offset(), key, "key"),
+        deserialize(values, partition, record.offset(), value, "value"),
+        headers);
+  }
+
+  private static <T> @Nullable T deserialize(
+      Deserializer<T> deserializer,
+      TopicPartition partition,
+      long offset,
+      byte @Nullable [] data,
+      String what) {
+    if (data == null) {
+      return null;
+    }
+    try {
+      return deserializer.deserialize(partition.topic(), data);
+    } catch (RuntimeException refused) {
+      throw new RecordReadException(
+          ErrorCode.INVALID_RECORD,
+          partition,
+          offset,
+          "the deserializer failed for the " + what + ": " + refused.getMessage(),
+          refused);
+    }
+  }
+
+  private static byte @Nullable [] bytes(@Nullable ByteBuffer view) {
+    if (view == null) {
+      return null;
+    }
+    byte[] copy = new byte[view.remaining()];
+    view.get(view.position(), copy);
+    return copy;
+  }
+}

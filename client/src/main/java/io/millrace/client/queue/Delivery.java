@@ -1,0 +1,12 @@
+package io.millrace.client.queue;
+
+import io.millrace.protocol.record.Record;
+import io.millrace.protocol.record.RecordBatch;
+
+/**
+ * One attempt at a message. Immutable.
+ *
+ * @param broker the leader that holds the lock
+ * @param count the delivery count, from 1
+ */
+record Delivery(int broker, Partition partition, RecordBatch batch, Record record, int count) {}

@@ -1,0 +1,214 @@
+package io.millrace.client.queue;
+
+import io.millrace.client.BrokerInfo;
+import io.millrace.client.Outcome;
+import io.millrace.client.QueueConfig;
+import io.millrace.client.TopicPartition;
+import io.millrace.client.cluster.ClusterClient;
+import io.millrace.client.cluster.ClusterView;
+import io.millrace.concurrent.ConfinedTo;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes messages from the sessions to the handlers, and their outcomes back. Fetches only while
+ * fewer than {@code concurrency + prefetch} messages are waiting or being handled. Never starts a
+ * handler for a message whose lock is known to be lost.
+ */
+@ConfinedTo("the client's loop")
+final class Receiver implements ShareSession.Listener {
+
+  /** The phases, in their order. */
+  private enum Phase {
+    RECEIVING,
+    /** Waits for the running handlers, without a time limit. */
+    FINISHING,
+    /** Waits until the brokers have confirmed the outcomes. */
+    ACKNOWLEDGING,
+    /** Closes the sessions and leaves the group. */
+    LEAVING
+  }
+
+  private static final Logger LOG = LoggerFactory.getLogger(Receiver.class);
+
+  private final QueueConfig config;
+  private final ClusterClient cluster;
+  private final String memberId;
+  private final Executor handlerThreads;
+  private final Function<Delivery, Outcome> handler;
+  private final ShareMembership membership;
+  private final Map<Integer, ShareSession> sessions = new HashMap<>();
+  private final Map<Integer, Set<Partition>> byLeader = new HashMap<>();
+  private final ArrayDeque<Delivery> waiting = new ArrayDeque<>();
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private Set<Partition> assigned = Set.of();
+  private Phase phase = Phase.RECEIVING;
+  private int running;
+  private @Nullable Throwable failure;
+
+  Receiver(
+      QueueConfig config,
+      ClusterClient cluster,
+      String memberId,
+      Executor handlerThreads,
+      Function<Delivery, Outcome> handler) {
+    this.config = config;
+    this.cluster = cluster;
+    this.memberId = memberId;
+    this.handlerThreads = handlerThreads;
+    this.handler = handler;
+    this.membership = new ShareMembership(config, cluster, memberId, this::assign, this::fail);
+  }
+
+  /** Completes when the connections are closed. Any thread. */
+  CompletableFuture<Void> ended() {
+    return ended;
+  }
+
+  void start() {
+    cluster.addListener(view -> findLeaders());
+    cluster.track(config.topic());
+    membership.heartbeat();
+  }
+
+  void stop() {
+    if (phase == Phase.RECEIVING) {
+      phase = Phase.FINISHING;
+      advance();
+    }
+  }
+
+  @Override
+  public void fail(Throwable cause) {
+    if (failure == null) {
+      failure = cause;
+    }
+    stop();
+  }
+
+  @Override
+  public void delivered(Delivery delivery) {
+    waiting.add(delivery);
+  }
+
+  @Override
+  public void advance() {
+    if (phase == Phase.LEAVING) {
+      return;
+    }
+    sessions.values().forEach(ShareSession::flush);
+    if (phase == Phase.RECEIVING) {
+      startHandlers();
+      fetch();
+    }
+    if (phase == Phase.FINISHING && running == 0) {
+      phase = Phase.ACKNOWLEDGING;
+      cluster.loop().schedule(this::end, config.client().requestTimeout().toNanos());
+    }
+    if (phase == Phase.ACKNOWLEDGING && unconfirmed() == 0) {
+      leave();
+    }
+  }
+
+  private void assign(Set<Partition> partitions) {
+    assigned = partitions;
+    findLeaders();
+  }
+
+  private void findLeaders() {
+    ClusterView view = cluster.view();
+    byLeader.clear();
+    boolean foundAll = true;
+    for (Partition partition : assigned) {
+      BrokerInfo leader = view.leaderOf(new TopicPartition(config.topic(), partition.index()));
+      if (leader != null && view.topicId(config.topic()).equals(partition.topicId())) {
+        byLeader.computeIfAbsent(leader.id(), id -> new HashSet<>()).add(partition);
+      } else {
+        foundAll = false;
+      }
+    }
+    if (!foundAll) {
+      cluster.refresh();
+    }
+    advance();
+  }
+
+  /** Any leader may have the next message, so each is asked for a part. */
+  private void fetch() {
+    int capacity = config.concurrency() + config.prefetch();
+    int free = capacity - running - waiting.size();
+    // Waiting until half of the prefetched messages are gone avoids a request for each message.
+    if (free > config.prefetch() / 2 && !byLeader.isEmpty()) {
+      int part = Math.min(free, (capacity + byLeader.size() - 1) / byLeader.size());
+      byLeader.forEach((broker, partitions) -> session(broker).fetch(partitions, part));
+    }
+  }
+
+  private void startHandlers() {
+    while (running < config.concurrency() && !waiting.isEmpty()) {
+      Delivery delivery = waiting.remove();
+      if (session(delivery.broker()).checkLock(delivery)) {
+        running++;
+        CompletableFuture.supplyAsync(() -> handler.apply(delivery), handlerThreads)
+            .whenCompleteAsync(
+                (outcome, thrown) -> handled(delivery, outcome, thrown), cluster.loop());
+      }
+    }
+  }
+
+  private void handled(Delivery delivery, @Nullable Outcome outcome, @Nullable Throwable thrown) {
+    running--;
+    session(delivery.broker()).acknowledge(delivery, outcome == null ? Outcome.RELEASE : outcome);
+    if (thrown != null) {
+      fail(thrown);
+    }
+    advance();
+  }
+
+  private ShareSession session(int broker) {
+    return sessions.computeIfAbsent(
+        broker, id -> new ShareSession(config, cluster, memberId, id, this));
+  }
+
+  private int unconfirmed() {
+    return sessions.values().stream().mapToInt(ShareSession::unconfirmed).sum();
+  }
+
+  private void leave() {
+    phase = Phase.LEAVING;
+    CompletableFuture.allOf(
+            sessions.values().stream()
+                .map(ShareSession::close)
+                .toArray(CompletableFuture<?>[]::new))
+        .exceptionally(unreachable -> null)
+        .thenCompose(closed -> membership.leave())
+        .whenComplete((left, unreachable) -> end());
+  }
+
+  private void end() {
+    if (cluster.isClosed()) {
+      return;
+    }
+    if (unconfirmed() > 0) {
+      LOG.warn(
+          "stopped before acknowledgements were confirmed, messages may come again count={}",
+          unconfirmed());
+    }
+    phase = Phase.LEAVING;
+    cluster.close();
+    if (failure == null) {
+      ended.complete(null);
+    } else {
+      ended.completeExceptionally(failure);
+    }
+  }
+}

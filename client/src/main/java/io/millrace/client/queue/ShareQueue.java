@@ -1,0 +1,166 @@
+package io.millrace.client.queue;
+
+import io.millrace.client.Admin;
+import io.millrace.client.ConfigChange;
+import io.millrace.client.ConfigEntry;
+import io.millrace.client.ConfigResource;
+import io.millrace.client.ConsumerRecord;
+import io.millrace.client.Deserializer;
+import io.millrace.client.MillraceException;
+import io.millrace.client.Outcome;
+import io.millrace.client.Queue;
+import io.millrace.client.QueueConfig;
+import io.millrace.client.QueueHandler;
+import io.millrace.client.QueueMessage;
+import io.millrace.client.TopicPartition;
+import io.millrace.client.admin.ClusterAdmin;
+import io.millrace.client.cluster.ClientRuntime;
+import io.millrace.client.consumer.RecordDecoder;
+import io.millrace.client.network.Failures;
+import io.millrace.concurrent.IdleThreadExecutor;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.Uuid;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The implementation of {@link Queue}: starts a {@link Receiver} and waits for it. Thread-safe. */
+public final class ShareQueue<K, V> implements Queue<K, V> {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ShareQueue.class);
+  private static final String OFFSET_RESET = "share.auto.offset.reset";
+
+  private final QueueConfig config;
+  private final RecordDecoder<K, V> decoder;
+  private final AtomicBoolean started = new AtomicBoolean();
+  private final CompletableFuture<Void> stopRequested = new CompletableFuture<>();
+  private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+  public ShareQueue(QueueConfig config, Deserializer<K> keys, Deserializer<V> values) {
+    this.config = config;
+    this.decoder = new RecordDecoder<>(keys, values);
+  }
+
+  @Override
+  public void receiveWithOutcome(QueueHandler.WithOutcome<K, V> handler) {
+    if (!started.compareAndSet(false, true)) {
+      throw new IllegalStateException("receive was already called; build another queue");
+    }
+    try {
+      prepareGroup();
+      if (!stopRequested.isDone()) {
+        run(handler);
+      }
+    } finally {
+      stopped.complete(null);
+    }
+  }
+
+  @Override
+  public CompletableFuture<Void> stop() {
+    stopRequested.complete(null);
+    return started.get() ? stopped.copy() : stopRequested.copy();
+  }
+
+  private void run(QueueHandler.WithOutcome<K, V> handler) {
+    ClientRuntime runtime = ClientRuntime.start(config.client(), false);
+    Receiver receiver =
+        new Receiver(
+            config,
+            runtime.cluster(),
+            Uuid.random(runtime.random()).toString(),
+            new IdleThreadExecutor(
+                config.client().clientId() + "-handler",
+                config.concurrency(),
+                config.concurrency()),
+            delivery -> handle(delivery, handler));
+    try {
+      runtime.loop().execute(receiver::start);
+      stopRequested.thenRun(() -> runtime.cluster().runOnLoop(receiver::stop));
+      await(receiver.ended());
+    } finally {
+      boolean interrupted = Thread.interrupted();
+      runtime.end();
+      runtime.awaitEnd();
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private Outcome handle(Delivery delivery, QueueHandler.WithOutcome<K, V> handler) {
+    TopicPartition partition = new TopicPartition(config.topic(), delivery.partition().index());
+    try {
+      ConsumerRecord<K, V> record = decoder.decode(partition, delivery.batch(), delivery.record());
+      return Objects.requireNonNull(
+          handler.handle(new QueueMessage<>(record, delivery.count())),
+          "the handler returned null");
+    } catch (Exception failure) {
+      LOG.warn(
+          "handler failed, releasing the message partition={} offset={} attempt={}",
+          partition,
+          delivery.record().offset(),
+          delivery.count(),
+          failure);
+      return Outcome.RELEASE;
+    }
+  }
+
+  /** Kafka's default would skip the messages that were sent before the first receiver started. */
+  private void prepareGroup() {
+    Admin admin = ClusterAdmin.start(config.client());
+    try {
+      await(CompletableFuture.anyOf(stopRequested, startAtOldest(admin)));
+    } catch (MillraceException failure) {
+      if (failure.error() != ErrorCode.GROUP_AUTHORIZATION_FAILED) {
+        throw failure;
+      }
+      LOG.warn(
+          "not allowed to check or set {}; unless it is earliest, a new group skips older messages group={}",
+          OFFSET_RESET,
+          config.groupId());
+    } finally {
+      admin.close(Duration.ZERO);
+    }
+  }
+
+  private CompletableFuture<Void> startAtOldest(Admin admin) {
+    ConfigResource group = ConfigResource.group(config.groupId());
+    var change = Map.of(group, List.of(ConfigChange.set(OFFSET_RESET, "earliest")));
+    return Objects.requireNonNull(admin.describeConfigs(List.of(group)).get(group))
+        .thenCompose(
+            entries ->
+                entries.stream().anyMatch(ShareQueue::setsOffsetReset)
+                    ? CompletableFuture.completedFuture(null)
+                    : Objects.requireNonNull(admin.alterConfigs(change, false).get(group)));
+  }
+
+  private static boolean setsOffsetReset(ConfigEntry entry) {
+    return entry.name().equals(OFFSET_RESET) && entry.source() == ConfigEntry.Source.GROUP;
+  }
+
+  /** An interrupt stops the queue, and is restored after the wait. */
+  private void await(CompletableFuture<?> future) {
+    try {
+      future.get();
+    } catch (InterruptedException e) {
+      stopRequested.complete(null);
+      try {
+        await(future);
+      } finally {
+        Thread.currentThread().interrupt();
+      }
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw Failures.of(e);
+    }
+  }
+}

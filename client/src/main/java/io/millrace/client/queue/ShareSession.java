@@ -1,0 +1,431 @@
+package io.millrace.client.queue;
+
+import io.millrace.client.MillraceException;
+import io.millrace.client.Outcome;
+import io.millrace.client.QueueConfig;
+import io.millrace.client.cluster.ClusterClient;
+import io.millrace.client.network.Failures;
+import io.millrace.client.network.LinkUse;
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.message.RequestMessage;
+import io.millrace.protocol.message.ResponseMessage;
+import io.millrace.protocol.message.ShareAcknowledgeRequest;
+import io.millrace.protocol.message.ShareAcknowledgeResponse;
+import io.millrace.protocol.message.ShareFetchRequest;
+import io.millrace.protocol.message.ShareFetchRequest.FetchPartition;
+import io.millrace.protocol.message.ShareFetchRequest.FetchTopic;
+import io.millrace.protocol.message.ShareFetchRequest.ForgottenTopic;
+import io.millrace.protocol.message.ShareFetchResponse;
+import io.millrace.protocol.record.CorruptRecordsException;
+import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.protocol.record.Record;
+import io.millrace.protocol.record.RecordBatch;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The share session with one broker: fetches messages, renews their locks and acknowledges them.
+ *
+ * <p>At most one fetch and one acknowledgement are in flight. They share a connection, so they
+ * arrive in the order of their epochs. Millrace ends a waiting fetch when an acknowledgement
+ * arrives behind it. When a request fails as a whole, the session and its locks are lost, and the
+ * next fetch opens a new session.
+ */
+@ConfinedTo("the client's loop")
+final class ShareSession {
+
+  /** What a session reports. */
+  interface Listener {
+    void delivered(Delivery delivery);
+
+    /** The session may be able to send another request. */
+    void advance();
+
+    void fail(Throwable failure);
+  }
+
+  private static final Logger LOG = LoggerFactory.getLogger(ShareSession.class);
+  private static final int OPEN_EPOCH = 0;
+  private static final int CLOSE_EPOCH = -1;
+  private static final byte RECORD_LIMIT_MODE = 1;
+  private static final int MAX_WAIT_MS = 500;
+  private static final int MAX_BYTES = 16 << 20;
+
+  /** A lock survives a renewal that is late or fails. */
+  private static final int RENEWALS_PER_LOCK = 3;
+
+  private final QueueConfig config;
+  private final ClusterClient cluster;
+  private final String memberId;
+  private final int broker;
+  private final Listener listener;
+  private final Locks locks = new Locks();
+
+  /** Partitions that are left out for a moment after an error, so that the others go on. */
+  private final Set<Partition> resting = new HashSet<>();
+
+  private Set<Partition> inSession = Set.of();
+  private Acknowledgements unsent = new Acknowledgements();
+  private @Nullable Acknowledgements inFlight;
+  private int epoch = OPEN_EPOCH;
+
+  /** Counts the lost sessions, whose late responses are ignored. */
+  private int generation;
+
+  private int failures;
+  private long lockNanos;
+  private boolean fetching;
+  private boolean paused;
+  private boolean renewalScheduled;
+  private boolean renewalDue;
+
+  ShareSession(
+      QueueConfig config, ClusterClient cluster, String memberId, int broker, Listener listener) {
+    this.config = config;
+    this.cluster = cluster;
+    this.memberId = memberId;
+    this.broker = broker;
+    this.listener = listener;
+  }
+
+  /** Asks for messages, unless a fetch is in flight. */
+  void fetch(Set<Partition> assigned, int maxRecords) {
+    if (fetching || paused || resting.containsAll(assigned)) {
+      return;
+    }
+    Set<Partition> wanted = without(assigned, resting);
+    ShareFetchRequest request =
+        ShareFetchRequest.builder()
+            .groupId(config.groupId())
+            .memberId(memberId)
+            .shareSessionEpoch(nextEpoch())
+            .maxWaitMs(MAX_WAIT_MS)
+            .minBytes(1)
+            .maxBytes(MAX_BYTES)
+            .maxRecords(maxRecords)
+            .batchSize(maxRecords)
+            .shareAcquireMode(RECORD_LIMIT_MODE)
+            .topics(
+                Partition.byTopic(
+                    wanted, each -> new FetchPartition(each.index(), List.of()), FetchTopic::new))
+            .forgottenTopicsData(
+                Partition.byTopic(
+                    without(inSession, wanted), Partition::index, ForgottenTopic::new))
+            .build();
+    inSession = wanted;
+    fetching = true;
+    exchange(request, response -> fetched((ShareFetchResponse) response));
+  }
+
+  /** Whether the message is still locked for this receiver. If not, the session forgets it. */
+  boolean checkLock(Delivery delivery) {
+    if (locks.isValid(delivery, now())) {
+      return true;
+    }
+    locks.remove(delivery);
+    return false;
+  }
+
+  /** Notes the outcome for the next {@link #flush}. */
+  void acknowledge(Delivery delivery, Outcome outcome) {
+    if (locks.remove(delivery)) {
+      unsent.add(
+          delivery.partition(), delivery.record().offset(), Acknowledgements.typeOf(outcome));
+    }
+  }
+
+  /** Sends renewals or outcomes. They are never mixed, because a group can forbid renewals. */
+  void flush() {
+    if (inFlight != null || paused) {
+      return;
+    }
+    if (renewalDue) {
+      renewalDue = false;
+      Acknowledgements renewals = locks.renewals(now(), config.maxRenewal());
+      if (!renewals.isEmpty()) {
+        sendAcknowledgements(renewals, true);
+        return;
+      }
+    }
+    if (!unsent.isEmpty()) {
+      Acknowledgements outcomes = unsent;
+      unsent = new Acknowledgements();
+      sendAcknowledgements(outcomes, false);
+    }
+  }
+
+  /** The acknowledgements that the broker has not confirmed. */
+  int unconfirmed() {
+    return unsent.size() + (inFlight == null ? 0 : inFlight.size());
+  }
+
+  /** Closes the session, which returns the remaining messages to the queue. */
+  CompletableFuture<?> close() {
+    generation++;
+    return epoch == OPEN_EPOCH
+        ? CompletableFuture.completedFuture(null)
+        : send(
+            new ShareAcknowledgeRequest(config.groupId(), memberId, CLOSE_EPOCH, false, List.of()));
+  }
+
+  private void fetched(ShareFetchResponse response) {
+    requireSuccess(response.errorCode(), response.errorMessage());
+    fetching = false;
+    noteLockDuration(response.acquisitionLockTimeoutMs());
+    for (var topic : response.responses()) {
+      for (var data : topic.partitions()) {
+        Partition partition = new Partition(topic.topicId(), data.partitionIndex());
+        if (data.errorCode() == ErrorCode.NONE.code()) {
+          unpack(partition, data);
+        } else {
+          partitionFailed(partition, failure(data.errorCode(), data.errorMessage()));
+        }
+      }
+    }
+    if (resting.isEmpty()) {
+      failures = 0;
+    }
+    scheduleRenewal();
+  }
+
+  /** A response can have records that were not acquired, and acquired offsets without a record. */
+  private void unpack(Partition partition, ShareFetchResponse.PartitionData data) {
+    Map<Long, Short> counts = new HashMap<>();
+    for (var range : data.acquiredRecords()) {
+      for (long offset = range.firstOffset(); offset <= range.lastOffset(); offset++) {
+        counts.put(offset, range.deliveryCount());
+      }
+    }
+    MemoryRecords records =
+        data.records() instanceof MemoryRecords some ? some : MemoryRecords.EMPTY;
+    byte forTheRest = Acknowledgements.GAP;
+    try {
+      for (RecordBatch batch : records.batches()) {
+        if (!batch.isCrcValid()) {
+          throw new CorruptRecordsException("wrong checksum at offset " + batch.baseOffset());
+        }
+        for (Record record : batch.isControl() ? List.<Record>of() : batch.recordList()) {
+          Short count = counts.remove(record.offset());
+          if (count != null) {
+            Delivery delivery = new Delivery(broker, partition, batch, record, count);
+            locks.add(delivery, now(), lockNanos);
+            listener.delivered(delivery);
+          }
+        }
+      }
+    } catch (CorruptRecordsException corrupt) {
+      LOG.warn(
+          "releasing unreadable messages topic={} partition={} reason={}",
+          config.topic(),
+          partition.index(),
+          corrupt.getMessage());
+      forTheRest = Acknowledgements.RELEASE;
+    }
+    for (long offset : counts.keySet()) {
+      unsent.add(partition, offset, forTheRest);
+    }
+  }
+
+  private void partitionFailed(Partition partition, MillraceException failure) {
+    if (hasMoved(failure.error())) {
+      locks.removeAll(partition);
+      cluster.refresh();
+    } else if (isPermanent(failure)) {
+      listener.fail(failure);
+    }
+    if (resting.add(partition)) {
+      after(cluster.backoffNanos(++failures), () -> resting.remove(partition));
+    }
+  }
+
+  private void sendAcknowledgements(Acknowledgements sent, boolean renews) {
+    inFlight = sent;
+    long sentNanos = now();
+    exchange(
+        new ShareAcknowledgeRequest(
+            config.groupId(), memberId, nextEpoch(), renews, sent.toTopics()),
+        response -> acknowledged((ShareAcknowledgeResponse) response, sent, renews, sentNanos));
+  }
+
+  private void acknowledged(
+      ShareAcknowledgeResponse response, Acknowledgements sent, boolean renews, long sentNanos) {
+    requireSuccess(response.errorCode(), response.errorMessage());
+    inFlight = null;
+    noteLockDuration(response.acquisitionLockTimeoutMs());
+    for (var topic : response.responses()) {
+      for (var data : topic.partitions()) {
+        Partition partition = new Partition(topic.topicId(), data.partitionIndex());
+        ErrorCode error = ErrorCode.forCode(data.errorCode());
+        if (error == ErrorCode.NONE) {
+          if (renews) {
+            locks.renewed(partition, sent.of(partition).keySet(), sentNanos + lockNanos);
+          }
+        } else if (!renews && error.isRetriable() && !hasMoved(error)) {
+          sent.of(partition).forEach((offset, type) -> unsent.add(partition, offset, type));
+          pause();
+        } else {
+          LOG.warn(
+              "{} failed, messages may come again topic={} partition={} error={}",
+              renews ? "renewal" : "acknowledgement",
+              config.topic(),
+              partition.index(),
+              error);
+          if (hasMoved(error)) {
+            partitionFailed(partition, failure(data.errorCode(), data.errorMessage()));
+          }
+        }
+      }
+    }
+  }
+
+  private void noteLockDuration(int millis) {
+    if (millis > 0) {
+      lockNanos = TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+  }
+
+  private void scheduleRenewal() {
+    if (!renewalScheduled && locks.size() > 0) {
+      renewalScheduled = true;
+      after(
+          lockNanos / RENEWALS_PER_LOCK,
+          () -> {
+            renewalScheduled = false;
+            renewalDue = true;
+            scheduleRenewal();
+          });
+    }
+  }
+
+  /** Handles the response in a task of its own, also if the request fails at once. */
+  private void exchange(RequestMessage request, Consumer<ResponseMessage> handler) {
+    int sentIn = generation;
+    send(request)
+        .whenCompleteAsync(
+            (response, failure) -> {
+              if (sentIn != generation) {
+                return;
+              }
+              try {
+                if (failure == null) {
+                  handler.accept(response);
+                } else {
+                  lost(Failures.of(failure));
+                }
+              } catch (MillraceException refused) {
+                lost(refused);
+              } catch (RuntimeException | Error unexpected) {
+                listener.fail(unexpected);
+              }
+              listener.advance();
+            },
+            cluster.loop());
+  }
+
+  private CompletableFuture<ResponseMessage> send(RequestMessage request) {
+    return cluster.send(
+        broker,
+        LinkUse.FETCHES,
+        request,
+        config.client().requestTimeout().plusMillis(MAX_WAIT_MS).toNanos());
+  }
+
+  private void lost(MillraceException failure) {
+    if (locks.size() > 0 || unconfirmed() > 0) {
+      LOG.warn(
+          "share session lost, its messages may come again broker={} reason={}",
+          broker,
+          failure.getMessage());
+    }
+    generation++;
+    epoch = OPEN_EPOCH;
+    inSession = Set.of();
+    locks.clear();
+    unsent = new Acknowledgements();
+    inFlight = null;
+    fetching = false;
+    pause();
+    cluster.refresh();
+    if (isPermanent(failure)) {
+      listener.fail(failure);
+    }
+  }
+
+  private void pause() {
+    if (!paused) {
+      paused = true;
+      after(cluster.backoffNanos(++failures), () -> paused = false);
+    }
+  }
+
+  private void after(long nanos, Runnable change) {
+    cluster
+        .loop()
+        .schedule(
+            () -> {
+              change.run();
+              listener.advance();
+            },
+            nanos);
+  }
+
+  private int nextEpoch() {
+    int current = epoch;
+    epoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
+    return current;
+  }
+
+  private long now() {
+    return cluster.clock().monotonicNanos();
+  }
+
+  private void requireSuccess(short code, @Nullable String message) {
+    if (code != ErrorCode.NONE.code()) {
+      throw failure(code, message);
+    }
+  }
+
+  private MillraceException failure(short code, @Nullable String message) {
+    ErrorCode error = ErrorCode.forCode(code);
+    return new MillraceException(
+        error,
+        "cannot receive from topic '"
+            + config.topic()
+            + "': "
+            + Objects.requireNonNullElse(message, error.message()));
+  }
+
+  private static boolean hasMoved(ErrorCode error) {
+    return switch (error) {
+      case NOT_LEADER_OR_FOLLOWER,
+          FENCED_LEADER_EPOCH,
+          FENCED_STATE_EPOCH,
+          KAFKA_STORAGE_ERROR,
+          UNKNOWN_TOPIC_ID,
+          UNKNOWN_TOPIC_OR_PARTITION ->
+          true;
+      default -> false;
+    };
+  }
+
+  private static boolean isPermanent(MillraceException failure) {
+    return !failure.isRetriable() && failure.error() != ErrorCode.UNKNOWN_SERVER_ERROR;
+  }
+
+  private static Set<Partition> without(Set<Partition> all, Set<Partition> some) {
+    Set<Partition> rest = new HashSet<>(all);
+    rest.removeAll(some);
+    return rest;
+  }
+}

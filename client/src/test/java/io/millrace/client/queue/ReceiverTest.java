@@ -1,0 +1,257 @@
+package io.millrace.client.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.client.Outcome;
+import io.millrace.client.Queue;
+import io.millrace.client.simulated.ScriptedLinks;
+import io.millrace.client.simulated.SimulatedClient;
+import io.millrace.concurrent.ManualLoop;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.FindCoordinatorResponse;
+import io.millrace.protocol.message.MetadataResponse;
+import io.millrace.protocol.message.MetadataResponse.MetadataResponseBroker;
+import io.millrace.protocol.message.MetadataResponse.MetadataResponsePartition;
+import io.millrace.protocol.message.MetadataResponse.MetadataResponseTopic;
+import io.millrace.protocol.message.RequestMessage;
+import io.millrace.protocol.message.ResponseMessage;
+import io.millrace.protocol.message.ShareAcknowledgeRequest;
+import io.millrace.protocol.message.ShareAcknowledgeResponse;
+import io.millrace.protocol.message.ShareFetchRequest;
+import io.millrace.protocol.message.ShareFetchResponse;
+import io.millrace.protocol.message.ShareGroupHeartbeatRequest;
+import io.millrace.protocol.message.ShareGroupHeartbeatResponse;
+import io.millrace.protocol.record.RecordBatchBuilder;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A receiver with two handlers, against scripted brokers in simulated time. */
+class ReceiverTest {
+
+  private static final Uuid TOPIC = new Uuid(7, 7);
+  private static final int LOCK_MS = 3_000;
+
+  private final ManualLoop loop = new ManualLoop();
+  private final ScriptedLinks links = new ScriptedLinks(loop, this::handle);
+  private final ArrayDeque<Runnable> runningHandlers = new ArrayDeque<>();
+  private final List<Long> handled = new ArrayList<>();
+  private final List<Long> accepted = new ArrayList<>();
+  private final List<Long> renewed = new ArrayList<>();
+  private final List<String> events = new ArrayList<>();
+  private final Receiver receiver =
+      new Receiver(
+          Queue.builder("jobs")
+              .bootstrapServers("localhost:1")
+              .concurrency(2)
+              .prefetch(1)
+              .maxRenewal(Duration.ofSeconds(20))
+              .config(),
+          SimulatedClient.cluster(loop, loop, links, "localhost:1"),
+          "member",
+          runningHandlers::add,
+          delivery -> {
+            handled.add(delivery.record().offset());
+            return Outcome.ACCEPT;
+          });
+  private int leader = 1;
+  private long nextOffset;
+  private ErrorCode acknowledgeError = ErrorCode.NONE;
+  private ErrorCode nextHeartbeatError = ErrorCode.NONE;
+
+  @BeforeEach
+  void start() {
+    loop.run(receiver::start);
+    loop.advanceMillis(200);
+  }
+
+  @Test
+  void busyHandlers_stopTheFetching() {
+    loop.advanceMillis(10_000);
+    assertThat(runningHandlers).hasSize(2);
+    assertThat(nextOffset).isEqualTo(3);
+
+    finishHandlers();
+
+    assertThat(accepted).containsExactly(0L, 1L);
+    assertThat(nextOffset).isEqualTo(5);
+  }
+
+  @Test
+  void locks_areRenewedInTimeButNotForever() {
+    for (int i = 0; i < 12; i++) {
+      loop.advanceMillis(LOCK_MS / 2);
+      assertThat(renewed).contains(0L, 1L, 2L);
+      renewed.clear();
+    }
+    loop.advanceMillis(LOCK_MS);
+    renewed.clear();
+    loop.advanceMillis(LOCK_MS);
+    assertThat(renewed).isEmpty();
+  }
+
+  @Test
+  void messageWhoseLockExpired_isNotHandled() {
+    acknowledgeError = ErrorCode.INVALID_RECORD_STATE;
+    loop.advanceMillis(LOCK_MS);
+
+    finishHandlers();
+    finishHandlers();
+
+    assertThat(handled).containsExactly(0L, 1L, 3L, 4L);
+  }
+
+  @Test
+  void afterAFailover_onlyTheNewLeadersMessagesCount() {
+    links.down(1);
+    leader = 2;
+    loop.advanceMillis(LOCK_MS / 2);
+
+    finishHandlers();
+    finishHandlers();
+
+    assertThat(handled).containsExactly(0L, 1L, 3L, 4L);
+    assertThat(accepted).containsExactly(3L, 4L);
+  }
+
+  @Test
+  void stop_waitsForHandlersAndRepeatsTheirAcknowledgements() {
+    acknowledgeError = ErrorCode.COORDINATOR_NOT_AVAILABLE;
+    loop.run(receiver::stop);
+    finishHandlers();
+    assertThat(receiver.ended()).isNotDone();
+
+    acknowledgeError = ErrorCode.NONE;
+    loop.advanceMillis(2_000);
+
+    assertThat(accepted).containsExactly(0L, 1L);
+    assertThat(runningHandlers).isEmpty();
+    assertThat(events).containsExactly("join", "close", "leave");
+    assertThat(receiver.ended()).isCompleted();
+  }
+
+  @Test
+  void removedMember_joinsAgain() {
+    nextHeartbeatError = ErrorCode.UNKNOWN_MEMBER_ID;
+    loop.advanceMillis(2_000);
+
+    assertThat(events).containsExactly("join", "join");
+  }
+
+  @Test
+  void permanentError_endsTheReceiver() {
+    nextHeartbeatError = ErrorCode.GROUP_AUTHORIZATION_FAILED;
+    loop.advanceMillis(2_000);
+    finishHandlers();
+
+    assertThat(receiver.ended()).isCompletedExceptionally();
+  }
+
+  private void finishHandlers() {
+    while (!runningHandlers.isEmpty()) {
+      runningHandlers.remove().run();
+    }
+    loop.advanceMillis(500);
+  }
+
+  private CompletableFuture<ResponseMessage> handle(
+      int port, RequestMessage request, short version) {
+    return CompletableFuture.completedFuture(
+        switch (request.apiKey()) {
+          case SHARE_FETCH -> fetch((ShareFetchRequest) request);
+          case SHARE_ACKNOWLEDGE -> acknowledge((ShareAcknowledgeRequest) request);
+          case SHARE_GROUP_HEARTBEAT -> heartbeat((ShareGroupHeartbeatRequest) request);
+          case FIND_COORDINATOR ->
+              FindCoordinatorResponse.builder()
+                  .coordinators(
+                      List.of(
+                          FindCoordinatorResponse.Coordinator.builder()
+                              .nodeId(leader)
+                              .host("localhost")
+                              .port(leader)
+                              .build()))
+                  .build();
+          default -> metadata();
+        });
+  }
+
+  private ResponseMessage metadata() {
+    var partition =
+        MetadataResponsePartition.builder().leaderId(leader).leaderEpoch(leader).build();
+    return MetadataResponse.builder()
+        .brokers(
+            Stream.of(1, 2)
+                .map(id -> new MetadataResponseBroker(id, "localhost", id, null))
+                .toList())
+        .topics(
+            List.of(
+                MetadataResponseTopic.builder()
+                    .name("jobs")
+                    .topicId(TOPIC)
+                    .partitions(List.of(partition))
+                    .build()))
+        .build();
+  }
+
+  private ResponseMessage heartbeat(ShareGroupHeartbeatRequest request) {
+    if (request.memberEpoch() <= 0) {
+      events.add(request.memberEpoch() == 0 ? "join" : "leave");
+    }
+    short error = nextHeartbeatError.code();
+    nextHeartbeatError = ErrorCode.NONE;
+    var partitions = new ShareGroupHeartbeatResponse.TopicPartitions(TOPIC, List.of(0));
+    return ShareGroupHeartbeatResponse.builder()
+        .errorCode(error)
+        .memberEpoch(1)
+        .heartbeatIntervalMs(1_000)
+        .assignment(new ShareGroupHeartbeatResponse.Assignment(List.of(partitions)))
+        .build();
+  }
+
+  /** The batch has one record more than is acquired, as with Kafka. */
+  private ResponseMessage fetch(ShareFetchRequest request) {
+    long first = nextOffset;
+    nextOffset += request.maxRecords();
+    RecordBatchBuilder batch = new RecordBatchBuilder(1024).baseOffset(first);
+    for (long offset = first; offset <= nextOffset; offset++) {
+      batch.append(0, null, new byte[1]);
+    }
+    var data =
+        ShareFetchResponse.PartitionData.builder()
+            .records(batch.build())
+            .acquiredRecords(
+                List.of(new ShareFetchResponse.AcquiredRecords(first, nextOffset - 1, (short) 1)))
+            .build();
+    return ShareFetchResponse.builder()
+        .acquisitionLockTimeoutMs(LOCK_MS)
+        .responses(
+            List.of(new ShareFetchResponse.ShareFetchableTopicResponse(TOPIC, List.of(data))))
+        .build();
+  }
+
+  private ResponseMessage acknowledge(ShareAcknowledgeRequest request) {
+    if (request.shareSessionEpoch() == -1) {
+      events.add("close");
+    } else if (acknowledgeError == ErrorCode.NONE) {
+      for (var range : request.topics().get(0).partitions().get(0).acknowledgementBatches()) {
+        List<Long> offsets =
+            range.acknowledgeTypes().contains(Acknowledgements.ACCEPT) ? accepted : renewed;
+        LongStream.rangeClosed(range.firstOffset(), range.lastOffset()).forEach(offsets::add);
+      }
+    }
+    var data =
+        ShareAcknowledgeResponse.PartitionData.builder().errorCode(acknowledgeError.code()).build();
+    return ShareAcknowledgeResponse.builder()
+        .responses(
+            List.of(
+                new ShareAcknowledgeResponse.ShareAcknowledgeTopicResponse(TOPIC, List.of(data))))
+        .build();
+  }
+}

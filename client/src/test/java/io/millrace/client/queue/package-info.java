@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.client.queue;
+
+import org.jspecify.annotations.NullMarked;
