@@ -1,6 +1,7 @@
 package io.millrace.tools.cli;
 
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
@@ -74,6 +75,29 @@ public final class TimeArgument {
           null);
     }
     return millis(age);
+  }
+
+  /**
+   * Parses a duration: {@code 15m}, or {@code PT15M} as in ISO 8601.
+   *
+   * @throws CommandFailure naming the flag, if the text is neither
+   */
+  public static long durationMillis(String flag, String text) {
+    try {
+      Duration duration =
+          text.startsWith("P") || text.startsWith("p")
+              ? Duration.parse(text)
+              : Duration.ofMillis(ageMillis(flag, text));
+      if (!duration.isNegative()) {
+        return duration.toMillis();
+      }
+    } catch (DateTimeException | ArithmeticException notADuration) {
+      // reported below
+    }
+    throw new CommandFailure(
+        ExitCode.USAGE,
+        flag + " is '" + text + "', expected a duration such as PT2H, P7D, 15m or 2h",
+        null);
   }
 
   private static long millis(Matcher age) {

@@ -14,8 +14,6 @@ import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -129,25 +127,9 @@ final class ResetTargetOptions {
     if (toDatetime != null) {
       return TimeArgument.parseIn(ZoneOffset.UTC, "--to-datetime", toDatetime);
     }
-    return byDuration == null ? null : nowMillis.getAsLong() - durationMillis(byDuration);
-  }
-
-  private static long durationMillis(String text) {
-    try {
-      Duration duration =
-          text.startsWith("P") || text.startsWith("p")
-              ? Duration.parse(text)
-              : Duration.ofMillis(TimeArgument.ageMillis("--by-duration", text));
-      if (!duration.isNegative()) {
-        return duration.toMillis();
-      }
-    } catch (DateTimeException | ArithmeticException notADuration) {
-      // reported below
-    }
-    throw new CommandFailure(
-        ExitCode.USAGE,
-        "--by-duration is '" + text + "', expected a duration such as PT2H, P7D, 15m or 2h",
-        null);
+    return byDuration == null
+        ? null
+        : nowMillis.getAsLong() - TimeArgument.durationMillis("--by-duration", byDuration);
   }
 
   /** The rule for these partitions. Looks up offsets in the cluster for a point in time. */

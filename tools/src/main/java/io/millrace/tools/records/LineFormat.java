@@ -12,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How {@code consume} prints a record on a line, and the options that change it. */
-final class LineFormat {
+/** How a command prints a record on a line, and the options that change it. */
+public final class LineFormat {
 
   @Option(names = "--print-key", description = "Print the key before the value.")
   private boolean printKey;
@@ -51,7 +51,7 @@ final class LineFormat {
    *
    * @throws CommandFailure if one is unknown
    */
-  void applyKafkaProperties() {
+  public void applyKafkaProperties() {
     kafkaProperties.forEach(
         (key, value) -> {
           boolean on = Boolean.parseBoolean(value);
@@ -74,7 +74,7 @@ final class LineFormat {
   }
 
   /** Writes a record and a line end. Keys and values are written as they are. */
-  void write(ConsumerRecord<byte[], byte[]> record, boolean asJson, OutputStream out)
+  public void write(ConsumerRecord<byte[], byte[]> record, boolean asJson, OutputStream out)
       throws IOException {
     if (asJson) {
       write(Json.line(RecordText.toJson(record)), out);

@@ -36,7 +36,7 @@ public final class RecordText {
   private RecordText() {}
 
   /** The record as a JSON object. */
-  static Map<String, Object> toJson(ConsumerRecord<byte[], byte[]> record) {
+  public static Map<String, Object> toJson(ConsumerRecord<byte[], byte[]> record) {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("topic", record.topic());
     json.put("partition", record.partition());
