@@ -2,6 +2,7 @@ package io.millrace.server.coordinator.group;
 
 import io.millrace.log.ProducerState;
 import io.millrace.log.TransactionMarker;
+import io.millrace.metadata.image.TopicImage;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ConsumerGroupDescribeRequest;
@@ -29,6 +30,9 @@ import io.millrace.protocol.message.OffsetDeleteResponse;
 import io.millrace.protocol.message.OffsetFetchRequest;
 import io.millrace.protocol.message.OffsetFetchResponse;
 import io.millrace.protocol.message.OffsetFetchResponse.OffsetFetchResponseGroup;
+import io.millrace.protocol.message.ShareGroupDescribeResponse;
+import io.millrace.protocol.message.ShareGroupHeartbeatRequest;
+import io.millrace.protocol.message.ShareGroupHeartbeatResponse;
 import io.millrace.protocol.message.StreamsGroupDescribeRequest;
 import io.millrace.protocol.message.StreamsGroupDescribeResponse;
 import io.millrace.protocol.message.StreamsGroupHeartbeatRequest;
@@ -48,15 +52,19 @@ import io.millrace.server.coordinator.group.classic.ClassicResponses;
 import io.millrace.server.coordinator.group.consumer.ConsumerResponses;
 import io.millrace.server.coordinator.group.membership.GroupClient;
 import io.millrace.server.coordinator.group.membership.HeartbeatRelease;
+import io.millrace.server.coordinator.group.membership.MemberChecks.Refusal;
 import io.millrace.server.coordinator.group.membership.RequestBounds;
 import io.millrace.server.coordinator.group.membership.StreamsHeartbeat;
 import io.millrace.server.coordinator.group.offsets.CommittedOffsets;
 import io.millrace.server.coordinator.group.offsets.OffsetFetchForms;
 import io.millrace.server.coordinator.group.record.GroupRecord;
+import io.millrace.server.coordinator.group.share.OffsetsChange;
+import io.millrace.server.coordinator.group.share.ShareResponses;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
@@ -197,6 +205,68 @@ public final class GroupCoordinator {
             StreamsGroupTopologyDescriptionUpdateResponse.builder()
                 .errorCode(error.code())
                 .build());
+  }
+
+  // ---- share groups
+
+  public CompletableFuture<ShareGroupHeartbeatResponse> shareGroupHeartbeat(
+      GroupClient client, ShareGroupHeartbeatRequest request) {
+    return submit(
+        request.groupId(),
+        (shard, turn, answer) -> {
+          ShareGroupHeartbeatResponse response = shard.share().heartbeat(turn, client, request);
+          if (turn.isReadOnly()
+              && response.errorCode() == ErrorCode.NONE.code()
+              && response.assignment() == null) {
+            turn.answerAtOnce(answer, response);
+          } else {
+            turn.answer(answer, response);
+          }
+        },
+        error -> ShareResponses.failed(error, "The coordinator is not ready: " + error));
+  }
+
+  public CompletableFuture<List<ShareGroupDescribeResponse.DescribedGroup>> describeShareGroups(
+      List<String> groupIds) {
+    return lookAtEach(
+        groupIds,
+        (shard, turn, group) -> shard.share().describe(turn.image(), group),
+        (group, error) ->
+            ShareGroupDescribeResponse.DescribedGroup.builder()
+                .groupId(group)
+                .errorCode(error.code())
+                .build());
+  }
+
+  /** The topics in which a group may have share partitions; none if there is an error. */
+  public record ShareTopics(ErrorCode error, List<TopicImage> topics) {}
+
+  /** A group that does not exist has no topics. */
+  public CompletableFuture<ShareTopics> shareTopics(String groupId) {
+    return submit(
+        groupId,
+        (shard, turn, answer) ->
+            turn.answerAtOnce(
+                answer,
+                new ShareTopics(ErrorCode.NONE, shard.share().topics(turn.image(), groupId))),
+        error -> new ShareTopics(error, List.of()));
+  }
+
+  /** Adds topics to a share group, which is created if necessary. Empty on success. */
+  public CompletableFuture<Optional<Refusal>> addShareTopics(
+      String groupId, List<TopicImage> topics) {
+    return ask(
+        groupId,
+        (shard, turn) -> Optional.ofNullable(shard.share().addTopics(turn, groupId, topics)),
+        error -> Optional.of(new Refusal(error, error.message())));
+  }
+
+  /** Changes the share partitions of a group without members. */
+  public <T> CompletableFuture<T> changeShareOffsets(String groupId, OffsetsChange<T> change) {
+    return submit(
+        groupId,
+        (shard, turn, answer) -> shard.share().change(turn, groupId, change, answer),
+        error -> change.refused(new Refusal(error, error.message())));
   }
 
   // ---- offsets

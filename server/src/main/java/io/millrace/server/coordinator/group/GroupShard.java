@@ -42,6 +42,7 @@ import io.millrace.server.coordinator.group.membership.StreamsHeartbeat;
 import io.millrace.server.coordinator.group.offsets.CommittedOffsets;
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import io.millrace.server.coordinator.group.record.GroupType;
+import io.millrace.server.coordinator.group.share.ShareGroups;
 import io.millrace.server.coordinator.group.streams.StreamsGroups;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,6 +69,7 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
   private final DelayedCommits delayed;
   private final ConsumerGroups consumer;
   private final StreamsGroups streams;
+  private final ShareRequests share;
   private final GroupMigration migration;
   private final GroupAdministration administration;
   private final SplittableRandom random;
@@ -91,7 +93,9 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
     ClassicGroups classic = new ClassicGroups(config, presence, random.split());
     this.consumer = new ConsumerGroups(config, presence, random.split());
     this.streams = new StreamsGroups(config, presence);
-    this.groups = new GroupTable(offsets, classic, consumer, streams);
+    ShareGroups shareGroups = new ShareGroups(config, presence);
+    this.groups = new GroupTable(offsets, classic, consumer, streams, shareGroups);
+    this.share = new ShareRequests(groups, shareGroups);
     this.memberOffsets = new MemberOffsets(groups, offsets, presence, delayed);
     this.transactional = new TransactionalOffsets(groups, offsets, newestConnection);
     this.migration = new GroupMigration(config, classic);
@@ -100,6 +104,10 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
 
   public GroupAdministration administration() {
     return administration;
+  }
+
+  ShareRequests share() {
+    return share;
   }
 
   // ---- state
@@ -144,6 +152,7 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
   /** The controller has deleted the topics. */
   public void onTopicsDeleted(CoordinatorTurn<GroupRecord> turn, Set<Uuid> topics) {
     offsets.onTopicsDeleted(turn, topics);
+    share.onTopicsDeleted(turn, topics);
   }
 
   /** The connection is closed, or broken. */
@@ -163,11 +172,15 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
   }
 
   /**
-   * The group that a new member joins. A group without members takes the type of its first member.
+   * The group that a new member joins. A group without members takes the type of its first member,
+   * unless it is a share group.
    */
   private Group groupToJoin(CoordinatorTurn<GroupRecord> turn, GroupType type, String id) {
     Group group = groups.get(id);
-    if (group != null && group.type() != type && group.isEmpty()) {
+    if (group != null
+        && group.type() != type
+        && group.type() != GroupType.SHARE
+        && group.isEmpty()) {
       group.delete(turn);
       group = null;
     }

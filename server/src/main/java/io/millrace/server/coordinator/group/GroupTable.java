@@ -11,6 +11,7 @@ import io.millrace.server.coordinator.group.record.GroupRecord.PendingRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.SeenRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.StateRecord;
 import io.millrace.server.coordinator.group.record.GroupType;
+import io.millrace.server.coordinator.group.share.ShareGroups;
 import io.millrace.server.coordinator.group.streams.StreamsGroups;
 import java.util.Collection;
 import java.util.List;
@@ -26,17 +27,20 @@ final class GroupTable {
   private final ClassicGroups classic;
   private final ConsumerGroups consumer;
   private final StreamsGroups streams;
+  private final ShareGroups share;
   private boolean loading = true;
 
   GroupTable(
       CommittedOffsets offsets,
       ClassicGroups classic,
       ConsumerGroups consumer,
-      StreamsGroups streams) {
+      StreamsGroups streams,
+      ShareGroups share) {
     this.offsets = offsets;
     this.classic = classic;
     this.consumer = consumer;
     this.streams = streams;
+    this.share = share;
   }
 
   @Nullable Group get(String id) {
@@ -62,6 +66,7 @@ final class GroupTable {
           case CLASSIC -> classic.create(id);
           case CONSUMER -> consumer.create(id);
           case STREAMS -> streams.create(id);
+          case SHARE -> share.create(id);
         };
     put(group);
     return group;

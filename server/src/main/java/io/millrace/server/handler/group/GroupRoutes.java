@@ -14,6 +14,9 @@ import io.millrace.protocol.message.OffsetCommitRequest;
 import io.millrace.protocol.message.OffsetDeleteRequest;
 import io.millrace.protocol.message.OffsetFetchRequest;
 import io.millrace.protocol.message.ResponseMessage;
+import io.millrace.protocol.message.ShareGroupDescribeRequest;
+import io.millrace.protocol.message.ShareGroupDescribeResponse;
+import io.millrace.protocol.message.ShareGroupHeartbeatRequest;
 import io.millrace.protocol.message.StreamsGroupDescribeRequest;
 import io.millrace.protocol.message.StreamsGroupHeartbeatRequest;
 import io.millrace.protocol.message.StreamsGroupHeartbeatRequest.TopicInfo;
@@ -72,6 +75,18 @@ public final class GroupRoutes {
             ApiKey.STREAMS_GROUP_HEARTBEAT,
             StreamsGroupHeartbeatRequest.class,
             new StreamsGroupHeartbeatHandler(groups, topics, image)),
+        Route.of(
+            ApiKey.SHARE_GROUP_HEARTBEAT,
+            ShareGroupHeartbeatRequest.class,
+            new ShareGroupHeartbeatHandler(groups, image)),
+        Route.of(
+            ApiKey.SHARE_GROUP_DESCRIBE,
+            ShareGroupDescribeRequest.class,
+            (context, request) ->
+                reply(
+                    groups
+                        .describeShareGroups(request.groupIds().stream().distinct().toList())
+                        .thenApply(found -> new ShareGroupDescribeResponse(0, found)))),
         Route.of(
             ApiKey.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
             StreamsGroupTopologyDescriptionUpdateRequest.class,

@@ -127,7 +127,10 @@ public interface Group {
             + id()
             + " is a "
             + type().wireName()
-            + " group, not a streams group. To change its protocol, stop all its members first.");
+            + " group, not a streams group."
+            + (type() == GroupType.SHARE
+                ? ""
+                : " To change its protocol, stop all its members first."));
   }
 
   default StreamsGroupTopologyDescriptionUpdateResponse describeTopology(

@@ -79,7 +79,12 @@ public final class RequestBounds {
     if (!isText(request.subscribedTopicRegex())) {
       return "SubscribedTopicRegex is longer than " + MAX_TEXT_CHARS + " characters.";
     }
-    List<String> topics = request.subscribedTopicNames();
+    return problemOfSubscription(request.subscribedTopicNames(), maxRecordBytes);
+  }
+
+  /** Describes a list of subscribed topics that is too large, or null. */
+  public static @Nullable String problemOfSubscription(
+      @Nullable List<String> topics, int maxRecordBytes) {
     if (topics != null) {
       long bytes = 0;
       for (String topic : topics) {

@@ -13,7 +13,7 @@ public sealed interface GroupRecord {
 
   /** A record of a group itself, not of its offsets. */
   sealed interface StateRecord extends GroupRecord
-      permits ClassicGroupRecord, ConsumerGroupRecord, StreamsGroupRecord {
+      permits ClassicGroupRecord, ConsumerGroupRecord, StreamsGroupRecord, ShareGroupRecord {
     GroupType type();
 
     /** Null when the record is a deletion. */

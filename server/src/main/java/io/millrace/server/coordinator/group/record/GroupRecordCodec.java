@@ -111,6 +111,8 @@ public final class GroupRecordCodec implements RecordCodec<GroupRecord> {
           regex.value() == null ? null : regexValue(regex.value()));
     } else if (record instanceof StreamsGroupRecord streams) {
       return StreamsRecordCodec.encode(streams);
+    } else if (record instanceof ShareGroupRecord share) {
+      return ShareRecordCodec.encode(share);
     }
     throw new IllegalArgumentException("record " + record.getClass());
   }
@@ -227,7 +229,7 @@ public final class GroupRecordCodec implements RecordCodec<GroupRecord> {
         .putVarint(0);
   }
 
-  private static RecordBytes partitions(RecordBytes out, PartitionSet set) {
+  static RecordBytes partitions(RecordBytes out, PartitionSet set) {
     return out.putCompactList(
         new ArrayList<>(set.byTopic().entrySet()),
         (to, topic) ->
@@ -277,7 +279,8 @@ public final class GroupRecordCodec implements RecordCodec<GroupRecord> {
         return new RegexRecord(
             key.readString(false), key.readString(false), in == null ? null : readRegex(in));
       default:
-        return StreamsRecordCodec.decode(type, key, in);
+        GroupRecord share = ShareRecordCodec.decode(type, key, in);
+        return share != null ? share : StreamsRecordCodec.decode(type, key, in);
     }
   }
 
@@ -414,7 +417,7 @@ public final class GroupRecordCodec implements RecordCodec<GroupRecord> {
         in.readList(true, from -> from.readString(true)), in.readLong(), in.readLong());
   }
 
-  private static PartitionSet readPartitions(RecordBytes in) {
+  static PartitionSet readPartitions(RecordBytes in) {
     TreeMap<Uuid, SortedSet<Integer>> topics = new TreeMap<>();
     in.readList(
         true,

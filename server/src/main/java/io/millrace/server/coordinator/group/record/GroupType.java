@@ -9,7 +9,9 @@ public enum GroupType {
   CONSUMER("consumer"),
 
   /** The coordinator assigns the tasks of a Kafka Streams program (KIP-1071). */
-  STREAMS("streams");
+  STREAMS("streams"),
+  /** The members share partitions, and acknowledge each record (KIP-932). */
+  SHARE("share");
 
   private final String wireName;
 

@@ -4,10 +4,6 @@ import io.millrace.concurrent.ConfinedTo;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
-import io.millrace.protocol.message.HeartbeatRequest;
-import io.millrace.protocol.message.HeartbeatResponse;
-import io.millrace.protocol.message.JoinGroupRequest;
-import io.millrace.protocol.message.JoinGroupResponse;
 import io.millrace.protocol.message.LeaveGroupRequest.MemberIdentity;
 import io.millrace.protocol.message.OffsetCommitRequest;
 import io.millrace.protocol.message.OffsetCommitRequest.OffsetCommitRequestTopic;
@@ -17,12 +13,8 @@ import io.millrace.protocol.message.StreamsGroupHeartbeatRequest.Subtopology;
 import io.millrace.protocol.message.StreamsGroupHeartbeatRequest.Topology;
 import io.millrace.protocol.message.StreamsGroupTopologyDescriptionUpdateRequest;
 import io.millrace.protocol.message.StreamsGroupTopologyDescriptionUpdateResponse;
-import io.millrace.protocol.message.SyncGroupRequest;
-import io.millrace.protocol.message.SyncGroupResponse;
-import io.millrace.server.coordinator.Answer;
 import io.millrace.server.coordinator.CoordinatorTurn;
-import io.millrace.server.coordinator.group.classic.ClassicResponses;
-import io.millrace.server.coordinator.group.membership.Group;
+import io.millrace.server.coordinator.group.classic.WithoutClassicMembers;
 import io.millrace.server.coordinator.group.membership.GroupClient;
 import io.millrace.server.coordinator.group.membership.GroupTimer;
 import io.millrace.server.coordinator.group.membership.MemberChecks;
@@ -55,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * replayed; {@link StreamsGroups} writes them. The epochs are those of a consumer group.
  */
 @ConfinedTo("the shard's loop")
-final class StreamsGroup implements Group, MemberChecks.Members {
+final class StreamsGroup implements WithoutClassicMembers, MemberChecks.Members {
   private static final short FIRST_WITH_MEMBER_EPOCH = 9;
 
   private final String id;
@@ -389,35 +381,6 @@ final class StreamsGroup implements Group, MemberChecks.Members {
   public StreamsGroupTopologyDescriptionUpdateResponse describeTopology(
       StreamsGroupTopologyDescriptionUpdateRequest request) {
     return rules.describeTopology(this, request);
-  }
-
-  @Override
-  public void join(
-      CoordinatorTurn<GroupRecord> turn,
-      GroupClient client,
-      JoinGroupRequest request,
-      Answer<JoinGroupResponse> answer) {
-    turn.answer(
-        answer,
-        ClassicResponses.joinError(request.memberId(), ErrorCode.INCONSISTENT_GROUP_PROTOCOL));
-  }
-
-  @Override
-  public void sync(
-      CoordinatorTurn<GroupRecord> turn,
-      GroupClient client,
-      SyncGroupRequest request,
-      Answer<SyncGroupResponse> answer) {
-    turn.answer(answer, ClassicResponses.syncError(ErrorCode.UNKNOWN_MEMBER_ID));
-  }
-
-  @Override
-  public void heartbeat(
-      CoordinatorTurn<GroupRecord> turn,
-      GroupClient client,
-      HeartbeatRequest request,
-      Answer<HeartbeatResponse> answer) {
-    ClassicResponses.answerHeartbeat(turn, answer, ErrorCode.UNKNOWN_MEMBER_ID);
   }
 
   @Override

@@ -1,0 +1,285 @@
+package io.millrace.server.coordinator.group.share;
+
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.LeaveGroupRequest.MemberIdentity;
+import io.millrace.protocol.message.OffsetCommitRequest;
+import io.millrace.server.coordinator.CoordinatorTurn;
+import io.millrace.server.coordinator.group.classic.WithoutClassicMembers;
+import io.millrace.server.coordinator.group.membership.GroupTimer;
+import io.millrace.server.coordinator.group.membership.MemberChecks;
+import io.millrace.server.coordinator.group.membership.MemberChecks.Refusal;
+import io.millrace.server.coordinator.group.membership.RecentChanges;
+import io.millrace.server.coordinator.group.record.GroupRecord;
+import io.millrace.server.coordinator.group.record.GroupType;
+import io.millrace.server.coordinator.group.record.ShareGroupRecord.ShareCurrentRecord;
+import io.millrace.server.coordinator.group.record.ShareGroupRecord.ShareCurrentValue;
+import io.millrace.server.coordinator.group.record.ShareGroupRecord.ShareEpochRecord;
+import io.millrace.server.coordinator.group.record.ShareGroupRecord.ShareMemberRecord;
+import io.millrace.server.coordinator.group.record.ShareGroupRecord.ShareMemberValue;
+import io.millrace.server.coordinator.group.record.ShareGroupRecord.ShareTopicsRecord;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a share group (KIP-932). {@link ShareGroups} handles its members.
+ *
+ * <p>Members own no partitions, so nothing is revoked: a member gets its whole new assignment with
+ * its next heartbeat. A topic is stored in the group before it is assigned, so that administrators
+ * can find and delete the group's share partitions.
+ */
+@ConfinedTo("the shard's loop")
+public final class ShareGroup implements WithoutClassicMembers, MemberChecks.Members {
+  /** This many topics fit into one record, even with the longest names. */
+  static final int MAX_TOPICS = 3_000;
+
+  private final String id;
+  private final ShareGroups rules;
+  private int epoch;
+  private final SortedMap<String, ShareMemberValue> members = new TreeMap<>();
+  private final Map<String, ShareCurrentValue> current = new HashMap<>();
+  private SortedMap<String, Uuid> topics = new TreeMap<>();
+
+  // Not in the log.
+  private final RecentChanges changes = new RecentChanges();
+  private ShareTarget target = ShareTarget.NONE;
+  private boolean closed;
+
+  ShareGroup(String id, ShareGroups rules) {
+    this.id = id;
+    this.rules = rules;
+  }
+
+  // ---- records
+
+  @Override
+  public boolean hasRecords() {
+    return epoch > 0;
+  }
+
+  @Override
+  public boolean replay(GroupRecord record, boolean loading) {
+    if (record instanceof ShareEpochRecord group) {
+      if (group.value() == null) {
+        return false;
+      }
+      epoch = group.value();
+    } else if (record instanceof ShareMemberRecord member) {
+      members.compute(member.memberId(), (key, before) -> member.value());
+    } else if (record instanceof ShareCurrentRecord member) {
+      current.compute(member.memberId(), (key, before) -> member.value());
+    } else if (record instanceof ShareTopicsRecord stored) {
+      topics = stored.value() == null ? new TreeMap<>() : stored.value();
+    }
+    return true;
+  }
+
+  @Override
+  public void delete(CoordinatorTurn<GroupRecord> turn) {
+    turn.append(new ShareTopicsRecord(id, null));
+    turn.append(new ShareEpochRecord(id, null));
+  }
+
+  /** Advances the group epoch. */
+  public void nextEpoch(CoordinatorTurn<GroupRecord> turn) {
+    turn.append(new ShareEpochRecord(id, epoch + 1));
+    changes.onEpochChange(turn.nowMillis());
+  }
+
+  // ---- topics
+
+  /** The existing topics in which the group may have share partitions, sorted by name. */
+  public List<TopicImage> topics(MetadataImage image) {
+    return topics.values().stream().map(image.topics()::topic).filter(Objects::nonNull).toList();
+  }
+
+  /** Null if the group can read these topics in addition to its own. */
+  public @Nullable Refusal checkRoomFor(Collection<String> names, MetadataImage image) {
+    Set<String> all = subscribedTopics(image);
+    all.addAll(topics.keySet());
+    all.addAll(names);
+    return all.size() <= MAX_TOPICS
+        ? null
+        : new Refusal(
+            ErrorCode.INVALID_REQUEST,
+            "The group would have " + all.size() + " topics, the limit is " + MAX_TOPICS + ".");
+  }
+
+  /** Stores topics, and the group itself if it is new. */
+  public void addTopics(CoordinatorTurn<GroupRecord> turn, Collection<TopicImage> added) {
+    if (!hasRecords()) {
+      nextEpoch(turn);
+    }
+    SortedMap<String, Uuid> next = new TreeMap<>(topics);
+    added.forEach(topic -> next.put(topic.name(), topic.id()));
+    store(turn, next);
+  }
+
+  /** Forgets topics in which the group has no share partitions any more. */
+  public void removeTopics(CoordinatorTurn<GroupRecord> turn, Set<Uuid> removed) {
+    SortedMap<String, Uuid> next = new TreeMap<>(topics);
+    next.values().removeAll(removed);
+    store(turn, next);
+  }
+
+  private void store(CoordinatorTurn<GroupRecord> turn, SortedMap<String, Uuid> next) {
+    if (!next.equals(topics)) {
+      turn.append(new ShareTopicsRecord(id, next));
+    }
+  }
+
+  @Override
+  public Set<String> subscribedTopics(MetadataImage image) {
+    Set<String> all = new TreeSet<>();
+    members.values().forEach(member -> all.addAll(member.topics()));
+    return all;
+  }
+
+  // ---- state
+
+  /** Whether an administrator is changing the share partitions. Nobody can join meanwhile. */
+  public boolean isClosed() {
+    return closed;
+  }
+
+  public void setClosed(boolean closed) {
+    this.closed = closed;
+  }
+
+  SortedMap<String, ShareMemberValue> members() {
+    return members;
+  }
+
+  ShareCurrentValue current(String memberId) {
+    return current.getOrDefault(memberId, ShareCurrentValue.NEW);
+  }
+
+  ShareTarget target() {
+    return target;
+  }
+
+  void setTarget(ShareTarget target) {
+    this.target = target;
+  }
+
+  RecentChanges changes() {
+    return changes;
+  }
+
+  int epoch() {
+    return epoch;
+  }
+
+  @Override
+  public int epoch(String memberId) {
+    return current(memberId).epoch();
+  }
+
+  @Override
+  public int previousEpoch(String memberId) {
+    return current(memberId).previousEpoch();
+  }
+
+  @Override
+  public String id() {
+    return id;
+  }
+
+  @Override
+  public int size() {
+    return members.size();
+  }
+
+  @Override
+  public boolean contains(String memberId) {
+    return members.containsKey(memberId);
+  }
+
+  @Override
+  public @Nullable String staticMember(String instanceId) {
+    return null;
+  }
+
+  @Override
+  public boolean mayBeReplaced(String memberId) {
+    return false;
+  }
+
+  @Override
+  public GroupType type() {
+    return GroupType.SHARE;
+  }
+
+  @Override
+  public String stateName() {
+    return members.isEmpty() ? "Empty" : "Stable";
+  }
+
+  @Override
+  public String protocolTypeName() {
+    return "share";
+  }
+
+  @Override
+  public boolean isEmpty() {
+    return members.isEmpty();
+  }
+
+  /** A group with topics never expires: its records wait for as long as they have to. */
+  @Override
+  public boolean isUnused() {
+    return members.isEmpty() && topics.isEmpty() && !closed;
+  }
+
+  // ---- committed offsets: a share group has none
+
+  @Override
+  public long emptySince() {
+    return -1;
+  }
+
+  @Override
+  public ErrorCode checkCommit(short version, OffsetCommitRequest request) {
+    return ErrorCode.GROUP_ID_NOT_FOUND;
+  }
+
+  @Override
+  public ErrorCode checkFetch(@Nullable String memberId, int memberEpoch) {
+    return ErrorCode.NONE;
+  }
+
+  @Override
+  public boolean mayKnowNewerPartitions() {
+    return false;
+  }
+
+  // ---- requests and events
+
+  @Override
+  public ErrorCode leave(CoordinatorTurn<GroupRecord> turn, MemberIdentity member) {
+    return rules.remove(turn, this, member.memberId(), "removed by an administrator")
+        ? ErrorCode.NONE
+        : ErrorCode.UNKNOWN_MEMBER_ID;
+  }
+
+  @Override
+  public void onLoaded(CoordinatorTurn<GroupRecord> turn) {
+    rules.onLoaded(turn, this);
+  }
+
+  @Override
+  public void onTimer(CoordinatorTurn<GroupRecord> turn, GroupTimer timer) {
+    rules.onTimer(turn, this, timer);
+  }
+}

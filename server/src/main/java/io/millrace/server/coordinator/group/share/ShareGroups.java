@@ -1,0 +1,255 @@
+package io.millrace.server.coordinator.group.share;
+
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.image.TopicsImage;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.message.ShareGroupHeartbeatRequest;
+import io.millrace.protocol.message.ShareGroupHeartbeatResponse;
+import io.millrace.server.coordinator.CoordinatorTurn;
+import io.millrace.server.coordinator.group.membership.GroupClient;
+import io.millrace.server.coordinator.group.membership.GroupConfig;
+import io.millrace.server.coordinator.group.membership.GroupTimer;
+import io.millrace.server.coordinator.group.membership.HeartbeatInterval;
+import io.millrace.server.coordinator.group.membership.MemberChecks;
+import io.millrace.server.coordinator.group.membership.MemberChecks.Refusal;
+import io.millrace.server.coordinator.group.membership.Presence;
+import io.millrace.server.coordinator.group.membership.RequestBounds;
+import io.millrace.server.coordinator.group.record.GroupRecord;
+import io.millrace.server.coordinator.group.record.PartitionSet;
+import io.millrace.server.coordinator.group.record.ShareGroupRecord.ShareCurrentRecord;
+import io.millrace.server.coordinator.group.record.ShareGroupRecord.ShareCurrentValue;
+import io.millrace.server.coordinator.group.record.ShareGroupRecord.ShareMemberRecord;
+import io.millrace.server.coordinator.group.record.ShareGroupRecord.ShareMemberValue;
+import io.millrace.server.coordinator.share.settings.ShareSettings;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates the share groups of a shard (KIP-932), and handles their heartbeats and timers. The state
+ * is in {@link ShareGroup}. Stateless.
+ *
+ * <p>The response to a member's first heartbeat already has its partitions: their leaders create
+ * the share partitions at the first fetch.
+ */
+public final class ShareGroups {
+  private static final Logger LOG = LoggerFactory.getLogger(ShareGroups.class);
+
+  /** How often a group checks the list of topics, at most. */
+  private static final long TOPICS_CHECK_MILLIS = 500;
+
+  /** The member epoch of a heartbeat with which a member leaves. */
+  private static final int LEAVE = -1;
+
+  /** The length of a UUID as text. */
+  private static final int MAX_MEMBER_ID_CHARS = 36;
+
+  private final GroupConfig config;
+  private final Presence presence;
+
+  public ShareGroups(GroupConfig config, Presence presence) {
+    this.config = config;
+    this.presence = presence;
+  }
+
+  public ShareGroup create(String id) {
+    return new ShareGroup(id, this);
+  }
+
+  /** Why a request is invalid, whatever the state of its group; null for a valid one. */
+  public @Nullable String problem(ShareGroupHeartbeatRequest request) {
+    List<String> topics = request.subscribedTopicNames();
+    String rack = request.rackId();
+    if (request.groupId().isBlank()) {
+      return "GroupId can't be empty.";
+    }
+    if (request.memberId().isBlank() || request.memberId().length() > MAX_MEMBER_ID_CHARS) {
+      return "MemberId has "
+          + request.memberId().length()
+          + " characters, expected 1 to "
+          + MAX_MEMBER_ID_CHARS
+          + ".";
+    }
+    if (rack != null && (rack.isBlank() || !RequestBounds.isText(rack))) {
+      return "RackId is blank or longer than " + RequestBounds.MAX_TEXT_CHARS + " characters.";
+    }
+    if (request.memberEpoch() < LEAVE) {
+      return "MemberEpoch is " + request.memberEpoch() + ", must be " + LEAVE + " or greater.";
+    }
+    if (request.memberEpoch() == 0 && (topics == null || topics.isEmpty())) {
+      return "SubscribedTopicNames can't be empty when joining.";
+    }
+    return RequestBounds.problemOfSubscription(topics, config.maxRecordBytes());
+  }
+
+  /** Handles a request that has no {@link #problem}. */
+  public ShareGroupHeartbeatResponse heartbeat(
+      CoordinatorTurn<GroupRecord> turn,
+      ShareGroup group,
+      GroupClient client,
+      ShareGroupHeartbeatRequest request) {
+    String memberId = request.memberId();
+    Refusal refusal = check(turn, group, client, request);
+    if (refusal != null) {
+      return ShareResponses.failed(refusal.error(), refusal.message());
+    }
+    ShareGroupHeartbeatResponse.Builder response =
+        ShareGroupHeartbeatResponse.builder().memberId(memberId);
+    if (request.memberEpoch() == LEAVE) {
+      remove(turn, group, memberId, "left");
+      return response.memberEpoch(LEAVE).build();
+    }
+
+    storeMember(turn, group, client, request);
+    assignIfDue(turn, group);
+    PartitionSet assigned = group.target().of(memberId);
+    if (group.epoch(memberId) != group.epoch()) {
+      turn.append(
+          new ShareCurrentRecord(
+              group.id(),
+              memberId,
+              new ShareCurrentValue(group.epoch(), request.memberEpoch(), assigned)));
+    }
+    // After an error, a client sends all fields and expects all fields.
+    if (request.memberEpoch() != group.epoch() || request.subscribedTopicNames() != null) {
+      response.assignment(ShareResponses.assignment(assigned));
+    }
+
+    ShareSettings settings = settings(turn, group);
+    int intervalMs =
+        HeartbeatInterval.next(
+            assigned.isEmpty(),
+            group.changes(),
+            group.size(),
+            turn.nowMillis(),
+            settings.heartbeatIntervalMs());
+    startSession(turn, group, memberId, settings);
+    presence.heartbeat(
+        turn,
+        client,
+        new Presence.Sender(group.id(), memberId, false, settings.sessionTimeoutMs()),
+        intervalMs);
+    return response.memberEpoch(group.epoch()).heartbeatIntervalMs(intervalMs).build();
+  }
+
+  private @Nullable Refusal check(
+      CoordinatorTurn<GroupRecord> turn,
+      ShareGroup group,
+      GroupClient client,
+      ShareGroupHeartbeatRequest request) {
+    String memberId = request.memberId();
+    if (group.isClosed()) {
+      return ShareResponses.CLOSED;
+    }
+    if (presence.isStale(client, group.id(), memberId)) {
+      return new Refusal(
+          ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+          "A newer request of the member arrived on another connection.");
+    }
+    if (request.memberEpoch() == LEAVE) {
+      return MemberChecks.checkLeave(group, memberId, null);
+    }
+    Refusal refusal =
+        MemberChecks.check(
+            group, memberId, null, request.memberEpoch(), config.share().maxSize(), () -> true);
+    List<String> topics = request.subscribedTopicNames();
+    return refusal != null || topics == null ? refusal : group.checkRoomFor(topics, turn.image());
+  }
+
+  /** A heartbeat contains only the fields that have changed. */
+  private static void storeMember(
+      CoordinatorTurn<GroupRecord> turn,
+      ShareGroup group,
+      GroupClient client,
+      ShareGroupHeartbeatRequest request) {
+    ShareMemberValue old = group.members().get(request.memberId());
+    List<String> oldTopics = old == null ? List.of() : old.topics();
+    ShareMemberValue now =
+        new ShareMemberValue(
+            request.rackId() != null || old == null ? request.rackId() : old.rackId(),
+            client.clientId(),
+            client.host(),
+            Objects.requireNonNullElse(request.subscribedTopicNames(), oldTopics));
+    if (!now.topics().equals(oldTopics)) {
+      group.nextEpoch(turn);
+    }
+    if (!now.equals(old)) {
+      turn.append(new ShareMemberRecord(group.id(), request.memberId(), now));
+    }
+  }
+
+  private static void assignIfDue(CoordinatorTurn<GroupRecord> turn, ShareGroup group) {
+    TopicsImage all = turn.image().topics();
+    boolean isCurrent = group.target().epoch() == group.epoch();
+    if (isCurrent
+        && !group.changes().startTopicsCheck(all, turn.nowMillis(), TOPICS_CHECK_MILLIS)) {
+      return;
+    }
+    List<TopicImage> topics =
+        group.subscribedTopics(turn.image()).stream()
+            .map(all::topic)
+            .filter(Objects::nonNull)
+            .toList();
+    if (isCurrent && group.target().covers(topics)) {
+      return;
+    }
+    // One epoch never has two assignments, not even under two coordinators.
+    if (group.members().keySet().stream().anyMatch(id -> group.epoch(id) == group.epoch())) {
+      group.nextEpoch(turn);
+    }
+    group.addTopics(turn, topics);
+    group.setTarget(ShareTarget.compute(group, topics));
+    LOG.info(
+        "share group has a new assignment group={} epoch={} members={}",
+        group.id(),
+        group.epoch(),
+        group.size());
+  }
+
+  /** Returns false if there is no such member. */
+  boolean remove(
+      CoordinatorTurn<GroupRecord> turn, ShareGroup group, String memberId, String reason) {
+    if (!group.contains(memberId)) {
+      return false;
+    }
+    LOG.info("member removed group={} member={} reason={}", group.id(), memberId, reason);
+    presence.forget(turn, group.id(), memberId);
+    turn.timers().cancel(new GroupTimer.Session(group.id(), memberId));
+    turn.append(new ShareCurrentRecord(group.id(), memberId, null));
+    turn.append(new ShareMemberRecord(group.id(), memberId, null));
+    group.nextEpoch(turn);
+    return true;
+  }
+
+  void onTimer(CoordinatorTurn<GroupRecord> turn, ShareGroup group, GroupTimer timer) {
+    if (timer instanceof GroupTimer.Session session) {
+      remove(turn, group, session.memberId(), "session timed out");
+    } else if (timer instanceof GroupTimer.Departure departure
+        && presence.mustRemove(turn, departure)) {
+      remove(turn, group, departure.memberId(), Presence.LOST);
+    }
+  }
+
+  /** Every member gets a full session timeout to find the new coordinator. */
+  void onLoaded(CoordinatorTurn<GroupRecord> turn, ShareGroup group) {
+    ShareSettings settings = settings(turn, group);
+    group.members().keySet().forEach(memberId -> startSession(turn, group, memberId, settings));
+  }
+
+  private static void startSession(
+      CoordinatorTurn<GroupRecord> turn,
+      ShareGroup group,
+      String memberId,
+      ShareSettings settings) {
+    turn.timers()
+        .set(
+            new GroupTimer.Session(group.id(), memberId),
+            turn.nowMillis() + settings.sessionTimeoutMs());
+  }
+
+  private ShareSettings settings(CoordinatorTurn<GroupRecord> turn, ShareGroup group) {
+    return ShareSettings.of(turn.image().configs(), group.id(), config.share());
+  }
+}
