@@ -1,6 +1,8 @@
 package io.millrace.client;
 
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.quota.QuotaEntity;
+import io.millrace.protocol.quota.QuotaType;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -86,6 +88,19 @@ public interface Admin extends AutoCloseable {
    */
   Map<TopicPartition, CompletableFuture<Boolean>> electLeaders(
       Collection<TopicPartition> partitions, boolean unclean);
+
+  /** Returns all quotas that are set, in the units of their {@link QuotaType} (KIP-546). */
+  CompletableFuture<Map<QuotaEntity, Map<QuotaType, Double>>> listQuotas();
+
+  /**
+   * Sets quotas of an entity, all or none. Its other quotas stay as they are. Fails with {@code
+   * INVALID_REQUEST} if a limit is {@linkplain QuotaType#check invalid}, or if a type does not
+   * {@linkplain QuotaType#appliesTo apply} to the entity.
+   */
+  CompletableFuture<Void> setQuotas(QuotaEntity entity, Map<QuotaType, Double> limits);
+
+  /** Removes quotas of an entity, if they are set. A less specific quota may then apply. */
+  CompletableFuture<Void> removeQuotas(QuotaEntity entity, Collection<QuotaType> types);
 
   /** Lists all topics and brokers, and the groups with configs of their own. */
   CompletableFuture<List<ConfigResource>> listConfigResources();

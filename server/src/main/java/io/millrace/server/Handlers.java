@@ -17,6 +17,7 @@ import io.millrace.server.handler.RequestDispatcher;
 import io.millrace.server.handler.Route;
 import io.millrace.server.handler.cluster.ClusterRoutes;
 import io.millrace.server.handler.group.GroupRoutes;
+import io.millrace.server.handler.quota.QuotaRoutes;
 import io.millrace.server.handler.record.RecordRoutes;
 import io.millrace.server.handler.topic.StreamsTopicCreator;
 import io.millrace.server.handler.topic.TopicRoutes;
@@ -82,6 +83,7 @@ final class Handlers {
             settings,
             clock,
             all::get));
+    routes.addAll(QuotaRoutes.of(metadata::image, controller));
     all.set(List.copyOf(routes));
     return new RequestDispatcher(routes);
   }

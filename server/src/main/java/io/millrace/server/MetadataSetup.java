@@ -16,6 +16,7 @@ import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.coordinator.group.membership.GroupSettings;
+import io.millrace.server.quota.QuotaRules;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,6 +107,7 @@ final class MetadataSetup {
           case BROKER -> DynamicBrokerConfigs.check(key, value);
           case GROUP -> GroupSettings.check(key, value);
           case CLIENT_METRICS -> ClientMetricsConfigs.check(key, value);
+          case QUOTA -> QuotaRules.check(resource, key, value);
         }
         return Result.OK;
       } catch (ConfigException e) {

@@ -23,6 +23,7 @@ import io.millrace.server.network.PortTakenException;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import io.millrace.server.network.RequestProcessor;
+import io.millrace.server.quota.Quotas;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -346,6 +347,8 @@ final class NodeStart {
   private void register(MetadataNode metadata, Uuid directoryId, BrokerSettings settings)
       throws InterruptedException {
     if (openLater != null) {
+      Quotas quotas = openLater.quotas();
+      metadata.client().addListener((delta, image) -> quotas.update(image.configs()));
       openLater.open(() -> settings.get(DynamicBrokerConfigs.MAX_CONNECTIONS));
     }
     RegisterBroker registration =

@@ -101,6 +101,8 @@ class AuthorityTest {
           ApiKey.DESCRIBE_CLUSTER,
           ApiKey.DESCRIBE_LOG_DIRS,
           ApiKey.ALTER_REPLICA_LOG_DIRS,
+          ApiKey.DESCRIBE_CLIENT_QUOTAS,
+          ApiKey.ALTER_CLIENT_QUOTAS,
           ApiKey.DESCRIBE_CONFIGS,
           ApiKey.ALTER_CONFIGS,
           ApiKey.INCREMENTAL_ALTER_CONFIGS,

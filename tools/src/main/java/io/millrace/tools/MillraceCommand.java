@@ -11,6 +11,7 @@ import io.millrace.tools.metadata.MetadataCommand;
 import io.millrace.tools.node.NodeCommand;
 import io.millrace.tools.node.QuickstartCommand;
 import io.millrace.tools.quorum.QuorumCommand;
+import io.millrace.tools.quotas.QuotasCommand;
 import io.millrace.tools.reassign.ReassignCommand;
 import io.millrace.tools.records.ConsumeCommand;
 import io.millrace.tools.records.ProduceCommand;
@@ -42,6 +43,7 @@ import picocli.CommandLine.Spec;
       QuorumCommand.class,
       ReassignCommand.class,
       ConfigsCommand.class,
+      QuotasCommand.class,
       LeadersCommand.class,
       MetadataCommand.class,
       LogCommand.class,

@@ -45,6 +45,8 @@ import io.millrace.protocol.message.DescribeQuorumResponse;
 import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.message.UnregisterBrokerRequest;
 import io.millrace.protocol.message.UnregisterBrokerResponse;
+import io.millrace.protocol.quota.QuotaEntity;
+import io.millrace.protocol.quota.QuotaType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -71,6 +73,7 @@ public final class ClusterAdmin implements Admin {
   private final ReassignmentOperations reassignments;
   private final VoterOperations voters;
   private final ConfigOperations configs;
+  private final QuotaOperations quotas;
   private final GroupOperations groups;
   private final GroupOffsets groupOffsets;
   private final GroupLister groupLister;
@@ -87,6 +90,7 @@ public final class ClusterAdmin implements Admin {
     this.reassignments = new ReassignmentOperations(cluster, timeoutNanos);
     this.voters = new VoterOperations(cluster, timeoutNanos);
     this.configs = new ConfigOperations(cluster, timeoutNanos);
+    this.quotas = new QuotaOperations(cluster, timeoutNanos);
     this.groups = new GroupOperations(cluster, timeoutNanos);
     this.groupOffsets = new GroupOffsets(cluster, timeoutNanos);
     this.groupLister = new GroupLister(cluster, timeoutNanos);
@@ -146,6 +150,21 @@ public final class ClusterAdmin implements Admin {
   @Override
   public CompletableFuture<List<ConfigResource>> listConfigResources() {
     return counted(configs.list());
+  }
+
+  @Override
+  public CompletableFuture<Map<QuotaEntity, Map<QuotaType, Double>>> listQuotas() {
+    return counted(quotas.list());
+  }
+
+  @Override
+  public CompletableFuture<Void> setQuotas(QuotaEntity entity, Map<QuotaType, Double> limits) {
+    return counted(quotas.set(entity, limits));
+  }
+
+  @Override
+  public CompletableFuture<Void> removeQuotas(QuotaEntity entity, Collection<QuotaType> types) {
+    return counted(quotas.remove(entity, types));
   }
 
   @Override

@@ -17,6 +17,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +46,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
   private @Nullable ChannelHandlerContext context;
   private @Nullable ConnectionException reason;
   private boolean flushScheduled;
+
+  /** Due when the peer reads requests again after it throttled this connection. */
+  private @Nullable ScheduledFuture<?> throttleEnd;
 
   ConnectionHandler(String peer, ConnectionConfig config, InFlightPlaces inFlight) {
     this.peer = peer;
@@ -91,9 +95,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
     // Before the write: a peer on the same machine may answer within it.
     pending.add(request);
-    request.timeout(
-        ctx.executor()
-            .schedule(() -> timedOut(request, timeoutNanos), timeoutNanos, TimeUnit.NANOSECONDS));
+    request.timeoutNanos = timeoutNanos;
+    startTimeout(request);
     ctx.write(frame)
         .addListener(
             written -> {
@@ -112,6 +115,34 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
       flushScheduled = true;
       ctx.executor().execute(this::flush);
     }
+  }
+
+  /** The time in which the peer throttles this connection does not count. */
+  private void startTimeout(PendingRequest request) {
+    long throttled =
+        throttleEnd == null ? 0 : Math.max(0, throttleEnd.getDelay(TimeUnit.NANOSECONDS));
+    long delay = throttled + Math.min(request.timeoutNanos, Long.MAX_VALUE - throttled);
+    request.cancelTimeout();
+    request.timeout(
+        context()
+            .executor()
+            .schedule(() -> timedOut(request, request.timeoutNanos), delay, TimeUnit.NANOSECONDS));
+  }
+
+  private void throttle(int millis) {
+    if (throttleEnd != null) {
+      throttleEnd.cancel(false);
+    }
+    throttleEnd =
+        context()
+            .executor()
+            .schedule(
+                () -> {
+                  throttleEnd = null;
+                },
+                millis,
+                TimeUnit.MILLISECONDS);
+    pending.forEach(this::startTimeout);
   }
 
   private void flush() {
@@ -149,6 +180,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
       return;
     }
     pending.remove(request);
+    if (response.throttleTimeMs() > 0) {
+      throttle(response.throttleTimeMs());
+    }
     settle(request);
     request.complete(response);
   }

@@ -14,6 +14,7 @@ final class PendingRequest {
   final int correlationId;
   final boolean expectsAnswer;
   final CompletableFuture<ResponseMessage> future = new CompletableFuture<>();
+  long timeoutNanos;
   private @Nullable ScheduledFuture<?> timeout;
 
   PendingRequest(ApiKey key, short version, int correlationId, boolean expectsAnswer) {

@@ -78,6 +78,23 @@ class ConnectionTest {
   }
 
   @Test
+  void timeInWhichThePeerThrottles_doesNotCountForTimeouts() throws Exception {
+    Script throttling =
+        (request, out) ->
+            ScriptedPeer.write(out, request, metadata("a").throttled(60_000, request.version()));
+    try (ScriptedPeer peer = answering(throttling)) {
+      Connection connection = connect(peer);
+      connection.send(METADATA, MetadataResponse.class, SOON).get();
+
+      for (int i = 0; i < 20; i++) {
+        assertThat(connection.send(METADATA, MetadataResponse.class, Duration.ofNanos(1)))
+            .succeedsWithin(SOON);
+      }
+      connection.close();
+    }
+  }
+
+  @Test
   void hostName_isLookedUp() throws Exception {
     try (ScriptedPeer peer = answering((request, out) -> {})) {
       Connection connection =

@@ -1,11 +1,13 @@
 package io.millrace.metadata.image;
 
+import io.millrace.protocol.quota.QuotaEntity;
+
 /**
  * A resource with dynamic configs.
  *
  * @param type the kind
- * @param name the name of the topic, group or subscription to client metrics, the broker's id in
- *     decimal, or empty for the default of all brokers
+ * @param name the name of the topic, group or subscription to client metrics, the entity of a
+ *     quota, the broker's id in decimal, or empty for the default of all brokers
  */
 public record ConfigResource(Type type, String name) implements Comparable<ConfigResource> {
 
@@ -14,7 +16,9 @@ public record ConfigResource(Type type, String name) implements Comparable<Confi
     TOPIC(2),
     BROKER(4),
     CLIENT_METRICS(16),
-    GROUP(32);
+    GROUP(32),
+    /** Kafka has separate APIs for quotas, so no request can name this type. */
+    QUOTA(-1);
 
     private final int code;
 
@@ -44,6 +48,10 @@ public record ConfigResource(Type type, String name) implements Comparable<Confi
 
   public static ConfigResource clientMetrics(String subscription) {
     return new ConfigResource(Type.CLIENT_METRICS, subscription);
+  }
+
+  public static ConfigResource quota(QuotaEntity entity) {
+    return new ConfigResource(Type.QUOTA, entity.toString());
   }
 
   @Override

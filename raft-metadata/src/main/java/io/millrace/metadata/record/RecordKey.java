@@ -108,6 +108,7 @@ public sealed interface RecordKey {
           switch (resource.type()) {
             case TOPIC -> "topics/" + resource.name();
             case BROKER -> "brokers/" + (resource.name().isEmpty() ? "default" : resource.name());
+            case QUOTA -> "quotas/" + resource.name();
             // These names can contain any character.
             case GROUP -> "groups/" + URLEncoder.encode(resource.name(), StandardCharsets.UTF_8);
             case CLIENT_METRICS ->
@@ -190,6 +191,8 @@ public sealed interface RecordKey {
                   ? ConfigResource.BROKER_DEFAULT
                   : new ConfigResource(ConfigResource.Type.BROKER, parts[3]),
               parts[4]);
+      case "quotas" ->
+          new Config(new ConfigResource(ConfigResource.Type.QUOTA, parts[3]), parts[4]);
       case "groups" ->
           new Config(
               ConfigResource.group(URLDecoder.decode(parts[3], StandardCharsets.UTF_8)), parts[4]);

@@ -2,12 +2,15 @@ package io.millrace.server.metrics;
 
 import io.millrace.protocol.ApiKey;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** The metrics of a node. Any thread. */
 public final class ServerMetrics implements ServerMetricsMXBean {
@@ -20,6 +23,7 @@ public final class ServerMetrics implements ServerMetricsMXBean {
   private final Histogram produceLatency = new Histogram();
   private final Histogram fetchLatency = new Histogram();
   private final ConcurrentSkipListMap<String, LongSupplier> gauges = new ConcurrentSkipListMap<>();
+  private final List<Supplier<Map<String, Long>>> gaugeSets = new CopyOnWriteArrayList<>();
 
   public ServerMetrics() {
     for (ApiKey key : ApiKey.values()) {
@@ -61,6 +65,11 @@ public final class ServerMetrics implements ServerMetricsMXBean {
     gauges.put(name, value);
   }
 
+  /** Adds metrics whose names change over time. */
+  public void gauges(Supplier<Map<String, Long>> values) {
+    gaugeSets.add(values);
+  }
+
   @Override
   public Map<String, Long> getValues() {
     Map<String, Long> values = new TreeMap<>();
@@ -78,6 +87,7 @@ public final class ServerMetrics implements ServerMetricsMXBean {
           }
         });
     gauges.forEach((name, value) -> values.put(name, value.getAsLong()));
+    gaugeSets.forEach(set -> values.putAll(set.get()));
     return values;
   }
 

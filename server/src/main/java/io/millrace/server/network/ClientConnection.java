@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * order of the requests.
  *
  * <p>It stops reading while too many requests wait for answers, the node's memory for requests is
- * used up, or the peer does not read its answers. TCP then slows the client down.
+ * used up, the client has exceeded a quota, or the peer does not read its answers. TCP then slows
+ * the client down.
  *
  * <p>A connection with only fetches is read even when the memory is used up. Produce requests that
  * wait for followers use the memory, and the fetches of the followers complete them.
@@ -47,6 +48,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   private final FrameDecoder frames;
   private final ResponseSequencer sequencer = new ResponseSequencer();
   private final Peer peer;
+  private final ReadPause pause;
   private boolean reading;
   private boolean unflushed;
   private boolean waitsForMemory;
@@ -73,6 +75,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     this.peer = peer;
     this.decoder = decoder;
     this.frames = frames;
+    this.pause = new ReadPause(shared.quotas(), shared.clock());
     this.lastArrivalNanos = shared.clock().monotonicNanos();
   }
 
@@ -96,6 +99,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void onFrame(ChannelHandlerContext ctx, ByteBuf frame) {
+    long now = shared.clock().monotonicNanos();
     int bytes = frame.readableBytes();
     RequestDecoder.Decoded decoded;
     try {
@@ -112,15 +116,23 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     fetches |= context.apiKey() == ApiKey.FETCH;
     usesMemory |= bytes > LARGE_FETCH_BYTES || !onlyReads(context.apiKey());
     peer.fetchSentAfter(sequencer.size() == 0 ? fetchAnsweredNanos : Peer.NEVER);
-    long now = shared.clock().monotonicNanos();
     peer.wasSilentFor(now - lastArrivalNanos);
     lastArrivalNanos = now;
     Slot slot = sequencer.open(context, bytes, now);
+    slot.allowance =
+        shared
+            .quotas()
+            .allowance(
+                context.identity(), context.clientId(), decoded.request(), context.version());
+    peer.allow(slot.allowance);
     CompletableFuture<Reply> answer;
     try {
       answer = shared.processor().process(context, decoded.request());
     } catch (RuntimeException e) {
       answer = CompletableFuture.failedFuture(e);
+    }
+    if (slot.allowance.isLimited()) {
+      throttle(ctx, slot.allowance.received(bytes, shared.clock().monotonicNanos() - now));
     }
     answer.whenComplete((reply, failure) -> onAnswer(ctx, slot, reply, failure));
     applyBackPressure(ctx);
@@ -181,6 +193,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     shared.budget().giveBack(slot.requestBytes);
     ResponseMessage message = reply.message();
     if (message == null) {
+      throttle(ctx, slot.allowance.answered(0, 0));
       answered(slot, 0);
       if (reply.closes()) {
         close(ctx);
@@ -189,7 +202,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     }
     OutboundFrame frame;
     try {
-      frame = encode(ctx, slot.context, message);
+      frame =
+          slot.allowance.isLimited()
+              ? encodeAndCharge(ctx, slot, message)
+              : encode(ctx, slot.context, message);
     } catch (RuntimeException e) {
       LOG.error(
           "answer cannot be encoded, closing its connection: api={} version={} remote={}",
@@ -206,6 +222,27 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     ctx.write(frame, ctx.voidPromise());
     unflushed = true;
     answered(slot, bytes);
+  }
+
+  /** The throttle time depends on the size, so a throttled response is encoded twice. */
+  private OutboundFrame encodeAndCharge(
+      ChannelHandlerContext ctx, Slot slot, ResponseMessage message) {
+    long start = shared.clock().monotonicNanos();
+    OutboundFrame frame = encode(ctx, slot.context, message);
+    int millis =
+        slot.allowance.answered(frame.sizeInBytes(), shared.clock().monotonicNanos() - start);
+    if (millis == 0) {
+      return frame;
+    }
+    frame.release();
+    throttle(ctx, millis);
+    return encode(ctx, slot.context, message.throttled(millis, slot.context.version()));
+  }
+
+  private void throttle(ChannelHandlerContext ctx, int millis) {
+    if (millis > 0) {
+      pause.extend(millis, ctx.executor(), () -> applyBackPressure(ctx));
+    }
   }
 
   private void answered(Slot slot, long bytes) {
@@ -254,9 +291,14 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     if (closed) {
       return;
     }
-    boolean memory = mustWaitForMemory(ctx);
+    // A throttled client must not hold reserved memory, so such a frame is read to its end.
+    boolean throttled = pause.isActive() && reserved == 0;
+    boolean memory = !throttled && mustWaitForMemory(ctx);
     boolean read =
-        !memory && sequencer.size() < shared.maxQueuedRequests() && ctx.channel().isWritable();
+        !throttled
+            && !memory
+            && sequencer.size() < shared.maxQueuedRequests()
+            && ctx.channel().isWritable();
     if (ctx.channel().config().isAutoRead() != read) {
       ctx.channel().config().setAutoRead(read);
       if (read && reserved > 0) {
@@ -350,7 +392,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-    if (event instanceof IdleStateEvent && sequencer.size() == 0) {
+    if (event instanceof IdleStateEvent && sequencer.size() == 0 && !pause.isActive()) {
       LOG.debug("closed idle connection, remote={}", peer.remote());
       close(ctx);
       return;
@@ -362,6 +404,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   public void channelInactive(ChannelHandlerContext ctx) {
     closed = true;
     peer.gone();
+    pause.cancel();
     giveReservationBack();
     sequencer.clear(slot -> shared.budget().giveBack(slot.requestBytes));
     LOG.debug("connection closed, remote={}", peer.remote());

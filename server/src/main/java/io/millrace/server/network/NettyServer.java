@@ -11,6 +11,7 @@ import io.millrace.server.config.Endpoint;
 import io.millrace.server.config.NetworkConfig;
 import io.millrace.server.identity.Identity;
 import io.millrace.server.metrics.ServerMetrics;
+import io.millrace.server.quota.Quotas;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -60,12 +61,19 @@ public final class NettyServer implements AutoCloseable {
         new ListenerContext(
             processor,
             new MemoryBudget(config.maxQueuedBytes()),
+            new Quotas(clock),
             config.maxQueuedRequestsPerConnection(),
             new RateLimitedLog(LOG, clock),
             metrics,
             clock);
     this.loops = new NetworkLoops("network@" + nodeId, config.networkThreads());
     metrics.gauge("request-bytes-in-memory", shared.budget()::used);
+    metrics.gauges(shared.quotas()::metrics);
+  }
+
+  /** The quotas that the connections of this server obey. */
+  public Quotas quotas() {
+    return shared.quotas();
   }
 
   /**
@@ -137,6 +145,29 @@ public final class NettyServer implements AutoCloseable {
         .join();
   }
 
+  /** Delays or closes a new connection whose address has opened too many (KIP-612). */
+  private boolean admitByQuota(Channel channel) {
+    if (!(channel.remoteAddress() instanceof InetSocketAddress remote)) {
+      return true; // it is already closed
+    }
+    int delay = shared.quotas().connectionDelayMillis(remote.getAddress());
+    if (delay == Quotas.REFUSED) {
+      shared.metrics().connectionRefused();
+      shared
+          .strangers()
+          .warn("refused connection: connection_creation_rate exceeded, remote=" + remote);
+      channel.close();
+      return false;
+    }
+    if (delay > 0) {
+      channel.config().setAutoRead(false);
+      channel
+          .eventLoop()
+          .schedule(() -> channel.config().setAutoRead(true), delay, TimeUnit.MILLISECONDS);
+    }
+    return true;
+  }
+
   /** Creates the pipeline of each connection, or closes it if there are too many. */
   private final class Connections extends ChannelInitializer<Channel> {
     private final RequestDecoder decoder;
@@ -153,6 +184,9 @@ public final class NettyServer implements AutoCloseable {
 
     @Override
     protected void initChannel(Channel channel) {
+      if (!admitByQuota(channel)) {
+        return;
+      }
       int limit = maxConnections.getAsInt();
       if (connectionCount.incrementAndGet() > limit) {
         connectionCount.decrementAndGet();

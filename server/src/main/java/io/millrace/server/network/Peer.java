@@ -3,6 +3,7 @@ package io.millrace.server.network;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.protocol.ApiKey;
 import io.millrace.server.identity.Identity;
+import io.millrace.server.quota.Allowance;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,6 +38,7 @@ public final class Peer {
   private long fetchSentAfterNanos = NEVER;
   private long fetchEndedNanos = NEVER;
   private long silentNanos;
+  private Allowance allowance = Allowance.UNLIMITED;
   private volatile boolean open = true;
 
   /** A peer on this machine. */
@@ -157,6 +159,15 @@ public final class Peer {
 
   public void fetchEnded(long nanos) {
     fetchEndedNanos = nanos;
+  }
+
+  /** The quotas for the current request. A handler must take them before it returns. */
+  public Allowance allowance() {
+    return allowance;
+  }
+
+  void allow(Allowance forRequest) {
+    allowance = forRequest;
   }
 
   void gone() {

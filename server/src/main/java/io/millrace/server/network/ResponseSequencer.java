@@ -1,6 +1,7 @@
 package io.millrace.server.network;
 
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.server.quota.Allowance;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ final class ResponseSequencer {
     final RequestContext context;
     final int requestBytes;
     final long arrivedNanos;
+    Allowance allowance = Allowance.UNLIMITED;
     private @Nullable Reply reply;
 
     private Slot(RequestContext context, int requestBytes, long arrivedNanos) {

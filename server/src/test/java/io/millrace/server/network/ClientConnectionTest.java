@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.RateLimitedLog;
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.ConfigsImage;
 import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.codec.FrameLimits;
 import io.millrace.protocol.codec.WireWriter;
@@ -12,7 +14,9 @@ import io.millrace.protocol.message.ProduceRequest;
 import io.millrace.protocol.message.RequestHeader;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.network.FrameDecoder;
+import io.millrace.protocol.quota.QuotaEntity;
 import io.millrace.server.metrics.ServerMetrics;
+import io.millrace.server.quota.Quotas;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -32,6 +36,7 @@ class ClientConnectionTest {
   private final List<Peer> peers = new ArrayList<>();
   private final List<String> heard = new ArrayList<>();
   private final MemoryBudget budget = new MemoryBudget(10);
+  private final Quotas quotas = new Quotas(Clock.system());
   private final RequestProcessor never =
       new RequestProcessor() {
         @Override
@@ -48,6 +53,24 @@ class ClientConnectionTest {
           return answer;
         }
       };
+
+  @Test
+  void producerOverItsQuota_isNotReadUntilTheQuotaIsRemoved() {
+    quotas.update(
+        ConfigsImage.EMPTY.with(
+            ConfigResource.quota(QuotaEntity.ofClientId("test")), "producer_byte_rate", "1"));
+    EmbeddedChannel producer = connect();
+
+    producer.writeInbound(produce());
+    answers.get(0).complete(Reply.NONE);
+    producer.runPendingTasks();
+    assertThat(producer.config().isAutoRead()).isFalse();
+
+    quotas.update(ConfigsImage.EMPTY);
+    producer.advanceTimeBy(1, TimeUnit.SECONDS);
+    producer.runPendingTasks();
+    assertThat(producer.config().isAutoRead()).isTrue();
+  }
 
   @Test
   void producer_isNotReadWhileTheMemoryIsUsedUp() {
@@ -227,6 +250,7 @@ class ClientConnectionTest {
         new ListenerContext(
             never,
             budget,
+            quotas,
             100,
             new RateLimitedLog(LoggerFactory.getLogger(ClientConnectionTest.class), Clock.system()),
             new ServerMetrics(),

@@ -85,11 +85,15 @@ final class FetchHandler implements RequestHandler<FetchRequest> {
       List<FetchWish> wishes,
       @Nullable FetchSession session,
       boolean tellAll) {
-    int limit = Math.max(0, Math.min(request.maxBytes(), maxBytes));
+    int allowed = context.peer().allowance().fetchBytes();
+    if (allowed == 0) {
+      return throttled(session, tellAll);
+    }
+    int limit = Math.max(0, Math.min(request.maxBytes(), Math.min(maxBytes, allowed)));
     FetchAttempt attempt =
         new FetchAttempt(
             context,
-            request,
+            request.minBytes() > allowed ? request.toBuilder().minBytes(allowed).build() : request,
             replicaId(request),
             wishes,
             session,
@@ -98,6 +102,17 @@ final class FetchHandler implements RequestHandler<FetchRequest> {
             limit,
             clock);
     return attempt.start(timers);
+  }
+
+  /** An answer without partitions. It continues a session, but clients do not start one with it. */
+  private CompletableFuture<Reply> throttled(@Nullable FetchSession session, boolean isFirst) {
+    FetchResponse.Builder empty = FetchResponse.builder();
+    if (session != null && isFirst) {
+      sessions.remove(session.id());
+    } else if (session != null) {
+      empty.sessionId(session.id());
+    }
+    return CompletableFuture.completedFuture(Reply.of(empty.build()));
   }
 
   static int replicaId(FetchRequest request) {

@@ -1,8 +1,11 @@
 package io.millrace.server.handler.topic;
 
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.request.CreatePartitions;
 import io.millrace.metadata.request.CreatePartitions.Growth;
 import io.millrace.metadata.request.Result;
+import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.CreatePartitionsRequest;
 import io.millrace.protocol.message.CreatePartitionsRequest.CreatePartitionsAssignment;
 import io.millrace.protocol.message.CreatePartitionsRequest.CreatePartitionsTopic;
@@ -13,15 +16,19 @@ import io.millrace.server.handler.InternalTopics;
 import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
+import io.millrace.server.quota.Allowance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Adds partitions to topics. */
 final class CreatePartitionsHandler implements RequestHandler<CreatePartitionsRequest> {
   private final ControllerCalls controller;
+  private final Supplier<MetadataImage> image;
 
-  CreatePartitionsHandler(ControllerCalls controller) {
+  CreatePartitionsHandler(ControllerCalls controller, Supplier<MetadataImage> image) {
+    this.image = image;
     this.controller = controller;
   }
 
@@ -29,10 +36,13 @@ final class CreatePartitionsHandler implements RequestHandler<CreatePartitionsRe
   public CompletableFuture<Reply> handle(RequestContext context, CreatePartitionsRequest request) {
     List<CreatePartitionsTopicResult> results = new ArrayList<>();
     List<Growth> wanted = new ArrayList<>();
+    Allowance quota = request.validateOnly() ? Allowance.UNLIMITED : context.peer().allowance();
     for (CreatePartitionsTopic topic : request.topics()) {
       if (InternalTopics.isInternal(topic.name())) {
         results.add(
             result(topic.name(), InternalTopics.refusal(topic.name(), "add partitions to")));
+      } else if (!quota.tryMutate(topic.name(), newPartitions(topic))) {
+        results.add(result(topic.name(), Allowance.MUTATION_REFUSED));
       } else {
         wanted.add(growth(topic));
       }
@@ -53,7 +63,18 @@ final class CreatePartitionsHandler implements RequestHandler<CreatePartitionsRe
               wanted.forEach(one -> results.add(result(one.topic(), failure)));
               return results;
             })
-        .thenApply(CreatePartitionsHandler::answer);
+        .thenApply(
+            all -> {
+              all.stream()
+                  .filter(result -> result.errorCode() != ErrorCode.NONE.code())
+                  .forEach(result -> quota.refund(result.name()));
+              return answer(all);
+            });
+  }
+
+  private int newPartitions(CreatePartitionsTopic wanted) {
+    TopicImage topic = image.get().topics().topic(wanted.name());
+    return topic == null ? 0 : wanted.count() - topic.partitions().size();
   }
 
   private static Growth growth(CreatePartitionsTopic topic) {

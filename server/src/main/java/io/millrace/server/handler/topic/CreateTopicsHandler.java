@@ -23,6 +23,7 @@ import io.millrace.server.handler.InternalTopics;
 import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
+import io.millrace.server.quota.Allowance;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -67,11 +68,15 @@ final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequest> {
     Map<String, CreatableTopicResult> refused = new LinkedHashMap<>();
     List<NewTopic> good = new ArrayList<>();
     Set<String> twice = duplicates(request);
+    Allowance quota = request.validateOnly() ? Allowance.UNLIMITED : context.peer().allowance();
     for (CreatableTopic topic : request.topics()) {
       Result problem =
           twice.contains(topic.name())
               ? Result.of(ErrorCode.INVALID_REQUEST, "topic appears twice in the request")
               : problemOrExisting(topic);
+      if (problem == null && !quota.tryMutate(topic.name(), newPartitions(topic))) {
+        problem = Allowance.MUTATION_REFUSED;
+      }
       if (problem != null) {
         refused.put(topic.name(), failed(topic.name(), problem));
       } else {
@@ -95,7 +100,22 @@ final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequest> {
               return refused;
             })
         // The client may use the topic at once, so wait until this node is ready for it.
-        .thenCompose(results -> settled.get().thenApply(ready -> answer(results)));
+        .thenCompose(
+            results -> {
+              results.values().stream()
+                  .filter(result -> result.errorCode() != ErrorCode.NONE.code())
+                  .forEach(result -> quota.refund(result.name()));
+              return settled.get().thenApply(ready -> answer(results));
+            });
+  }
+
+  private int newPartitions(CreatableTopic topic) {
+    if (metadata.image().topics().topic(topic.name()) != null) {
+      return 0;
+    }
+    return topic.assignments().isEmpty()
+        ? newTopic(topic).partitions()
+        : topic.assignments().size();
   }
 
   private static Set<String> duplicates(CreateTopicsRequest request) {

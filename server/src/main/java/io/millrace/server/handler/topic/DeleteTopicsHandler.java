@@ -18,8 +18,10 @@ import io.millrace.server.handler.InternalTopics;
 import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
+import io.millrace.server.quota.Allowance;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -79,12 +81,21 @@ final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsRequest> {
           Result.of(ErrorCode.TOPIC_DELETION_DISABLED, "delete.topic.enable=false"));
       wanted.clear();
     }
+    List<TopicRef> overQuota =
+        wanted.stream().filter(topic -> !tryCharge(context.peer().allowance(), topic)).toList();
+    refuseAll(overQuota, results, Allowance.MUTATION_REFUSED);
+    wanted.removeAll(Set.copyOf(overQuota));
     CompletableFuture<List<DeletableTopicResult>> deleted =
         CompletableFuture.completedFuture(results);
     for (List<TopicRef> part : parts(metadata.image(), wanted, PARTITIONS_AT_ONCE)) {
       deleted = deleted.thenCompose(before -> delete(context, part, request.timeoutMs(), before));
     }
     return deleted.thenApply(DeleteTopicsHandler::answer);
+  }
+
+  private boolean tryCharge(Allowance quota, TopicRef ref) {
+    TopicImage topic = topic(metadata.image(), ref);
+    return topic == null || quota.tryMutate(topic.name(), topic.partitions().size());
   }
 
   /** Divides the topics, because the controller writes each request at once. */

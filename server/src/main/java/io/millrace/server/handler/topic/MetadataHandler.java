@@ -51,7 +51,7 @@ final class MetadataHandler implements RequestHandler<MetadataRequest> {
       return CompletableFuture.completedFuture(Reply.of(answer(context, request, Map.of())));
     }
     return autoCreator
-        .create(missing)
+        .create(missing, context.peer().allowance())
         .thenApply(failures -> Reply.of(answer(context, request, failures)));
   }
 

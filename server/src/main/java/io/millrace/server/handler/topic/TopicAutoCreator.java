@@ -7,6 +7,7 @@ import io.millrace.metadata.request.CreateTopics.CreatedTopic;
 import io.millrace.metadata.request.CreateTopics.NewTopic;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.server.config.TopicDefaults;
+import io.millrace.server.quota.Allowance;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,9 +54,14 @@ final class TopicAutoCreator {
    * Creates topics. Completes with the errors of topics that could not be created, and never fails.
    */
   CompletableFuture<Map<String, ErrorCode>> create(Set<String> names) {
+    return create(names, Allowance.UNLIMITED);
+  }
+
+  /** The same for a client with quotas. Beyond them, it gets an error that makes it ask again. */
+  CompletableFuture<Map<String, ErrorCode>> create(Set<String> names, Allowance quota) {
     Map<String, CompletableFuture<ErrorCode>> outcomes = new HashMap<>();
     for (String name : names) {
-      outcomes.put(name, createOne(name));
+      outcomes.put(name, createOne(name, quota));
     }
     return CompletableFuture.allOf(outcomes.values().toArray(CompletableFuture[]::new))
         .thenCompose(all -> settled.get())
@@ -72,14 +78,15 @@ final class TopicAutoCreator {
             });
   }
 
-  private CompletableFuture<ErrorCode> createOne(String name) {
+  private CompletableFuture<ErrorCode> createOne(String name, Allowance quota) {
     CompletableFuture<ErrorCode> mine = new CompletableFuture<>();
     CompletableFuture<ErrorCode> others = underWay.putIfAbsent(name, mine);
     if (others != null) {
       return others;
     }
     NewTopic topic = newTopic(name);
-    if (topic == null) {
+    if (topic == null
+        || !(internal.containsKey(name) || quota.tryMutate(name, topic.partitions()))) {
       underWay.remove(name);
       mine.complete(ErrorCode.LEADER_NOT_AVAILABLE);
       return mine;

@@ -71,7 +71,7 @@ public final class TopicRoutes {
         Route.of(
             ApiKey.CREATE_PARTITIONS,
             CreatePartitionsRequest.class,
-            new CreatePartitionsHandler(controller)),
+            new CreatePartitionsHandler(controller, metadata::image)),
         Route.of(
             ApiKey.DESCRIBE_CONFIGS,
             DescribeConfigsRequest.class,

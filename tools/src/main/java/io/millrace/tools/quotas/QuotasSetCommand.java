@@ -1,0 +1,69 @@
+package io.millrace.tools.quotas;
+
+import io.millrace.client.Admin;
+import io.millrace.protocol.quota.QuotaEntity;
+import io.millrace.protocol.quota.QuotaType;
+import io.millrace.tools.cli.ClusterOptions;
+import io.millrace.tools.cli.Console;
+import io.millrace.tools.cli.ExitCode;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code millrace quotas set}. */
+@Command(
+    name = "set",
+    aliases = "add",
+    description = "Adds or changes quotas. They apply to open connections too.",
+    mixinStandardHelpOptions = true,
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  millrace quotas set --user alice producer_byte_rate=10M consumer_byte_rate=20M",
+      "  millrace quotas set --user-defaults controller_mutation_rate=5",
+      "  millrace quotas set --ip 10.0.0.7 connection_creation_rate=20",
+      "",
+      "Each broker enforces these quotas on its own:",
+      "  producer_byte_rate         bytes per second; K, M and G are powers of 1024",
+      "  consumer_byte_rate         bytes per second",
+      "  request_percentage         percent of one network thread",
+      "  controller_mutation_rate   partitions created or deleted per second",
+      "  connection_creation_rate   new connections per second, only for addresses"
+    })
+final class QuotasSetCommand implements Callable<Integer> {
+  @Mixin private ClusterOptions cluster;
+  @Mixin private Console console;
+  @Mixin private EntityOptions options;
+
+  @Parameters(arity = "1..*", paramLabel = "QUOTA=LIMIT", description = "Quotas to set.")
+  private Map<String, String> given = new LinkedHashMap<>();
+
+  @Override
+  public Integer call() {
+    QuotaEntity entity = options.entity();
+    Map<QuotaType, Double> limits = new EnumMap<>(QuotaType.class);
+    given.forEach(
+        (key, text) -> limits.put(options.type(key), Limits.parse(options.type(key), text)));
+    try (Admin admin = cluster.admin()) {
+      cluster.await(admin.setQuotas(entity, limits));
+    }
+    limits.forEach(
+        (type, limit) -> {
+          console.say(
+              "Set "
+                  + type.key()
+                  + " of "
+                  + entity
+                  + " to "
+                  + Limits.text(type, limit)
+                  + " per broker.");
+          if (console.json()) {
+            console.printJson(Limits.json(entity, type, limit));
+          }
+        });
+    return ExitCode.OK;
+  }
+}
