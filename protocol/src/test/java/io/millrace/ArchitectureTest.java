@@ -24,6 +24,8 @@ class ArchitectureTest {
               "io.millrace.protocol.codec",
               "io.millrace.protocol.record",
               "io.millrace.protocol.network")
+          .and()
+          .doNotHaveFullyQualifiedName("io.millrace.protocol.acl.Hosts$Range") // parses addresses
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.netty..");

@@ -7,7 +7,7 @@ package io.millrace.protocol.acl;
  * @param type {@code User} for every client that logs in
  * @param name a SASL user, or what the mapping rules make of a certificate's subject
  */
-public record Principal(String type, String name) {
+public record Principal(String type, String name) implements Comparable<Principal> {
   public static final String USER_TYPE = "User";
 
   /** A client that did not authenticate. */
@@ -32,6 +32,12 @@ public record Principal(String type, String name) {
           "principal '" + text + "' must have the form TYPE:NAME, such as User:alice");
     }
     return new Principal(text.substring(0, colon), text.substring(colon + 1));
+  }
+
+  @Override
+  public int compareTo(Principal other) {
+    int order = name.compareTo(other.name);
+    return order != 0 ? order : type.compareTo(other.type);
   }
 
   @Override

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param configs dynamic configs
  * @param nextProducerId the first producer id that no broker has yet
  * @param credentials users and delegation tokens
+ * @param acls the rules of access control
  */
 public record MetadataImage(
     long revision,
@@ -21,7 +22,8 @@ public record MetadataImage(
     TopicsImage topics,
     ConfigsImage configs,
     long nextProducerId,
-    CredentialsImage credentials) {
+    CredentialsImage credentials,
+    AclsImage acls) {
 
   /** An image without security settings. */
   public MetadataImage(
@@ -31,7 +33,15 @@ public record MetadataImage(
       TopicsImage topics,
       ConfigsImage configs,
       long nextProducerId) {
-    this(revision, term, cluster, topics, configs, nextProducerId, CredentialsImage.EMPTY);
+    this(
+        revision,
+        term,
+        cluster,
+        topics,
+        configs,
+        nextProducerId,
+        CredentialsImage.EMPTY,
+        AclsImage.EMPTY);
   }
 
   public static final MetadataImage EMPTY =

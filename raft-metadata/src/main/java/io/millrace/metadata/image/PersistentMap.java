@@ -57,6 +57,21 @@ public final class PersistentMap<K extends Comparable<K>, V> implements Iterable
     return null;
   }
 
+  /** The greatest key that is not greater than this one, or null. */
+  public @Nullable K floorKey(K key) {
+    K floor = null;
+    Node<K, V> node = root;
+    while (node != null) {
+      if (key.compareTo(node.key) < 0) {
+        node = node.left;
+      } else {
+        floor = node.key;
+        node = node.right;
+      }
+    }
+    return floor;
+  }
+
   /** A map with this entry added or replaced. */
   public PersistentMap<K, V> with(K key, V value) {
     return new PersistentMap<>(put(root, key, value));

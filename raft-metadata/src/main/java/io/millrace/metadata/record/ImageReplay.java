@@ -1,5 +1,6 @@
 package io.millrace.metadata.record;
 
+import io.millrace.metadata.image.AclsImage;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.BrokerStorage;
 import io.millrace.metadata.image.ClusterImage;
@@ -38,6 +39,7 @@ public final class ImageReplay {
   private @Nullable String clusterId;
   private PersistentMap<Integer, BrokerImage> brokers;
   private CredentialsImage credentials;
+  private AclsImage acls;
   private TopicsImage topics;
   private ConfigsImage configs;
   private long nextProducerId;
@@ -54,6 +56,7 @@ public final class ImageReplay {
     this.clusterId = start.cluster().clusterId();
     this.brokers = start.cluster().brokers();
     this.credentials = start.credentials();
+    this.acls = start.acls();
     this.topics = start.topics();
     this.configs = start.configs();
     this.nextProducerId = start.nextProducerId();
@@ -120,6 +123,8 @@ public final class ImageReplay {
       edit(topic.id()).rename(topic.name());
     } else if (record instanceof MetadataRecord.CredentialRecord credential) {
       credentials = credential.addTo(credentials);
+    } else if (record instanceof MetadataRecord.AclRecord rule) {
+      acls = acls.with(rule.acl());
     } else if (record instanceof MetadataRecord.BrokerRecord broker) {
       put(broker, revision);
     } else if (record instanceof MetadataRecord.BrokerStateRecord state) {
@@ -189,6 +194,8 @@ public final class ImageReplay {
       credentials = credentials.withoutUser(user.name());
     } else if (key instanceof RecordKey.Token token) {
       credentials = credentials.withoutToken(token.id());
+    } else if (key instanceof RecordKey.AclKey rule) {
+      acls = acls.without(rule.acl());
     } else if (key instanceof RecordKey.Broker broker) {
       touchedBrokers.add(broker.id());
       brokers = brokers.without(broker.id());
@@ -231,7 +238,8 @@ public final class ImageReplay {
             topics,
             configs,
             nextProducerId,
-            credentials);
+            credentials,
+            acls);
     if (fromScratch) {
       before.cluster().brokers().forEach(entry -> touchedBrokers.add(entry.getKey()));
       before.topics().byId().forEach(entry -> touchedTopics.add(entry.getKey()));

@@ -9,6 +9,7 @@ import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.Membership;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.acl.Acl;
 import io.millrace.protocol.sasl.ScramCredential;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -116,6 +117,14 @@ public sealed interface MetadataRecord {
     @Override
     public CredentialsImage addTo(CredentialsImage image) {
       return new CredentialsImage(image.users(), image.tokens(), setup);
+    }
+  }
+
+  /** An ACL. It is all in the key, so the value is empty. */
+  record AclRecord(Acl acl) implements MetadataRecord {
+    @Override
+    public RecordKey key() {
+      return new RecordKey.AclKey(acl);
     }
   }
 

@@ -2,6 +2,7 @@ package io.millrace.metadata.record;
 
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.acl.Acl;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -84,6 +85,14 @@ public sealed interface RecordKey {
     }
   }
 
+  /** An ACL. */
+  record AclKey(Acl acl) implements RecordKey {
+    @Override
+    public String text() {
+      return AclKeys.text(acl);
+    }
+  }
+
   /** A topic. */
   record Topic(Uuid id) implements RecordKey {
     @Override
@@ -134,6 +143,7 @@ public sealed interface RecordKey {
     }
     try {
       return switch (parts[1]) {
+        case "acls" -> new AclKey(AclKeys.parse(text));
         case "cluster" -> parts.length == 3 && parts[2].equals("id") ? new Cluster() : null;
         case "producer-ids" ->
             parts.length == 3 && parts[2].equals("next") ? new ProducerIds() : null;

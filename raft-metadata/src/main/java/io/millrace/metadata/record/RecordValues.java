@@ -7,6 +7,7 @@ import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.Membership;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.Reassignment;
+import io.millrace.metadata.record.MetadataRecord.AclRecord;
 import io.millrace.metadata.record.MetadataRecord.BrokerMembershipRecord;
 import io.millrace.metadata.record.MetadataRecord.BrokerRecord;
 import io.millrace.metadata.record.MetadataRecord.BrokerStateRecord;
@@ -69,6 +70,9 @@ public final class RecordValues {
     if (key instanceof RecordKey.Credential credential) {
       return CredentialValues.decode(credential, value);
     }
+    if (key instanceof RecordKey.AclKey rule) {
+      return new AclRecord(rule.acl());
+    }
     if (key instanceof RecordKey.Broker broker) {
       return broker(broker.id(), BrokerValue.parseFrom(value));
     }
@@ -102,6 +106,9 @@ public final class RecordValues {
     }
     if (record instanceof MetadataRecord.CredentialRecord credential) {
       return CredentialValues.encode(credential).toByteString();
+    }
+    if (record instanceof AclRecord) {
+      return ByteString.EMPTY;
     }
     if (record instanceof BrokerRecord broker) {
       return encode(broker);

@@ -26,6 +26,9 @@ public final class ValueText {
 
   /** The value as JSON. Bytes that this version does not understand are shown in Base64. */
   public static String json(String key, ByteString value) {
+    if (RecordKey.parse(key) instanceof RecordKey.AclKey rule) {
+      return quote(rule.acl().toString());
+    }
     Message message = message(key, value);
     if (message == null) {
       return quote(

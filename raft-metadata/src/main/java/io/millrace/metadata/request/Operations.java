@@ -33,7 +33,9 @@ public final class Operations {
           new Operation<>(19, ChangeTokenExpiry.class, ChangeTokenExpiry.Response.class),
           new Operation<>(20, ReadMetadata.class, ReadMetadata.Response.class),
           new Operation<>(21, UpdateFeatures.class, Result.class),
-          new Operation<>(22, ChangeVoters.class, Result.class));
+          new Operation<>(22, ChangeVoters.class, Result.class),
+          new Operation<>(30, CreateAcls.class, Result.class),
+          new Operation<>(31, DeleteAcls.class, DeleteAcls.Response.class));
 
   private static final Map<Integer, Operation<?>> BY_NUMBER = new HashMap<>();
   private static final Map<Class<?>, Operation<?>> BY_REQUEST = new HashMap<>();

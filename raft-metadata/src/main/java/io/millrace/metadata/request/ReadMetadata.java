@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 public record ReadMetadata(String prefix, long historyAfter, String from)
     implements ControllerRequest<ReadMetadata.Response> {
 
+  /** The resource type of the store in DescribeConfigs, far above those of Kafka. */
+  public static final byte RESOURCE_TYPE = 100;
+
   /** About how much text a response has. */
   private static final int ENOUGH_CHARS = 1 << 20;
 

@@ -17,6 +17,11 @@ public record Result(ErrorCode error, @Nullable String message) implements Contr
     return new Result(error, message);
   }
 
+  /** The number of the error in the Kafka protocol. */
+  public short code() {
+    return error.code();
+  }
+
   public boolean isOk() {
     return error == ErrorCode.NONE;
   }

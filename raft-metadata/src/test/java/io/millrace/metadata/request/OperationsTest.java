@@ -15,7 +15,11 @@ import io.millrace.metadata.kv.QuorumStatus;
 import io.millrace.metadata.kv.VoterChange;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.acl.Acl;
+import io.millrace.protocol.acl.AclFilter;
+import io.millrace.protocol.acl.AclOperation;
 import io.millrace.protocol.acl.Principal;
+import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.sasl.ScramCredential;
 import io.millrace.protocol.sasl.ScramMechanism;
 import java.util.List;
@@ -38,6 +42,7 @@ class OperationsTest {
   static Stream<Example<?>> examples() {
     List<ScramCredential> keys = ScramCredential.allFor("secret");
     Principal alice = Principal.user("alice");
+    Acl acl = Acl.deny(alice, AclOperation.READ, Resource.topic("t").prefixed());
     return Stream.of(
         new Example<>(
             new AlterUsers(
@@ -61,6 +66,10 @@ class OperationsTest {
         new Example<>(new ReportSizes(1, 2, Map.of(ID, Map.of(0, 5L, 7, 1L << 40))), ERROR),
         new Example<>(
             new ReportStorage(1, 2, new BrokerStorage(true, 1, Map.of(ID, List.of(0, 7)))), ERROR),
+        new Example<>(new CreateAcls(List.of(acl)), ERROR),
+        new Example<>(
+            new DeleteAcls(List.of(AclFilter.ALL, AclFilter.of(acl))),
+            new DeleteAcls.Response(Result.OK, List.of(List.of(), List.of(acl)))),
         new Example<>(new UnregisterBroker(Integer.MAX_VALUE), Result.OK),
         new Example<>(
             new AlterPartition(
