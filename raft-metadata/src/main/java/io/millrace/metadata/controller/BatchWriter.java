@@ -132,7 +132,7 @@ final class BatchWriter {
   }
 
   private Batch gather() {
-    Batch batch = new Batch();
+    Batch batch = new Batch(log.view());
     MetadataImage working = image;
     long revision = image.revision() + 1;
     while (!pending.isEmpty() && batch.changes.size() < ENOUGH_CHANGES) {
@@ -262,6 +262,7 @@ final class BatchWriter {
     }
     inFlight = null;
     if (result.getStatus() == KvResult.Status.OK) {
+      batch.decided.forEach(one -> ChangeAudit.write(one, batch.before, result.getRevision()));
       batch.decided.forEach(one -> one.committed(result.getRevision()));
       return;
     }
@@ -312,6 +313,8 @@ final class BatchWriter {
   }
 
   private static final class Batch {
+    final KvView before;
+
     /** What no command has had yet. */
     final Map<String, MetadataChange> changes = new TreeMap<>();
 
@@ -325,5 +328,9 @@ final class BatchWriter {
 
     @Nullable KvResult result;
     long waitForRevision = -1;
+
+    Batch(KvView before) {
+      this.before = before;
+    }
   }
 }

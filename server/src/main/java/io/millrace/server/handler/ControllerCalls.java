@@ -1,6 +1,7 @@
 package io.millrace.server.handler;
 
 import io.millrace.metadata.publish.MetadataClient;
+import io.millrace.metadata.record.Actor;
 import io.millrace.metadata.request.ControllerRequest;
 import io.millrace.metadata.request.ControllerResponse;
 import io.millrace.metadata.request.Result;
@@ -44,9 +45,9 @@ public final class ControllerCalls {
   }
 
   private static String actor(RequestContext client) {
-    String id = client.clientId();
+
     String address = client.remote().substring(client.remote().indexOf('/') + 1);
-    return address + (id == null || id.isEmpty() ? "" : " (" + id + ")");
+    return new Actor(address, client.clientId(), client.identity().principal().toString()).text();
   }
 
   private static Result explain(Throwable failure) {

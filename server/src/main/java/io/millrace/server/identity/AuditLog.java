@@ -1,13 +1,12 @@
 package io.millrace.server.identity;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.protocol.acl.AuditLine;
 import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes logins, refusals and changes to the logger {@value #LOGGER}, one line of {@code key=value}
@@ -17,12 +16,9 @@ import org.slf4j.LoggerFactory;
  * kind has a limit per minute.
  */
 public final class AuditLog {
-  public static final String LOGGER = "io.millrace.audit";
+  public static final String LOGGER = AuditLine.LOGGER;
 
   static final int MAX_LINES_PER_MINUTE = 1_000;
-
-  private static final int MAX_VALUE_LENGTH = 1_000;
-  private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
 
   private final Clock clock;
   private final Limit logins = new Limit(false);
@@ -37,7 +33,7 @@ public final class AuditLog {
    * @param mechanism a SASL mechanism, or {@code TLS} for a client certificate
    */
   public void loggedIn(Identity who, String mechanism) {
-    logins.write("event=login" + fields(who) + field("mechanism", mechanism));
+    logins.write(line("login", who).with("mechanism", mechanism));
   }
 
   /**
@@ -46,57 +42,41 @@ public final class AuditLog {
   public void loginFailed(
       InetAddress address, String mechanism, @Nullable String user, String reason) {
     failures.write(
-        "event=login-failed"
-            + (user == null ? "" : field("user", user))
-            + field("address", address.getHostAddress())
-            + field("mechanism", mechanism)
-            + field("reason", reason));
+        AuditLine.of("login-failed")
+            .with("user", user)
+            .with("address", address.getHostAddress())
+            .with("mechanism", mechanism)
+            .with("reason", reason));
   }
 
   /** A request needed a permission that its client does not have. */
   public void refused(Identity who, String request, String operation, String resource) {
     refusals.write(
-        "event=refused"
-            + fields(who)
-            + field("request", request)
-            + field("operation", operation)
-            + field("resource", resource));
+        line("refused", who)
+            .with("request", request)
+            .with("operation", operation)
+            .with("resource", resource));
   }
 
-  /** A request changed permissions, credentials, quotas or a configuration. */
-  public void changed(Identity who, String request, String what) {
-    LOG.info("event=changed{}{}{}", fields(who), field("request", request), field("change", what));
+  /**
+   * A request changed something that is not in the metadata. The controller writes the other
+   * changes.
+   */
+  public static void changed(Identity who, String request, String what) {
+    line("changed", who).with("request", request).with("change", what).write();
   }
 
-  private static String fields(Identity who) {
-    return field("principal", who.principal().toString())
-        + (who.byToken() ? " token=true" : "")
-        + field("address", who.address().getHostAddress());
-  }
-
-  /** Clients choose most values. Quotes and escapes keep them from forging fields or lines. */
-  private static String field(String key, String value) {
-    StringBuilder text = new StringBuilder();
-    boolean quoted = value.isEmpty();
-    for (int i = 0; i < Math.min(value.length(), MAX_VALUE_LENGTH); i++) {
-      char c = value.charAt(i);
-      boolean escaped = c == '"' || c == '\\';
-      boolean invisible = c != ' ' && (Character.isISOControl(c) || Character.isWhitespace(c));
-      quoted |= escaped || invisible || c == ' ' || c == '=';
-      if (invisible) {
-        text.append(String.format("\\u%04x", (int) c));
-      } else {
-        text.append(escaped ? "\\" : "").append(c);
-      }
-    }
-    text.append(value.length() > MAX_VALUE_LENGTH ? "..." : "");
-    return " " + key + "=" + (quoted ? "\"" + text + "\"" : text.toString());
+  private static AuditLine line(String event, Identity who) {
+    return AuditLine.of(event)
+        .with("principal", who.principal())
+        .with("token", who.byToken() ? "true" : null)
+        .with("address", who.address().getHostAddress());
   }
 
   /** The lines of one kind of event. The first line after a gap says how many were dropped. */
   private final class Limit {
     private final boolean repeats;
-    private final Set<String> seen = new HashSet<>();
+    private final Set<AuditLine> seen = new HashSet<>();
     private long minuteStartNanos;
     private int written;
     private long dropped;
@@ -108,7 +88,7 @@ public final class AuditLog {
       this.repeats = repeats;
     }
 
-    synchronized void write(String line) {
+    synchronized void write(AuditLine line) {
       long now = clock.monotonicNanos();
       if (written == 0 || now - minuteStartNanos >= TimeUnit.MINUTES.toNanos(1)) {
         minuteStartNanos = now;
@@ -119,7 +99,7 @@ public final class AuditLog {
         dropped++;
       } else if (repeats || seen.add(line)) {
         written++;
-        LOG.info("{}{}", line, dropped == 0 ? "" : " dropped-before=" + dropped);
+        line.with("dropped-before", dropped == 0 ? null : dropped).write();
         dropped = 0;
       }
     }

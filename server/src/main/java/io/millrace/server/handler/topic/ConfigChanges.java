@@ -26,6 +26,7 @@ import io.millrace.server.coordinator.group.membership.StreamsSettings;
 import io.millrace.server.coordinator.share.settings.ShareSettings;
 import io.millrace.server.handler.ControllerCalls;
 import io.millrace.server.handler.InternalTopics;
+import io.millrace.server.identity.AuditLog;
 import io.millrace.server.network.RequestContext;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -92,6 +93,9 @@ final class ConfigChanges {
         outcomes.add(new Outcome(wanted.type(), wanted.name(), problem));
       } else if (wanted.type() == BrokerLoggers.TYPE) {
         Result changed = loggers.change(wanted.name(), wanted.changes(), validateOnly);
+        if (changed.isOk() && !validateOnly) {
+          audit(context, wanted.changes());
+        }
         outcomes.add(new Outcome(wanted.type(), wanted.name(), changed));
       } else {
         valid.add(resourceChange(wanted));
@@ -112,6 +116,18 @@ final class ConfigChanges {
           valid.forEach(one -> outcomes.add(outcome(one.resource(), failure)));
           return outcomes;
         });
+  }
+
+  private static void audit(RequestContext context, List<Change> logLevels) {
+    for (Change change : logLevels) {
+      AuditLog.changed(
+          context.identity(),
+          context.apiKey().apiName(),
+          "log level of "
+              + change.key()
+              + ": "
+              + Objects.requireNonNullElse(change.value(), "default"));
+    }
   }
 
   private static ResourceChange resourceChange(Wanted wanted) {
