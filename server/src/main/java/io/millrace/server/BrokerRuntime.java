@@ -27,12 +27,14 @@ import io.millrace.replication.ReplicationConfig;
 import io.millrace.replication.RoleSnapshot;
 import io.millrace.replication.StorageKeeper;
 import io.millrace.replication.TopicSettings;
+import io.millrace.server.acl.AccessControl;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.coordinator.group.GroupCoordinator;
 import io.millrace.server.coordinator.transaction.ProducerIds;
 import io.millrace.server.coordinator.transaction.TransactionCoordinator;
 import io.millrace.server.handler.RequestDispatcher;
 import io.millrace.server.handler.record.HangingTransactions;
+import io.millrace.server.identity.AuditLog;
 import io.millrace.server.metrics.ServerMetrics;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -54,6 +56,7 @@ final class BrokerRuntime {
 
   private final NodeConfig config;
   private final MetadataClient metadata;
+  private final AccessControl access;
   private final LogManager logs;
   private final Clock clock;
   private final LongSupplier waitingReads;
@@ -76,6 +79,9 @@ final class BrokerRuntime {
       SplittableRandom random) {
     this.config = config;
     this.metadata = metadata;
+    this.access =
+        new AccessControl(
+            config.acls().authorizer(), () -> metadata.image().acls(), new AuditLog(clock));
     this.logs = logs;
     this.clock = clock;
     this.waitingReads = loops::waitingReads;
@@ -149,6 +155,7 @@ final class BrokerRuntime {
             config,
             metadata,
             registry,
+            access,
             logs,
             settings,
             groups.coordinator(),
@@ -318,6 +325,8 @@ final class BrokerRuntime {
     metrics.gauge(
         "partitions-damaged-here",
         () -> count(partition -> partition.log().damage() != null, damaged -> damaged));
+    metrics.gauge("acls", () -> metadata.image().acls().size());
+    metrics.gauge("failed-authorization-total", access::refusals);
     metrics.gauge("metadata-revision", () -> metadata.image().revision());
     metrics.gauge(
         "last-stable-offset-lag-max",

@@ -6,6 +6,7 @@ import io.millrace.log.LogManager;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.replication.PartitionRegistry;
 import io.millrace.replication.TopicSettings;
+import io.millrace.server.acl.AccessControl;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.coordinator.group.GroupCoordinator;
 import io.millrace.server.coordinator.transaction.CoordinatorLinks;
@@ -15,6 +16,8 @@ import io.millrace.server.coordinator.transaction.TransactionGuard;
 import io.millrace.server.handler.ControllerCalls;
 import io.millrace.server.handler.RequestDispatcher;
 import io.millrace.server.handler.Route;
+import io.millrace.server.handler.access.AclRoutes;
+import io.millrace.server.handler.access.Guards;
 import io.millrace.server.handler.cluster.ClusterRoutes;
 import io.millrace.server.handler.group.GroupRoutes;
 import io.millrace.server.handler.quota.QuotaRoutes;
@@ -44,6 +47,7 @@ final class Handlers {
       NodeConfig config,
       MetadataClient metadata,
       PartitionRegistry registry,
+      AccessControl access,
       LogManager logs,
       TopicSettings settings,
       GroupCoordinator groups,
@@ -84,6 +88,10 @@ final class Handlers {
             clock,
             all::get));
     routes.addAll(QuotaRoutes.of(metadata::image, controller));
+    routes.addAll(AclRoutes.of(config.acls().enabled(), metadata::image, controller));
+    if (config.acls().enabled()) {
+      routes.replaceAll(new Guards(access, metadata::image)::protect);
+    }
     all.set(List.copyOf(routes));
     return new RequestDispatcher(routes);
   }

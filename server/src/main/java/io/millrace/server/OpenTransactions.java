@@ -32,7 +32,7 @@ final class OpenTransactions implements HangingTransactions.Coordinators {
 
   OpenTransactions(
       int nodeId, String listener, Supplier<MetadataImage> image, NetworkLoops network) {
-    String clientId = "broker-" + nodeId + "-open-transactions";
+    String clientId = "broker-" + nodeId + HangingTransactions.CLIENT_ID_SUFFIX;
     this.image = image;
     this.ids = new BrokerCalls<>(clientId, listener, image, network, TIMEOUT, 1, new ListForm());
     this.descriptions =

@@ -117,15 +117,13 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
       throw new RejectedException(
           ErrorCode.TOPIC_ALREADY_EXISTS, "topic " + name + " already exists");
     }
-    String collision = collision(image, created, name);
-    if (collision != null) {
+    if (collision(image, created, name) != null) {
+      // The client may have no permission to see the other name.
       throw new RejectedException(
           ErrorCode.INVALID_TOPIC_EXCEPTION,
           "topic "
               + name
-              + " collides with topic "
-              + collision
-              + ": '.' and '_' are the same in metric names");
+              + " collides with another topic: '.' and '_' are the same in metric names");
     }
   }
 
@@ -218,7 +216,7 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
   }
 
   /** A topic whose metrics would have the same name, because '.' becomes '_' there; or null. */
-  private static @Nullable String collision(
+  public static @Nullable String collision(
       MetadataImage image, Iterable<String> alsoNew, String name) {
     if (name.indexOf('.') < 0 && name.indexOf('_') < 0) {
       return null;

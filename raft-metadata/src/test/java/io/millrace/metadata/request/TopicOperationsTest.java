@@ -41,7 +41,7 @@ class TopicOperationsTest {
         Arguments.of(new NewTopic("a\u0007", 1, 1), ErrorCode.INVALID_TOPIC_EXCEPTION, "U+0007"),
         Arguments.of(new NewTopic("x".repeat(250), 1, 1), ErrorCode.INVALID_TOPIC_EXCEPTION, "250"),
         Arguments.of(new NewTopic("there", 1, 1), ErrorCode.TOPIC_ALREADY_EXISTS, "there"),
-        Arguments.of(new NewTopic("a_b", 1, 1), ErrorCode.INVALID_TOPIC_EXCEPTION, "a.b"),
+        Arguments.of(new NewTopic("a_b", 1, 1), ErrorCode.INVALID_TOPIC_EXCEPTION, "collides"),
         Arguments.of(new NewTopic("t", 0, 1), ErrorCode.INVALID_PARTITIONS, "0"),
         Arguments.of(new NewTopic("t", -2, 1), ErrorCode.INVALID_PARTITIONS, "-2"),
         Arguments.of(

@@ -22,6 +22,7 @@ public record NodeConfig(
     NetworkConfig network,
     StorageConfig storage,
     ReplicationConfig replication,
+    AclConfig acls,
     TopicDefaults topics,
     GroupsConfig groups,
     TransactionsConfig transactions,
@@ -43,6 +44,7 @@ public record NodeConfig(
         network,
         storage,
         replication,
+        acls,
         topics,
         groups,
         transactions,
@@ -70,6 +72,7 @@ public record NodeConfig(
         NetworkConfig.from(values),
         StorageConfig.from(values),
         ReplicationConfig.from(values),
+        AclConfig.from(values),
         TopicDefaults.from(values),
         GroupsConfig.from(values),
         TransactionsConfig.from(values),
@@ -86,6 +89,7 @@ public record NodeConfig(
     keys.addAll(NetworkConfig.keys());
     keys.addAll(StorageConfig.keys());
     keys.addAll(ReplicationConfig.keys());
+    keys.addAll(AclConfig.keys());
     keys.addAll(TopicDefaults.keys());
     keys.addAll(GroupsConfig.keys());
     keys.addAll(ShareKeys.keys());

@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  * error.
  */
 final class NodeFile {
-  private static final Set<String> ACCESS_CONTROL =
-      Set.of("authorizer.class.name", "super.users", "allow.everyone.if.no.acl.found");
 
   private final Map<String, ConfigKey<?>> keys = new TreeMap<>();
   private final Map<String, String> settings = new TreeMap<>();
@@ -99,13 +97,10 @@ final class NodeFile {
     }
     Set<String> kafkas = KnownKafkaKeys.names();
     Set<String> ignored = new TreeSet<>();
-    Set<String> accessControl = new TreeSet<>();
     Set<String> jmx = new TreeSet<>();
     List<String> unknown = new ArrayList<>();
     for (String key : others) {
-      if (ACCESS_CONTROL.contains(key)) {
-        accessControl.add(key);
-      } else if (key.startsWith("jmx.")) {
+      if (key.startsWith("jmx.")) {
         jmx.add(key);
       } else if (kafkas.contains(key) || KnownKafkaKeys.hasKnownPrefix(key, kafkas)) {
         ignored.add(key);
@@ -127,11 +122,6 @@ final class NodeFile {
     if (!ignored.isEmpty()) {
       warnings.add(
           "Ignored Kafka settings that have no effect here: " + String.join(", ", ignored));
-    }
-    if (!accessControl.isEmpty()) {
-      warnings.add(
-          "Access control is not implemented yet, every client has full access. Ignored: "
-              + String.join(", ", accessControl));
     }
     if (!jmx.isEmpty()) {
       warnings.add(
@@ -169,6 +159,9 @@ final class NodeFile {
   // ---- values
 
   private void checkValues() {
+    // In Kafka these are empty by default, and templates often write them so.
+    settings.remove(AclConfig.AUTHORIZER.name(), "");
+    settings.remove(AclConfig.SUPER_USERS.name(), "");
     if ("".equals(settings.get(QuorumConfig.RACK.name()))) {
       settings.remove(QuorumConfig.RACK.name());
       warnings.add("broker.rack is empty, so this node belongs to no rack");

@@ -1,36 +1,26 @@
 package io.millrace.server.handler;
 
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Resource;
+import io.millrace.server.network.RequestContext;
+
 /**
- * The operations a client may do, as bits. There is no authorizer yet, so everything is allowed, as
- * in Kafka without one.
+ * The operations that a client may do on a resource, with a bit for the number of each (KIP-430).
  */
 public final class AuthorizedOperations {
   /** The client did not ask. */
   public static final int NOT_ASKED = Integer.MIN_VALUE;
 
-  // Numbers of Kafka's AclOperation.
-  private static final int READ = 1 << 3;
-  private static final int WRITE = 1 << 4;
-  private static final int CREATE = 1 << 5;
-  private static final int DELETE = 1 << 6;
-  private static final int ALTER = 1 << 7;
-  private static final int DESCRIBE = 1 << 8;
-  private static final int CLUSTER_ACTION = 1 << 9;
-  private static final int DESCRIBE_CONFIGS = 1 << 10;
-  private static final int ALTER_CONFIGS = 1 << 11;
-  private static final int IDEMPOTENT_WRITE = 1 << 12;
-
-  public static final int TOPIC =
-      READ | WRITE | CREATE | DELETE | ALTER | DESCRIBE | DESCRIBE_CONFIGS | ALTER_CONFIGS;
-  public static final int GROUP = READ | DELETE | DESCRIBE | DESCRIBE_CONFIGS | ALTER_CONFIGS;
-  public static final int CLUSTER =
-      CREATE
-          | ALTER
-          | DESCRIBE
-          | CLUSTER_ACTION
-          | DESCRIBE_CONFIGS
-          | ALTER_CONFIGS
-          | IDEMPOTENT_WRITE;
-
   private AuthorizedOperations() {}
+
+  /** None if the client may not describe the resource. */
+  public static int of(RequestContext context, Resource resource) {
+    int bits = 0;
+    for (AclOperation operation : resource.type().operations()) {
+      if (context.permissions().allows(operation, resource)) {
+        bits |= 1 << operation.code();
+      }
+    }
+    return (bits & (1 << AclOperation.DESCRIBE.code())) == 0 ? 0 : bits;
+  }
 }

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
  * this order:
  *
  * <ol>
+ *   <li>Does the client have permission? See {@code handler.access}.
  *   <li>Does the topic exist? Is this broker the partition's leader, or the group's coordinator?
  *       Does the client name the current leader epoch? If not, the error is retriable.
  *   <li>Are enough replicas in sync?

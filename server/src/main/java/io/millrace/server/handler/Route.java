@@ -28,6 +28,11 @@ public record Route<Q extends RequestMessage>(
         key, key.lowestVersion(), key.lowestVersion(), key.highestVersion(), type, handler);
   }
 
+  /** The same API with another handler. */
+  public Route<Q> handledBy(RequestHandler<Q> other) {
+    return new Route<>(key, advertisedLowest, lowest, highest, type, other);
+  }
+
   boolean accepts(short version) {
     return version >= lowest && version <= highest;
   }

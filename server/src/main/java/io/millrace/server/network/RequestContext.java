@@ -1,6 +1,7 @@
 package io.millrace.server.network;
 
 import io.millrace.protocol.ApiKey;
+import io.millrace.server.acl.Permissions;
 import io.millrace.server.identity.Identity;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param listener name of the listener that received it
  * @param peer who sent it
  * @param identity what the peer had proven when the request arrived
+ * @param permissions what that identity may do; with ACLs on, the guard of the API sets them
  */
 public record RequestContext(
     ApiKey apiKey,
@@ -23,7 +25,8 @@ public record RequestContext(
     @Nullable String clientId,
     String listener,
     Peer peer,
-    Identity identity) {
+    Identity identity,
+    Permissions permissions) {
 
   /** A request that arrives now. Called on the connection's event loop. */
   public RequestContext(
@@ -42,7 +45,21 @@ public record RequestContext(
         clientId,
         listener,
         peer,
-        peer.identity());
+        peer.identity(),
+        Permissions.all());
+  }
+
+  public RequestContext with(Permissions granted) {
+    return new RequestContext(
+        apiKey,
+        version,
+        versionUnsupported,
+        correlationId,
+        clientId,
+        listener,
+        peer,
+        identity,
+        granted);
   }
 
   /** The peer's address, for logs. */

@@ -152,17 +152,11 @@ class NodeConfigTest {
     NodeConfig config =
         config(
             "jmx.port", "9999",
-            "super.users", "User:admin",
-            "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
             "confluent.support.metrics.enable", "false");
 
     assertThat(config.warnings())
         .satisfiesExactly(
             ignored -> assertThat(ignored).endsWith(": confluent.support.metrics.enable"),
-            access ->
-                assertThat(access)
-                    .startsWith("Access control is not implemented yet")
-                    .endsWith(": authorizer.class.name, super.users"),
             jmx -> assertThat(jmx).contains("MILLRACE_JVM_OPTS").endsWith(": jmx.port"));
   }
 

@@ -41,7 +41,7 @@ public final class ClusterRoutes {
       PartitionConfigSource topics,
       Clock clock,
       Supplier<List<Route<?>>> advertised) {
-    List<Route<?>> routes = new ArrayList<>(AclRoutes.all());
+    List<Route<?>> routes = new ArrayList<>();
     routes.add(
         Route.of(
             ApiKey.API_VERSIONS,

@@ -6,6 +6,7 @@ import io.millrace.metadata.image.Membership;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.message.DescribeClusterRequest;
 import io.millrace.protocol.message.DescribeClusterResponse;
 import io.millrace.protocol.message.DescribeClusterResponse.DescribeClusterBroker;
@@ -72,7 +73,7 @@ final class DescribeClusterHandler implements RequestHandler<DescribeClusterRequ
         .brokers(brokers)
         .clusterAuthorizedOperations(
             request.includeClusterAuthorizedOperations()
-                ? AuthorizedOperations.CLUSTER
+                ? AuthorizedOperations.of(context, Resource.CLUSTER)
                 : AuthorizedOperations.NOT_ASKED)
         .build();
   }

@@ -1,5 +1,6 @@
 package io.millrace.server.handler.group;
 
+import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.message.ConsumerGroupDescribeRequest;
 import io.millrace.protocol.message.ConsumerGroupDescribeResponse;
 import io.millrace.server.coordinator.group.GroupCoordinator;
@@ -26,18 +27,21 @@ final class ConsumerGroupDescribeHandler implements RequestHandler<ConsumerGroup
     CompletableFuture<ConsumerGroupDescribeResponse> answer = groups.describeConsumerGroups(once);
     return GroupRoutes.reply(
         request.includeAuthorizedOperations()
-            ? answer.thenApply(ConsumerGroupDescribeHandler::withOperations)
+            ? answer.thenApply(response -> withOperations(context, response))
             : answer);
   }
 
   private static ConsumerGroupDescribeResponse withOperations(
-      ConsumerGroupDescribeResponse response) {
+      RequestContext context, ConsumerGroupDescribeResponse response) {
     List<ConsumerGroupDescribeResponse.DescribedGroup> described =
         response.groups().stream()
             .map(
                 group ->
                     group.errorCode() == 0
-                        ? group.toBuilder().authorizedOperations(AuthorizedOperations.GROUP).build()
+                        ? group.toBuilder()
+                            .authorizedOperations(
+                                AuthorizedOperations.of(context, Resource.group(group.groupId())))
+                            .build()
                         : group)
             .toList();
     return response.toBuilder().groups(described).build();

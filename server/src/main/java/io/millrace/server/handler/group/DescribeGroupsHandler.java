@@ -1,5 +1,6 @@
 package io.millrace.server.handler.group;
 
+import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.message.DescribeGroupsRequest;
 import io.millrace.protocol.message.DescribeGroupsResponse;
 import io.millrace.server.coordinator.group.GroupCoordinator;
@@ -26,17 +27,21 @@ final class DescribeGroupsHandler implements RequestHandler<DescribeGroupsReques
         groups.describeGroups(context.version(), once);
     return GroupRoutes.reply(
         request.includeAuthorizedOperations()
-            ? answer.thenApply(DescribeGroupsHandler::withOperations)
+            ? answer.thenApply(response -> withOperations(context, response))
             : answer);
   }
 
-  private static DescribeGroupsResponse withOperations(DescribeGroupsResponse response) {
+  private static DescribeGroupsResponse withOperations(
+      RequestContext context, DescribeGroupsResponse response) {
     List<DescribeGroupsResponse.DescribedGroup> described =
         response.groups().stream()
             .map(
                 group ->
                     group.errorCode() == 0
-                        ? group.toBuilder().authorizedOperations(AuthorizedOperations.GROUP).build()
+                        ? group.toBuilder()
+                            .authorizedOperations(
+                                AuthorizedOperations.of(context, Resource.group(group.groupId())))
+                            .build()
                         : group)
             .toList();
     return response.toBuilder().groups(described).build();

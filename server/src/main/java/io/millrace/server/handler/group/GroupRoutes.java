@@ -147,7 +147,8 @@ public final class GroupRoutes {
         id.length() > CLIENT_ID_CHARS ? id.substring(0, CLIENT_ID_CHARS) : id,
         hostOf(context.remote()),
         connection,
-        HeartbeatPatience.millisOf(context.peer().software()));
+        HeartbeatPatience.millisOf(context.peer().software()),
+        context.permissions());
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.millrace.server.handler.group;
 
+import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.message.StreamsGroupDescribeRequest;
 import io.millrace.protocol.message.StreamsGroupDescribeResponse;
 import io.millrace.server.coordinator.group.GroupCoordinator;
@@ -26,18 +27,21 @@ final class StreamsGroupDescribeHandler implements RequestHandler<StreamsGroupDe
     CompletableFuture<StreamsGroupDescribeResponse> answer = groups.describeStreamsGroups(once);
     return GroupRoutes.reply(
         request.includeAuthorizedOperations()
-            ? answer.thenApply(StreamsGroupDescribeHandler::withOperations)
+            ? answer.thenApply(response -> withOperations(context, response))
             : answer);
   }
 
   private static StreamsGroupDescribeResponse withOperations(
-      StreamsGroupDescribeResponse response) {
+      RequestContext context, StreamsGroupDescribeResponse response) {
     List<StreamsGroupDescribeResponse.DescribedGroup> described =
         response.groups().stream()
             .map(
                 group ->
                     group.errorCode() == 0
-                        ? group.toBuilder().authorizedOperations(AuthorizedOperations.GROUP).build()
+                        ? group.toBuilder()
+                            .authorizedOperations(
+                                AuthorizedOperations.of(context, Resource.group(group.groupId())))
+                            .build()
                         : group)
             .toList();
     return response.toBuilder().groups(described).build();

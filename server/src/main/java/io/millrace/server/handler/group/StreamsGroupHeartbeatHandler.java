@@ -2,6 +2,7 @@ package io.millrace.server.handler.group;
 
 import io.millrace.metadata.image.Feature;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.StreamsGroupHeartbeatRequest;
 import io.millrace.protocol.message.StreamsGroupHeartbeatRequest.TopicInfo;
@@ -11,8 +12,10 @@ import io.millrace.server.coordinator.group.membership.StreamsHeartbeat;
 import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -48,14 +51,25 @@ final class StreamsGroupHeartbeatHandler implements RequestHandler<StreamsGroupH
     return GroupRoutes.reply(
         groups
             .streamsGroupHeartbeat(GroupRoutes.member(groups, context, request.groupId()), request)
-            .thenApply(result -> createTopics(request.groupId(), result)));
+            .thenApply(result -> createTopics(context, request.groupId(), result)));
   }
 
-  private StreamsGroupHeartbeatResponse createTopics(String group, StreamsHeartbeat result) {
+  private StreamsGroupHeartbeatResponse createTopics(
+      RequestContext context, String group, StreamsHeartbeat result) {
     if (result.missingTopics().isEmpty()) {
       return result.response();
     }
-    SortedMap<String, String> problems = topics.apply(group, result.missingTopics());
+    SortedMap<String, String> problems = new TreeMap<>();
+    List<TopicInfo> allowed = new ArrayList<>();
+    for (TopicInfo topic : result.missingTopics()) {
+      Result refusal = context.permissions().checkCreation(topic.name());
+      if (refusal == null) {
+        allowed.add(topic);
+      } else {
+        problems.put(topic.name(), String.valueOf(refusal.message()));
+      }
+    }
+    problems.putAll(topics.apply(group, allowed));
     List<StreamsGroupHeartbeatResponse.Status> status = result.response().status();
     if (problems.isEmpty() || status == null) {
       return result.response();

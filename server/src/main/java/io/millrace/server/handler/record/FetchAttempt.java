@@ -6,6 +6,7 @@ import io.millrace.log.PartitionLog;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.acl.AclOperation;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.replication.ReadIsolation;
@@ -272,7 +273,15 @@ final class FetchAttempt {
   }
 
   private Outcome read(FetchWish wish, int limit, boolean minOneBatch) {
-    PartitionLookup.Found found = partitions.find(wish.topic(), wish.topicId(), wish.partition());
+    PartitionLookup.Found found =
+        replicaId >= 0
+            ? partitions.find(wish.topic(), wish.topicId(), wish.partition())
+            : partitions.find(
+                context.permissions(),
+                AclOperation.READ,
+                wish.topic(),
+                wish.topicId(),
+                wish.partition());
     ReplicatedPartition partition = found.partition();
     if (partition == null) {
       return new Outcome(wish, null, failed(found.error()), false);

@@ -48,19 +48,23 @@ final class FetchHandler implements RequestHandler<FetchRequest> {
         context.version() < FIRST_WITH_SESSIONS
             || request.sessionEpoch() == FetchSession.FINAL_EPOCH;
     if (noSession) {
-      sessions.remove(request.sessionId());
+      close(context, request);
       return start(context, request, wishes(request), null, true);
     }
     if (request.sessionEpoch() == FetchSession.INITIAL_EPOCH) {
-      sessions.remove(request.sessionId());
+      close(context, request);
       List<FetchWish> wishes = wishes(request);
       FetchSession session =
           wishes.isEmpty()
               ? null
-              : sessions.create(usesIds(context), replicaId(request) >= 0, wishes);
+              : sessions.create(
+                  context.identity().principal(),
+                  usesIds(context),
+                  replicaId(request) >= 0,
+                  wishes);
       return start(context, request, wishes, session, true);
     }
-    FetchSession session = sessions.find(request.sessionId());
+    FetchSession session = ownSession(context, request);
     if (session == null) {
       return failed(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
     }
@@ -77,6 +81,20 @@ final class FetchHandler implements RequestHandler<FetchRequest> {
       return failed(ErrorCode.FETCH_SESSION_ID_NOT_FOUND); // the client continues without a session
     }
     return start(context, request, wishes, session, false);
+  }
+
+  /** Others who guess the id of a session can neither see its topics nor disturb it. */
+  private @Nullable FetchSession ownSession(RequestContext context, FetchRequest request) {
+    FetchSession session = sessions.find(request.sessionId());
+    return session != null && session.owner().equals(context.identity().principal())
+        ? session
+        : null;
+  }
+
+  private void close(RequestContext context, FetchRequest request) {
+    if (ownSession(context, request) != null) {
+      sessions.remove(request.sessionId());
+    }
   }
 
   private CompletableFuture<Reply> start(

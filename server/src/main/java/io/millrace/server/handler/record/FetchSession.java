@@ -1,5 +1,6 @@
 package io.millrace.server.handler.record;
 
+import io.millrace.protocol.acl.Principal;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchRequest.FetchPartition;
 import io.millrace.protocol.message.FetchRequest.FetchTopic;
@@ -34,6 +35,7 @@ final class FetchSession {
   }
 
   private final int id;
+  private final Principal owner;
   private final boolean byTopicId;
   private final boolean follower;
 
@@ -47,12 +49,14 @@ final class FetchSession {
 
   FetchSession(
       int id,
+      Principal owner,
       boolean byTopicId,
       boolean follower,
       List<FetchWish> wishes,
       long nowNanos,
       AtomicLong total) {
     this.id = id;
+    this.owner = owner;
     this.byTopicId = byTopicId;
     this.follower = follower;
     this.lastUsedNanos = nowNanos;
@@ -71,6 +75,10 @@ final class FetchSession {
 
   int id() {
     return id;
+  }
+
+  Principal owner() {
+    return owner;
   }
 
   boolean byTopicId() {

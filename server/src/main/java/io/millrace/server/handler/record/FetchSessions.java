@@ -1,6 +1,7 @@
 package io.millrace.server.handler.record;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.protocol.acl.Principal;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,7 +51,7 @@ final class FetchSessions {
 
   /** A new session, or null when there is no room. */
   synchronized @Nullable FetchSession create(
-      boolean byTopicId, boolean follower, List<FetchWish> wishes) {
+      Principal owner, boolean byTopicId, boolean follower, List<FetchWish> wishes) {
     long now = clock.monotonicNanos();
     if (wishes.size() > maxPartitions()) {
       return null;
@@ -64,7 +65,8 @@ final class FetchSessions {
     do {
       id = random.nextInt(1, Integer.MAX_VALUE);
     } while (sessions.containsKey(id));
-    FetchSession session = new FetchSession(id, byTopicId, follower, wishes, now, partitions);
+    FetchSession session =
+        new FetchSession(id, owner, byTopicId, follower, wishes, now, partitions);
     sessions.put(id, session);
     return session;
   }

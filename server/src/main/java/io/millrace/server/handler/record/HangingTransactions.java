@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
  * coordinator that knows it. With one check, it could be missed while its coordinator moves.
  */
 public final class HangingTransactions {
+  /** Ends the client id with which a broker asks the coordinators. */
+  public static final String CLIENT_ID_SUFFIX = "-open-transactions";
+
   private static final Logger LOG = LoggerFactory.getLogger(HangingTransactions.class);
   private static final long CHECK_MILLIS = 60_000;
   private static final int MARKER_TIMEOUT_MS = 30_000;

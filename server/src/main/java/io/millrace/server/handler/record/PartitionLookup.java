@@ -3,10 +3,14 @@ package io.millrace.server.handler.record;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.publish.MetadataClient;
+import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Resource;
 import io.millrace.replication.PartitionRegistry;
 import io.millrace.replication.ReplicatedPartition;
+import io.millrace.server.acl.Permissions;
 import org.jspecify.annotations.Nullable;
 
 /** Finds this node's replica of a partition. Any thread, wait-free. */
@@ -15,7 +19,11 @@ final class PartitionLookup {
   /**
    * @param partition null on an error
    */
-  record Found(@Nullable ReplicatedPartition partition, ErrorCode error) {}
+  record Found(@Nullable ReplicatedPartition partition, ErrorCode error, String message) {
+    Found(@Nullable ReplicatedPartition partition, ErrorCode error) {
+      this(partition, error, error.name());
+    }
+  }
 
   private final MetadataClient metadata;
   private final PartitionRegistry registry;
@@ -34,8 +42,24 @@ final class PartitionLookup {
     return id.equals(Uuid.ZERO) ? image().topics().topic(name) : image().topics().topic(id);
   }
 
-  Found find(String name, Uuid id, int partition) {
+  /** For a client. Without permission it does not learn whether a topic with the name exists. */
+  Found find(Permissions permissions, AclOperation operation, String name, Uuid id, int partition) {
     TopicImage topic = topic(name, id);
+    Result refusal =
+        id.equals(Uuid.ZERO)
+            ? permissions.check(operation, Resource.topic(name))
+            : topic == null ? null : permissions.checkById(operation, topic.name());
+    return refusal == null
+        ? find(topic, id, partition)
+        : new Found(null, refusal.error(), String.valueOf(refusal.message()));
+  }
+
+  /** For a request whose permission has been checked. */
+  Found find(String name, Uuid id, int partition) {
+    return find(topic(name, id), id, partition);
+  }
+
+  private Found find(@Nullable TopicImage topic, Uuid id, int partition) {
     if (topic == null) {
       return new Found(
           null,

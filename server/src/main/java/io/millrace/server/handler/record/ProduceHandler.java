@@ -4,6 +4,8 @@ import io.millrace.concurrent.Clock;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.message.ProduceRequest;
 import io.millrace.protocol.message.ProduceRequest.PartitionProduceData;
 import io.millrace.protocol.message.ProduceRequest.TopicProduceData;
@@ -69,19 +71,15 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
   @Override
   public CompletableFuture<Reply> handle(RequestContext context, ProduceRequest request) {
     Answer answer = new Answer(context, request);
-    boolean refused = request.acks() < -1 || request.acks() > 1;
+    ProduceResult refusal = refusalOfAll(context, request);
     TransactionQuestion question = question(context, request, answer.results.length);
     int slot = 0;
     for (TopicProduceData topic : request.topicData()) {
       for (PartitionProduceData data : topic.partitionData()) {
         int own = slot++;
-        if (refused) {
+        if (refusal != null) {
           release(data.records());
-          answer.complete(
-              own,
-              ProduceResult.failed(
-                  ErrorCode.INVALID_REQUIRED_ACKS,
-                  "acks=" + request.acks() + ", expected -1, 0 or 1"));
+          answer.complete(own, refusal);
         } else {
           append(context, request, topic, data, question)
               .whenComplete((result, failure) -> answer.complete(own, orFailed(result, failure)));
@@ -90,6 +88,22 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
     }
     answer.started();
     return answer.done;
+  }
+
+  private static @Nullable ProduceResult refusalOfAll(
+      RequestContext context, ProduceRequest request) {
+    String id = request.transactionalId();
+    Result refusal =
+        id == null
+            ? null
+            : context.permissions().check(AclOperation.WRITE, Resource.transactionalId(id));
+    if (refusal != null) {
+      return ProduceResult.failed(refusal.error(), String.valueOf(refusal.message()));
+    }
+    return request.acks() < -1 || request.acks() > 1
+        ? ProduceResult.failed(
+            ErrorCode.INVALID_REQUIRED_ACKS, "acks=" + request.acks() + ", expected -1, 0 or 1")
+        : null;
   }
 
   private @Nullable TransactionQuestion question(
@@ -110,10 +124,16 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
     boolean handedOver = false;
     boolean inTransaction = false;
     try {
-      PartitionLookup.Found found = partitions.find(topic.name(), topic.topicId(), data.index());
+      PartitionLookup.Found found =
+          partitions.find(
+              context.permissions(),
+              AclOperation.WRITE,
+              topic.name(),
+              topic.topicId(),
+              data.index());
       ReplicatedPartition partition = found.partition();
       if (partition == null) {
-        return refused(found.error(), found.error().name());
+        return refused(found.error(), found.message());
       }
       if (InternalTopics.isInternal(partition.id().topic())) {
         Result internal = InternalTopics.refusal(partition.id().topic(), "produce to");

@@ -6,6 +6,8 @@ import io.millrace.metadata.request.CreatePartitions;
 import io.millrace.metadata.request.CreatePartitions.Growth;
 import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.message.CreatePartitionsRequest;
 import io.millrace.protocol.message.CreatePartitionsRequest.CreatePartitionsAssignment;
 import io.millrace.protocol.message.CreatePartitionsRequest.CreatePartitionsTopic;
@@ -38,7 +40,11 @@ final class CreatePartitionsHandler implements RequestHandler<CreatePartitionsRe
     List<Growth> wanted = new ArrayList<>();
     Allowance quota = request.validateOnly() ? Allowance.UNLIMITED : context.peer().allowance();
     for (CreatePartitionsTopic topic : request.topics()) {
-      if (InternalTopics.isInternal(topic.name())) {
+      Result refusal =
+          context.permissions().check(AclOperation.ALTER, Resource.topic(topic.name()));
+      if (refusal != null) {
+        results.add(result(topic.name(), refusal));
+      } else if (InternalTopics.isInternal(topic.name())) {
         results.add(
             result(topic.name(), InternalTopics.refusal(topic.name(), "add partitions to")));
       } else if (!quota.tryMutate(topic.name(), newPartitions(topic))) {

@@ -10,6 +10,8 @@ import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.TopicNames;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.message.CreateTopicsRequest;
 import io.millrace.protocol.message.CreateTopicsRequest.CreatableReplicaAssignment;
 import io.millrace.protocol.message.CreateTopicsRequest.CreatableTopic;
@@ -70,10 +72,13 @@ final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequest> {
     Set<String> twice = duplicates(request);
     Allowance quota = request.validateOnly() ? Allowance.UNLIMITED : context.peer().allowance();
     for (CreatableTopic topic : request.topics()) {
-      Result problem =
-          twice.contains(topic.name())
-              ? Result.of(ErrorCode.INVALID_REQUEST, "topic appears twice in the request")
-              : problemOrExisting(topic);
+      Result problem = context.permissions().checkCreation(topic.name());
+      if (problem == null) {
+        problem =
+            twice.contains(topic.name())
+                ? Result.of(ErrorCode.INVALID_REQUEST, "topic appears twice in the request")
+                : problemOrExisting(topic);
+      }
       if (problem == null && !quota.tryMutate(topic.name(), newPartitions(topic))) {
         problem = Allowance.MUTATION_REFUSED;
       }
@@ -92,7 +97,9 @@ final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequest> {
             new CreateTopics(good, request.validateOnly()),
             request.timeoutMs(),
             response -> {
-              response.topics().forEach(created -> refused.put(created.name(), result(created)));
+              response
+                  .topics()
+                  .forEach(created -> refused.put(created.name(), result(context, created)));
               return refused;
             },
             failure -> {
@@ -197,11 +204,18 @@ final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequest> {
     return new NewTopic(topic.name(), partitions, factor, assignments, given);
   }
 
-  private CreatableTopicResult result(CreatedTopic created) {
+  private CreatableTopicResult result(RequestContext context, CreatedTopic created) {
     if (!created.result().isOk()) {
-      return failed(created.name(), created.result());
+      return failed(created.name(), withCollision(context, created));
     }
     Uuid id = created.id();
+    CreatableTopicResult.Builder result =
+        CreatableTopicResult.builder().name(created.name()).topicId(id == null ? Uuid.ZERO : id);
+    if (!context
+        .permissions()
+        .allows(AclOperation.DESCRIBE_CONFIGS, Resource.topic(created.name()))) {
+      return result.topicConfigErrorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()).build();
+    }
     List<CreatableTopicConfigs> described =
         configs.topic(metadata.image(), created.name()).stream()
             .map(
@@ -209,13 +223,23 @@ final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequest> {
                     new CreatableTopicConfigs(
                         entry.name(), entry.value(), false, entry.source().code(), false))
             .toList();
-    return CreatableTopicResult.builder()
-        .name(created.name())
-        .topicId(id == null ? Uuid.ZERO : id)
+    return result
         .numPartitions(created.partitions())
         .replicationFactor((short) created.replicationFactor())
         .configs(described)
         .build();
+  }
+
+  /** Adds the name of a colliding topic to the error, if the client may see it. */
+  private Result withCollision(RequestContext context, CreatedTopic created) {
+    Result result = created.result();
+    String other =
+        result.error() == ErrorCode.INVALID_TOPIC_EXCEPTION
+            ? CreateTopics.collision(metadata.image(), List.of(), created.name())
+            : null;
+    return other != null && context.permissions().sees(other)
+        ? Result.of(result.error(), result.message() + ". The other topic is " + other)
+        : result;
   }
 
   private static CreatableTopicResult failed(String name, Result result) {

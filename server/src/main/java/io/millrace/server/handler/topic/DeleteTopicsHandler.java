@@ -8,10 +8,13 @@ import io.millrace.metadata.request.Result;
 import io.millrace.metadata.request.TopicRef;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.message.DeleteTopicsRequest;
 import io.millrace.protocol.message.DeleteTopicsRequest.DeleteTopicState;
 import io.millrace.protocol.message.DeleteTopicsResponse;
 import io.millrace.protocol.message.DeleteTopicsResponse.DeletableTopicResult;
+import io.millrace.server.acl.Permissions;
 import io.millrace.server.config.TopicDefaults;
 import io.millrace.server.handler.ControllerCalls;
 import io.millrace.server.handler.InternalTopics;
@@ -67,12 +70,11 @@ final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsRequest> {
     }
     wanted.removeIf(
         topic -> {
-          String name = nameOf(topic);
-          boolean internal = InternalTopics.isInternal(name);
-          if (internal) {
-            results.add(result(topic.id(), topic.name(), InternalTopics.refusal(name, "delete")));
+          Result refusal = refusal(context.permissions(), topic);
+          if (refusal != null) {
+            results.add(result(topic.id(), topic.name(), refusal));
           }
-          return internal;
+          return refusal != null;
         });
     if (!defaults.deleteEnabled()) {
       refuseAll(
@@ -132,6 +134,24 @@ final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsRequest> {
           refuseAll(topics, results, failure);
           return results;
         });
+  }
+
+  private @Nullable Result refusal(Permissions permissions, TopicRef topic) {
+    String name = nameOf(topic);
+    if (!permissions.allows(AclOperation.DELETE, Resource.CLUSTER)) {
+      if (name == null) {
+        // The controller may know the id already, and would delete the topic without a check.
+        return Result.of(ErrorCode.UNKNOWN_TOPIC_ID, "topic id " + topic.id() + " does not exist");
+      }
+      Result refusal =
+          topic.name() == null
+              ? permissions.checkById(AclOperation.DELETE, name)
+              : permissions.check(AclOperation.DELETE, Resource.topic(name));
+      if (refusal != null) {
+        return refusal;
+      }
+    }
+    return InternalTopics.isInternal(name) ? InternalTopics.refusal(name, "delete") : null;
   }
 
   private @Nullable String nameOf(TopicRef ref) {

@@ -27,8 +27,6 @@ import java.util.concurrent.CompletableFuture;
  * value. Also reads the metadata store, which is a resource type of Millrace's own.
  */
 final class DescribeConfigsHandler implements RequestHandler<DescribeConfigsRequest> {
-  /** The resource type of the metadata store, far above those of Kafka. */
-  private static final byte METADATA = 100;
 
   private static final int METADATA_TIMEOUT_MS = 10_000;
 
@@ -54,7 +52,7 @@ final class DescribeConfigsHandler implements RequestHandler<DescribeConfigsRequ
   @Override
   public CompletableFuture<Reply> handle(RequestContext context, DescribeConfigsRequest request) {
     List<DescribeConfigsResource> resources = request.resources();
-    if (resources.size() == 1 && resources.get(0).resourceType() == METADATA) {
+    if (resources.size() == 1 && resources.get(0).resourceType() == ReadMetadata.RESOURCE_TYPE) {
       return readMetadata(context, resources.get(0));
     }
     List<DescribeConfigsResult> results = new ArrayList<>();

@@ -4,8 +4,11 @@ import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.publish.MetadataClient;
+import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.TopicNames;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.message.DescribeTopicPartitionsRequest;
 import io.millrace.protocol.message.DescribeTopicPartitionsRequest.TopicRequest;
 import io.millrace.protocol.message.DescribeTopicPartitionsResponse;
@@ -46,8 +49,10 @@ final class DescribeTopicPartitionsHandler
     }
     Page page =
         new Page(
-            view, Math.min(MAX_PARTITIONS_PER_PAGE, Math.max(1, request.responsePartitionLimit())));
-    for (String name : names(view.image(), request)) {
+            context,
+            view,
+            Math.min(MAX_PARTITIONS_PER_PAGE, Math.max(1, request.responsePartitionLimit())));
+    for (String name : names(context, view.image(), request)) {
       if (from != null && name.compareTo(from.topicName()) < 0) {
         continue;
       }
@@ -59,11 +64,14 @@ final class DescribeTopicPartitionsHandler
     return CompletableFuture.completedFuture(Reply.of(page.toResponse()));
   }
 
-  private static Set<String> names(MetadataImage image, DescribeTopicPartitionsRequest request) {
+  private static Set<String> names(
+      RequestContext context, MetadataImage image, DescribeTopicPartitionsRequest request) {
     TreeSet<String> names = new TreeSet<>();
     if (request.topics().isEmpty()) {
       for (TopicImage topic : image.topics().byName()) {
-        names.add(topic.name());
+        if (context.permissions().sees(topic.name())) {
+          names.add(topic.name());
+        }
       }
     }
     for (TopicRequest topic : request.topics()) {
@@ -84,18 +92,25 @@ final class DescribeTopicPartitionsHandler
 
   /** What fits into one answer. */
   private static final class Page {
+    private final RequestContext context;
     private final ClusterView view;
     private final List<DescribeTopicPartitionsResponseTopic> topics = new ArrayList<>();
     private int left;
     private @Nullable Cursor next;
 
-    Page(ClusterView view, int limit) {
+    Page(RequestContext context, ClusterView view, int limit) {
+      this.context = context;
       this.view = view;
       this.left = limit;
     }
 
     /** Adds a topic from a partition on; false when the page is full. */
     boolean add(String name, int firstPartition) {
+      Result refusal = context.permissions().check(AclOperation.DESCRIBE, Resource.topic(name));
+      if (refusal != null) {
+        topics.add(failed(name, refusal.error()));
+        return true;
+      }
       TopicImage topic = view.image().topics().topic(name);
       if (topic == null) {
         topics.add(
@@ -122,7 +137,7 @@ final class DescribeTopicPartitionsHandler
               .topicId(topic.id())
               .partitions(partitions)
               .isInternal(InternalTopics.isInternal(name))
-              .topicAuthorizedOperations(AuthorizedOperations.TOPIC)
+              .topicAuthorizedOperations(AuthorizedOperations.of(context, Resource.topic(name)))
               .build());
       if (end < topic.partitions().size()) {
         next = new Cursor(name, end);

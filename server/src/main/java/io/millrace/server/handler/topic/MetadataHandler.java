@@ -4,9 +4,12 @@ import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.publish.MetadataClient;
+import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.TopicNames;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.message.MetadataRequest;
 import io.millrace.protocol.message.MetadataRequest.MetadataRequestTopic;
 import io.millrace.protocol.message.MetadataResponse;
@@ -20,6 +23,7 @@ import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,12 +51,24 @@ final class MetadataHandler implements RequestHandler<MetadataRequest> {
   @Override
   public CompletableFuture<Reply> handle(RequestContext context, MetadataRequest request) {
     Set<String> missing = missingTopics(context, request);
+    Map<String, ErrorCode> failures = new HashMap<>();
+    for (String name : missing) {
+      Result refusal = context.permissions().checkCreation(name);
+      if (refusal != null) {
+        failures.put(name, refusal.error());
+      }
+    }
+    missing.removeAll(failures.keySet());
     if (missing.isEmpty()) {
-      return CompletableFuture.completedFuture(Reply.of(answer(context, request, Map.of())));
+      return CompletableFuture.completedFuture(Reply.of(answer(context, request, failures)));
     }
     return autoCreator
         .create(missing, context.peer().allowance())
-        .thenApply(failures -> Reply.of(answer(context, request, failures)));
+        .thenApply(
+            more -> {
+              failures.putAll(more);
+              return Reply.of(answer(context, request, failures));
+            });
   }
 
   private Set<String> missingTopics(RequestContext context, MetadataRequest request) {
@@ -61,14 +77,16 @@ final class MetadataHandler implements RequestHandler<MetadataRequest> {
         autoCreator.isEnabled()
             && (context.version() < FIRST_WITH_AUTO_CREATION_FLAG
                 || request.allowAutoTopicCreation());
+    Set<String> missing = new LinkedHashSet<>();
     if (topics == null || !allowed) {
-      return Set.of();
+      return missing;
     }
     MetadataImage image = metadata.image();
-    Set<String> missing = new LinkedHashSet<>();
+
     for (MetadataRequestTopic topic : topics) {
       String name = topic.name();
       if (name != null
+          && context.permissions().sees(name)
           && TopicNames.problem(name) == null
           && !InternalTopics.isInternal(name)
           && image.topics().topic(name) == null) {
@@ -101,7 +119,9 @@ final class MetadataHandler implements RequestHandler<MetadataRequest> {
         .controllerId(view.controllerId(metadata.controllerId()))
         .topics(topics(context, request, view, creationFailures))
         .clusterAuthorizedOperations(
-            clusterOperations ? AuthorizedOperations.CLUSTER : AuthorizedOperations.NOT_ASKED)
+            clusterOperations
+                ? AuthorizedOperations.of(context, Resource.CLUSTER)
+                : AuthorizedOperations.NOT_ASKED)
         .build();
   }
 
@@ -110,21 +130,20 @@ final class MetadataHandler implements RequestHandler<MetadataRequest> {
       MetadataRequest request,
       ClusterView view,
       Map<String, ErrorCode> creationFailures) {
-    int operations =
-        context.version() >= 8 && request.includeTopicAuthorizedOperations()
-            ? AuthorizedOperations.TOPIC
-            : AuthorizedOperations.NOT_ASKED;
+    boolean withOperations = context.version() >= 8 && request.includeTopicAuthorizedOperations();
     List<MetadataResponseTopic> answers = new ArrayList<>();
     List<MetadataRequestTopic> wanted = request.topics();
     // Null asks for all; so does an empty list in version 0, which has no null.
     if (wanted == null || (context.version() == 0 && wanted.isEmpty())) {
       for (TopicImage topic : view.image().topics().byName()) {
-        answers.add(topic(context, view, topic, operations));
+        if (context.permissions().sees(topic.name())) {
+          answers.add(topic(context, view, topic, withOperations));
+        }
       }
       return answers;
     }
     for (MetadataRequestTopic one : wanted) {
-      answers.add(wanted(context, view, one, operations, creationFailures));
+      answers.add(wanted(context, view, one, withOperations, creationFailures));
     }
     return answers;
   }
@@ -133,7 +152,7 @@ final class MetadataHandler implements RequestHandler<MetadataRequest> {
       RequestContext context,
       ClusterView view,
       MetadataRequestTopic wanted,
-      int operations,
+      boolean withOperations,
       Map<String, ErrorCode> creationFailures) {
     String name = wanted.name();
     boolean byId = !wanted.topicId().equals(Uuid.ZERO);
@@ -142,13 +161,24 @@ final class MetadataHandler implements RequestHandler<MetadataRequest> {
     }
     if (byId) {
       TopicImage topic = view.image().topics().topic(wanted.topicId());
-      return topic == null
-          ? failed(ErrorCode.UNKNOWN_TOPIC_ID, null, wanted.topicId())
-          : topic(context, view, topic, operations);
+      if (topic == null) {
+        return failed(ErrorCode.UNKNOWN_TOPIC_ID, null, wanted.topicId());
+      }
+      Result refusal = context.permissions().checkById(AclOperation.DESCRIBE, topic.name());
+      return refusal == null
+          ? topic(context, view, topic, withOperations)
+          : failed(refusal.error(), null, wanted.topicId());
+    }
+    Result refusal =
+        name == null
+            ? null
+            : context.permissions().check(AclOperation.DESCRIBE, Resource.topic(name));
+    if (refusal != null) {
+      return failed(refusal.error(), name, Uuid.ZERO);
     }
     TopicImage topic = name == null ? null : view.image().topics().topic(name);
     if (topic != null) {
-      return topic(context, view, topic, operations);
+      return topic(context, view, topic, withOperations);
     }
     String shown = name == null ? "" : name;
     if (TopicNames.problem(name) != null) {
@@ -165,7 +195,7 @@ final class MetadataHandler implements RequestHandler<MetadataRequest> {
   }
 
   private static MetadataResponseTopic topic(
-      RequestContext context, ClusterView view, TopicImage topic, int operations) {
+      RequestContext context, ClusterView view, TopicImage topic, boolean withOperations) {
     List<MetadataResponsePartition> partitions = new ArrayList<>(topic.partitions().size());
     for (PartitionImage partition : topic.partitions()) {
       ErrorCode error = view.leaderError(partition);
@@ -186,7 +216,10 @@ final class MetadataHandler implements RequestHandler<MetadataRequest> {
         .topicId(topic.id())
         .isInternal(InternalTopics.isInternal(topic.name()))
         .partitions(partitions)
-        .topicAuthorizedOperations(operations)
+        .topicAuthorizedOperations(
+            withOperations
+                ? AuthorizedOperations.of(context, Resource.topic(topic.name()))
+                : AuthorizedOperations.NOT_ASKED)
         .build();
   }
 }

@@ -36,7 +36,7 @@ class ConsumerGroupHandlersTest extends GroupApiFixture {
     assertThat(described.groups()).hasSize(4);
     ConsumerGroupDescribeResponse.DescribedGroup group = described.groups().get(0);
     assertThat(group.groupState()).isEqualTo("Stable");
-    assertThat(group.authorizedOperations()).isEqualTo(AuthorizedOperations.GROUP);
+    assertThat(group.authorizedOperations()).isEqualTo(GroupApiFixture.ALL_OPERATIONS);
     assertThat(group.members().get(0).clientHost()).isEqualTo("/10.0.0.7");
     assertThat(described.groups().get(1).errorCode())
         .isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND.code());

@@ -75,7 +75,7 @@ class GroupAdministrationHandlersTest extends GroupApiFixture {
     assertThat(group.members().get(0).clientHost()).isEqualTo("/10.0.0.7");
     assertThat(group.members().get(0).memberAssignment().remaining()).isEqualTo(3);
     assertThat(group.authorizedOperations())
-        .isEqualTo(version >= 3 ? AuthorizedOperations.GROUP : AuthorizedOperations.NOT_ASKED);
+        .isEqualTo(version >= 3 ? GroupApiFixture.ALL_OPERATIONS : AuthorizedOperations.NOT_ASKED);
     assertThat(answer.groups().get(1).groupState()).isEqualTo("Dead");
     assertThat(ErrorCode.forCode(answer.groups().get(1).errorCode()))
         .isEqualTo(version >= 6 ? ErrorCode.GROUP_ID_NOT_FOUND : ErrorCode.NONE);

@@ -58,6 +58,9 @@ import java.util.stream.Stream;
  * so does its answer. Two shards, on one loop.
  */
 abstract class GroupApiFixture {
+  /** The bits of Read, Delete, Describe, DescribeConfigs and AlterConfigs. */
+  static final int ALL_OPERATIONS = 0b1101_0100_1000;
+
   static final Uuid ORDERS = new Uuid(1, 1);
   static final Uuid NOBODY = new Uuid(9, 9);
   static final String ODD_GROUP = "\u0000 /\\..\n\uD83D\uDE00 ${x} ' \"; drop";

@@ -4,6 +4,7 @@ import static io.millrace.concurrent.Interleavings.check;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.Interleavings;
+import io.millrace.protocol.acl.Principal;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -36,13 +37,13 @@ class FetchSessionsConcurrencyTest {
         () -> {
           FetchSessions sessions =
               Interleavings.shared(new FetchSessions(2, CLOCK, new SplittableRandom(1)));
-          FetchSession first = sessions.create(false, false, List.of());
+          FetchSession first = sessions.create(Principal.ANONYMOUS, false, false, List.of());
           check(first != null, "the first finds room");
           int firstId = Objects.requireNonNull(first).id();
           AtomicInteger made = Interleavings.shared(new AtomicInteger());
           Runnable client =
               () -> {
-                if (sessions.create(false, false, List.of()) != null) {
+                if (sessions.create(Principal.ANONYMOUS, false, false, List.of()) != null) {
                   made.incrementAndGet();
                 }
                 check(sessions.size() <= 2, sessions.size() + " sessions, 2 are allowed");
@@ -60,7 +61,8 @@ class FetchSessionsConcurrencyTest {
         () -> {
           FetchSession session =
               Interleavings.shared(
-                  new FetchSession(1, false, false, List.of(), 0, new AtomicLong()));
+                  new FetchSession(
+                      1, Principal.ANONYMOUS, false, false, List.of(), 0, new AtomicLong()));
           AtomicInteger through = Interleavings.shared(new AtomicInteger());
           Runnable client =
               () -> {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.ManualClock;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.acl.Principal;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchRequest.FetchPartition;
 import io.millrace.protocol.message.FetchRequest.FetchTopic;
@@ -26,13 +27,13 @@ class FetchSessionsTest {
 
   @Test
   void fullCache_makesNoSession_untilOneIsOld() {
-    sessions.create(false, false, List.of(wish(0, 0)));
-    sessions.create(false, false, List.of(wish(0, 0)));
+    sessions.create(Principal.ANONYMOUS, false, false, List.of(wish(0, 0)));
+    sessions.create(Principal.ANONYMOUS, false, false, List.of(wish(0, 0)));
 
-    assertThat(sessions.create(false, false, List.of(wish(0, 0)))).isNull();
+    assertThat(sessions.create(Principal.ANONYMOUS, false, false, List.of(wish(0, 0)))).isNull();
 
     clock.advanceMillis(TimeUnit.MINUTES.toMillis(3));
-    assertThat(sessions.create(false, false, List.of(wish(0, 0)))).isNotNull();
+    assertThat(sessions.create(Principal.ANONYMOUS, false, false, List.of(wish(0, 0)))).isNotNull();
     assertThat(sessions.size()).isEqualTo(2);
   }
 
@@ -44,16 +45,18 @@ class FetchSessionsTest {
   void partitionsOfAllSessions_areLimited() {
     List<FetchWish> many = wishes(2 * FetchSessions.PARTITIONS_PER_SESSION);
 
-    assertThat(sessions.create(false, false, many)).isNotNull();
-    assertThat(sessions.create(false, false, List.of(wish(0, 0)))).isNull();
-    assertThat(sessions.create(false, true, many)).as("replaces the consumer's").isNotNull();
+    assertThat(sessions.create(Principal.ANONYMOUS, false, false, many)).isNotNull();
+    assertThat(sessions.create(Principal.ANONYMOUS, false, false, List.of(wish(0, 0)))).isNull();
+    assertThat(sessions.create(Principal.ANONYMOUS, false, true, many))
+        .as("replaces the consumer's")
+        .isNotNull();
     assertThat(sessions.size()).isEqualTo(1);
   }
 
   @Test
   void partitionsAddedAndForgottenLater_countAsLongAsTheirSession() {
     int all = 2 * FetchSessions.PARTITIONS_PER_SESSION;
-    FetchSession session = sessions.create(false, false, wishes(all - 2));
+    FetchSession session = sessions.create(Principal.ANONYMOUS, false, false, wishes(all - 2));
     assertThat(sessions.hasRoomFor(2)).isTrue();
 
     session.update(changes(List.of(all, all + 1, all + 2), List.of(0)));
@@ -83,10 +86,10 @@ class FetchSessionsTest {
 
   @Test
   void follower_takesAConsumersPlace() {
-    sessions.create(false, false, List.of(wish(0, 0)));
-    sessions.create(false, false, List.of(wish(0, 0)));
+    sessions.create(Principal.ANONYMOUS, false, false, List.of(wish(0, 0)));
+    sessions.create(Principal.ANONYMOUS, false, false, List.of(wish(0, 0)));
 
-    FetchSession follower = sessions.create(false, true, List.of(wish(0, 0)));
+    FetchSession follower = sessions.create(Principal.ANONYMOUS, false, true, List.of(wish(0, 0)));
 
     assertThat(follower).isNotNull();
     assertThat(sessions.size()).isEqualTo(2);
@@ -94,7 +97,7 @@ class FetchSessionsTest {
 
   @Test
   void epochOutOfTurn_isRefused() {
-    FetchSession session = sessions.create(false, false, List.of(wish(0, 0)));
+    FetchSession session = sessions.create(Principal.ANONYMOUS, false, false, List.of(wish(0, 0)));
 
     assertThat(session.advance(1, 0)).isTrue();
     assertThat(session.advance(1, 0)).isFalse();
@@ -104,7 +107,8 @@ class FetchSessionsTest {
 
   @Test
   void update_changesAddsAndForgets() {
-    FetchSession session = sessions.create(false, false, List.of(wish(0, 0), wish(1, 0)));
+    FetchSession session =
+        sessions.create(Principal.ANONYMOUS, false, false, List.of(wish(0, 0), wish(1, 0)));
     FetchRequest request =
         FetchRequest.builder()
             .topics(
@@ -128,7 +132,8 @@ class FetchSessionsTest {
 
   @Test
   void partitionWithoutNews_isLeftOut_andOneWithRecordsMovesToTheEnd() {
-    FetchSession session = sessions.create(false, false, List.of(wish(0, 0), wish(1, 0)));
+    FetchSession session =
+        sessions.create(Principal.ANONYMOUS, false, false, List.of(wish(0, 0), wish(1, 0)));
     FetchWish.Key first = wish(0, 0).key();
 
     assertThat(session.tell(first, 5, 0, false, false, false)).isTrue();

@@ -73,10 +73,15 @@ final class ConsumerGroup implements Group, MemberChecks.Members {
   private final Map<Uuid, Map<Integer, String>> holders = new HashMap<>();
 
   private final RecentChanges changes = new RecentChanges();
+  private final RegexViewers viewers = new RegexViewers();
 
   ConsumerGroup(String id, ConsumerGroups rules) {
     this.id = id;
     this.rules = rules;
+  }
+
+  RegexViewers viewers() {
+    return viewers;
   }
 
   // ---- records
@@ -122,6 +127,9 @@ final class ConsumerGroup implements Group, MemberChecks.Members {
 
   private void replayMember(String memberId, @Nullable MemberValue value) {
     MemberValue before = value == null ? members.remove(memberId) : members.put(memberId, value);
+    if (value == null || value.regex() == null) {
+      viewers.forget(memberId);
+    }
     if (before != null && before.instanceId() != null) {
       staticMembers.remove(before.instanceId(), memberId);
     }

@@ -115,7 +115,7 @@ public final class ConsumerGroups {
     }
     String regex = request.subscribedTopicRegex();
     if (Subscriptions.matchesTooMuch(
-        group, regex, turn.image().topics(), config.maxRecordBytes())) {
+        group, client, regex, turn.image().topics(), config.maxRecordBytes())) {
       return ConsumerResponses.failed(
           ErrorCode.INVALID_REGULAR_EXPRESSION,
           "SubscribedTopicRegex '"
@@ -131,12 +131,9 @@ public final class ConsumerGroups {
       takeOver(turn, group, replaced, memberId);
     }
     CurrentValue before = group.current(memberId);
-    boolean changed =
-        Subscriptions.store(
-            turn,
-            group,
-            memberId,
-            Subscriptions.updated(group.members().get(memberId), client, request));
+    MemberValue member = Subscriptions.updated(group.members().get(memberId), client, request);
+    boolean changed = Subscriptions.store(turn, group, memberId, member);
+    group.viewers().heard(memberId, member.regex(), client.permissions());
     CurrentValue after =
         advance(turn, group, memberId, before, changed, ConsumerResponses.reported(request));
     startSession(turn, group, memberId);

@@ -74,11 +74,16 @@ final class Subscriptions {
    * all their partitions when one member gets them, must fit into a record.
    */
   static boolean matchesTooMuch(
-      ConsumerGroup group, @Nullable String regex, TopicsImage topics, int maxRecordBytes) {
+      ConsumerGroup group,
+      GroupClient client,
+      @Nullable String regex,
+      TopicsImage topics,
+      int maxRecordBytes) {
     return regex != null
         && !regex.isEmpty()
         && !group.regexes().containsKey(regex)
-        && !fit(TopicRegex.resolve(regex, topics), topics, maxRecordBytes);
+        && !fit(
+            TopicRegex.resolve(regex, topics, client.permissions()::sees), topics, maxRecordBytes);
   }
 
   private static boolean fit(List<String> names, TopicsImage topics, int maxRecordBytes) {
@@ -94,24 +99,25 @@ final class Subscriptions {
   }
 
   /**
-   * Finds the topics of regular expressions that are new, or of all. If new topics no longer fit
-   * into a record, the group continues with those that it has.
+   * Finds the topics of the regular expressions, if topics, expressions or permissions have
+   * changed. If new topics no longer fit into a record, the group continues with those that it has.
    *
    * @return whether any result has changed
    */
   static boolean resolveRegexes(
-      CoordinatorTurn<GroupRecord> turn, ConsumerGroup group, boolean all, int maxRecordBytes) {
+      CoordinatorTurn<GroupRecord> turn,
+      ConsumerGroup group,
+      boolean newTopics,
+      int maxRecordBytes) {
+    if (!group.viewers().takeChange(turn.image().acls()) && !newTopics) {
+      return false;
+    }
     boolean changed = false;
-    for (MemberValue member : List.copyOf(group.members().values())) {
-      String regex = member.regex();
-      if (regex == null || regex.isEmpty()) {
-        continue;
-      }
+    for (var visible : group.viewers().visibleTopics().entrySet()) {
+      String regex = visible.getKey();
       RegexValue known = group.regexes().get(regex);
-      if (known != null && !all) {
-        continue;
-      }
-      List<String> topics = TopicRegex.resolve(regex, turn.image().topics());
+
+      List<String> topics = TopicRegex.resolve(regex, turn.image().topics(), visible.getValue());
       if (!fit(topics, turn.image().topics(), maxRecordBytes)) {
         LOG.warn(
             "regular expression matches too many topics, ignoring new ones group={} regex={}"
@@ -120,7 +126,8 @@ final class Subscriptions {
             regex,
             topics.size(),
             maxRecordBytes);
-        topics = known == null ? List.of() : known.topics();
+        topics =
+            known == null ? List.of() : known.topics().stream().filter(visible.getValue()).toList();
       }
       if (known == null || !known.topics().equals(topics)) {
         turn.append(

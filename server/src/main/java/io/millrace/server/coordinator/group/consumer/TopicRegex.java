@@ -6,6 +6,7 @@ import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Finds topics by regular expression. RE2 matches in linear time, so that no expression can block
@@ -32,12 +33,14 @@ public final class TopicRegex {
     }
   }
 
-  /** The names that match completely, sorted. */
-  static List<String> resolve(String regex, TopicsImage topics) {
+  /** The visible names that match completely, sorted. */
+  static List<String> resolve(String regex, TopicsImage topics, Predicate<String> visible) {
     Pattern pattern = Pattern.compile(regex);
     List<String> names = new ArrayList<>();
     for (TopicImage topic : topics.byName()) {
-      if (!topic.name().startsWith(INTERNAL_PREFIX) && pattern.matches(topic.name())) {
+      if (!topic.name().startsWith(INTERNAL_PREFIX)
+          && pattern.matches(topic.name())
+          && visible.test(topic.name())) {
         names.add(topic.name());
       }
     }

@@ -1,5 +1,7 @@
 package io.millrace.server.coordinator.group.membership;
 
+import io.millrace.server.acl.Permissions;
+
 /**
  * The client that sends a request.
  *
@@ -8,10 +10,21 @@ package io.millrace.server.coordinator.group.membership;
  * @param connection the number of the connection, ascending on this broker; {@link #UNKNOWN} if
  *     there is none
  * @param patienceMs how long a heartbeat of this client may be held; 0 for not at all
+ * @param permissions decide which topics its regular expression matches
  */
 public record GroupClient(
-    short version, String clientId, String host, long connection, int patienceMs) {
+    short version,
+    String clientId,
+    String host,
+    long connection,
+    int patienceMs,
+    Permissions permissions) {
   public static final long UNKNOWN = 0;
+
+  /** A client that sees all topics. */
+  public GroupClient(short version, String clientId, String host, long connection, int patienceMs) {
+    this(version, clientId, host, connection, patienceMs, Permissions.all());
+  }
 
   /** A client without a known connection. */
   public GroupClient(short version, String clientId, String host) {

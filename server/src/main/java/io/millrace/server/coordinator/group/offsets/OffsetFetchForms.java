@@ -7,7 +7,10 @@ import io.millrace.protocol.message.OffsetFetchRequest.OffsetFetchRequestTopics;
 import io.millrace.protocol.message.OffsetFetchResponse;
 import io.millrace.protocol.message.OffsetFetchResponse.OffsetFetchResponseGroup;
 import io.millrace.protocol.message.OffsetFetchResponse.OffsetFetchResponsePartition;
+import io.millrace.protocol.message.OffsetFetchResponse.OffsetFetchResponsePartitions;
 import io.millrace.protocol.message.OffsetFetchResponse.OffsetFetchResponseTopic;
+import io.millrace.protocol.message.OffsetFetchResponse.OffsetFetchResponseTopics;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +50,52 @@ public final class OffsetFetchForms {
                             topic.name(), Uuid.ZERO, topic.partitionIndexes()))
                 .toList();
     return List.of(new OffsetFetchRequestGroup(request.groupId(), null, -1, topics));
+  }
+
+  /** The groups in a response of any version. */
+  public static List<OffsetFetchResponseGroup> groups(
+      short version, OffsetFetchRequest request, OffsetFetchResponse response) {
+    if (version >= FIRST_WITH_GROUPS) {
+      return response.groups();
+    }
+    List<OffsetFetchResponseTopics> topics = new ArrayList<>();
+    for (OffsetFetchResponseTopic topic : response.topics()) {
+      topics.add(
+          new OffsetFetchResponseTopics(
+              topic.name(),
+              Uuid.ZERO,
+              topic.partitions().stream()
+                  .map(
+                      one ->
+                          new OffsetFetchResponsePartitions(
+                              one.partitionIndex(),
+                              one.committedOffset(),
+                              one.committedLeaderEpoch(),
+                              one.metadata(),
+                              one.errorCode()))
+                  .toList()));
+    }
+    return List.of(new OffsetFetchResponseGroup(request.groupId(), topics, response.errorCode()));
+  }
+
+  /** The request with only some of its groups and topics. */
+  public static OffsetFetchRequest request(
+      short version, OffsetFetchRequest request, List<OffsetFetchRequestGroup> groups) {
+    if (version >= FIRST_WITH_GROUPS) {
+      return request.toBuilder().groups(groups).build();
+    }
+    List<OffsetFetchRequestTopics> topics = groups.get(0).topics();
+    return topics == null
+        ? request
+        : request.toBuilder()
+            .topics(
+                topics.stream()
+                    .map(
+                        topic ->
+                            new OffsetFetchRequest.OffsetFetchRequestTopic(
+                                topic.name(), topic.partitionIndexes()))
+                    .toList())
+            .build();
   }
 
   public static OffsetFetchResponse answer(

@@ -1,0 +1,70 @@
+package io.millrace.server.acl;
+
+import io.millrace.metadata.image.AclsImage;
+import io.millrace.metadata.request.Result;
+import io.millrace.protocol.ApiKey;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Resource;
+import io.millrace.server.identity.AuditLog;
+import io.millrace.server.identity.Identity;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Gives each request its {@link Permissions}, and records the refusals of a broker. Any thread. */
+public final class AccessControl {
+  /**
+   * A response can repeat a message for each partition, so a client must not be able to make it
+   * long.
+   */
+  private static final int MAX_SHOWN_LENGTH = 260;
+
+  private final Authorizer authorizer;
+  private final Supplier<AclsImage> acls;
+  private final AuditLog audit;
+  private final LongAdder refusals = new LongAdder();
+
+  public AccessControl(Authorizer authorizer, Supplier<AclsImage> acls, AuditLog audit) {
+    this.authorizer = authorizer;
+    this.acls = acls;
+    this.audit = audit;
+  }
+
+  /** The results for the same client and API are equal. */
+  public Permissions permissions(Identity who, ApiKey api) {
+    return authorizer.isSuperUser(who) ? Permissions.all() : new OfClient(this, who, api);
+  }
+
+  /** How many checks have failed since the start. */
+  public long refusals() {
+    return refusals.sum();
+  }
+
+  private Result refuse(Identity who, ApiKey api, AclOperation operation, Resource resource) {
+    String name = resource.toString();
+    String shown =
+        name.length() > MAX_SHOWN_LENGTH ? name.substring(0, MAX_SHOWN_LENGTH) + "..." : name;
+    refusals.increment();
+    audit.refused(who, api.apiName(), operation.title(), shown);
+    return Result.of(
+        resource.type().error(),
+        who.principal() + " has no " + operation.title() + " permission on " + shown);
+  }
+
+  private record OfClient(AccessControl control, Identity who, ApiKey api) implements Permissions {
+    @Override
+    public boolean allows(AclOperation operation, Resource resource) {
+      return control.authorizer.decide(control.acls.get(), who, operation, resource).allowed();
+    }
+
+    @Override
+    public boolean allowsOnAnyTopic(AclOperation operation) {
+      return control.authorizer.allowsOnAnyTopic(control.acls.get(), who, operation);
+    }
+
+    @Override
+    public @Nullable Result check(AclOperation operation, Resource resource) {
+      return allows(operation, resource) ? null : control.refuse(who, api, operation, resource);
+    }
+  }
+}

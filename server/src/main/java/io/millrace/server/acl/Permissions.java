@@ -1,0 +1,53 @@
+package io.millrace.server.acl;
+
+import io.millrace.metadata.request.Result;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Resource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the client of a request may do. Each call uses the newest ACLs, so a request that waits
+ * notices a change. Any thread.
+ *
+ * <p>Use {@link #check} for what the client asked for by name, and {@link #allows} to leave things
+ * out of a list.
+ */
+public interface Permissions {
+  /** For super users, and for everyone while ACLs are off. */
+  static Permissions all() {
+    return Unrestricted.INSTANCE;
+  }
+
+  boolean allows(AclOperation operation, Resource resource);
+
+  boolean allowsOnAnyTopic(AclOperation operation);
+
+  /**
+   * Null if the operation is allowed. Otherwise the error for the client; the refusal is in the
+   * audit log.
+   */
+  @Nullable Result check(AclOperation operation, Resource resource);
+
+  /**
+   * Like {@link #check}, for a topic that the client gave by id. The error names it only to a
+   * client that may describe it.
+   */
+  default @Nullable Result checkById(AclOperation operation, String topic) {
+    Result refusal = check(operation, Resource.topic(topic));
+    return refusal == null || sees(topic)
+        ? refusal
+        : Result.of(refusal.error(), "no permission for the topic with this id");
+  }
+
+  /** Like {@link #check}, for a new topic. Create on the cluster allows every name. */
+  default @Nullable Result checkCreation(String topic) {
+    return allows(AclOperation.CREATE, Resource.CLUSTER)
+        ? null
+        : check(AclOperation.CREATE, Resource.topic(topic));
+  }
+
+  /** Whether the client may know that a topic exists. */
+  default boolean sees(String topic) {
+    return allows(AclOperation.DESCRIBE, Resource.topic(topic));
+  }
+}

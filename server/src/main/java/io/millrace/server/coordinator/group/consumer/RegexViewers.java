@@ -1,0 +1,64 @@
+package io.millrace.server.coordinator.group.consumer;
+
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.metadata.image.AclsImage;
+import io.millrace.server.acl.Permissions;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The permissions of the members of a group that subscribe by regular expression. An expression
+ * matches only topics that all of its members may describe. Permissions are not stored: a new
+ * coordinator learns them from heartbeats.
+ */
+@ConfinedTo("the shard's loop")
+final class RegexViewers {
+  private record Viewer(String regex, Permissions permissions) {}
+
+  private final Map<String, Viewer> byMember = new HashMap<>();
+  private AclsImage acls = AclsImage.EMPTY;
+  private boolean changed;
+
+  /**
+   * @param regex null or empty if the member has none
+   */
+  void heard(String memberId, @Nullable String regex, Permissions permissions) {
+    Viewer viewer = regex == null || regex.isEmpty() ? null : new Viewer(regex, permissions);
+    if (!Objects.equals(viewer, byMember.get(memberId))) {
+      forget(memberId);
+      if (viewer != null) {
+        changed |= !byMember.containsValue(viewer);
+        byMember.put(memberId, viewer);
+      }
+    }
+  }
+
+  void forget(String memberId) {
+    Viewer viewer = byMember.remove(memberId);
+    changed |= viewer != null && !byMember.containsValue(viewer);
+  }
+
+  /** Whether permissions may have changed since the last call. */
+  @SuppressWarnings("ReferenceEquality") // images share the object while no ACL changes
+  boolean takeChange(AclsImage now) {
+    boolean result = changed || now != acls;
+    changed = false;
+    acls = now;
+    return result;
+  }
+
+  /** The topics that each expression may match, for those whose members have been heard. */
+  SortedMap<String, Predicate<String>> visibleTopics() {
+    SortedMap<String, Predicate<String>> visible = new TreeMap<>();
+    for (Viewer viewer : new HashSet<>(byMember.values())) {
+      visible.merge(viewer.regex(), viewer.permissions()::sees, Predicate::and);
+    }
+    return visible;
+  }
+}

@@ -1,0 +1,116 @@
+package io.millrace.server.handler.access;
+
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.request.Result;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Resource;
+import io.millrace.protocol.message.RequestMessage;
+import io.millrace.protocol.message.ResponseMessage;
+import io.millrace.server.acl.AccessControl;
+import io.millrace.server.acl.Permissions;
+import io.millrace.server.handler.Route;
+import io.millrace.server.network.Reply;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The table of guards, by the type of their request. */
+public final class Guards {
+  /** Answers a request, usually by passing some or all of it to the handler. */
+  interface Guard<Q extends RequestMessage> {
+    CompletableFuture<Reply> handle(Call<Q> call, Q request);
+  }
+
+  /** Null if the whole request is allowed, otherwise the refusal. */
+  interface Check<Q extends RequestMessage> {
+    @Nullable Result of(Call<Q> call, Q request);
+  }
+
+  private final Map<Class<?>, Guard<?>> table = new HashMap<>();
+  private final AccessControl control;
+  private final Supplier<MetadataImage> image;
+
+  public Guards(AccessControl control, Supplier<MetadataImage> image) {
+    this.control = control;
+    this.image = image;
+    ClusterGuards.addTo(this);
+    SecurityGuards.addTo(this);
+    TopicGuards.addTo(this);
+    GroupGuards.addTo(this);
+    OffsetGuards.addTo(this);
+    ShareGuards.addTo(this);
+    TransactionGuards.addTo(this);
+  }
+
+  /**
+   * The same API behind its guard.
+   *
+   * @throws IllegalStateException if it has none
+   */
+  public <Q extends RequestMessage> Route<Q> protect(Route<Q> route) {
+    @SuppressWarnings("unchecked") // add() pairs each type with its guard
+    Guard<Q> guard = (Guard<Q>) table.get(route.type());
+    if (guard == null) {
+      throw new IllegalStateException(route.key() + " has no entry in " + Guards.class.getName());
+    }
+    return route.handledBy(
+        (context, request) -> {
+          Permissions permissions = control.permissions(context.identity(), route.key());
+          return permissions.equals(Permissions.all())
+              ? route.handler().handle(context, request)
+              : guard.handle(
+                  new Call<>(context.with(permissions), route.handler(), image), request);
+        });
+  }
+
+  <Q extends RequestMessage> void add(Class<Q> type, Guard<Q> guard) {
+    if (table.put(type, guard) != null) {
+      throw new IllegalStateException("two guards for " + type.getSimpleName());
+    }
+  }
+
+  /** For an API that brokers use too. ClusterAction allows all of it. */
+  <Q extends RequestMessage> void unlessBroker(Class<Q> type, Guard<Q> guard) {
+    add(
+        type,
+        (call, request) ->
+            call.permissions().allows(AclOperation.CLUSTER_ACTION, Resource.CLUSTER)
+                ? call.pass(request)
+                : guard.handle(call, request));
+  }
+
+  /** Every client may use the API. */
+  <Q extends RequestMessage> void open(Class<Q> type) {
+    add(type, Call::pass);
+  }
+
+  /**
+   * Only the handler knows which resources the request uses. It checks them with the permissions in
+   * its context.
+   */
+  <Q extends RequestMessage> void checkedByHandler(Class<Q> type) {
+    add(type, Call::pass);
+  }
+
+  /** The request is allowed or refused as a whole. */
+  <Q extends RequestMessage> void whole(
+      Class<Q> type, Check<Q> check, BiFunction<Q, Result, ResponseMessage> refused) {
+    add(
+        type,
+        (call, request) -> {
+          Result refusal = check.of(call, request);
+          return refusal == null
+              ? call.pass(request)
+              : Call.answer(refused.apply(request, refusal));
+        });
+  }
+
+  /** The request needs a permission on the cluster. */
+  <Q extends RequestMessage> void cluster(
+      Class<Q> type, AclOperation operation, BiFunction<Q, Result, ResponseMessage> refused) {
+    whole(type, (call, request) -> call.cluster(operation), refused);
+  }
+}
