@@ -47,13 +47,14 @@ final class InSyncControl {
     this.log = log;
     this.loop = log.appendLoop();
     this.context = context;
-    this.isr = new InSyncReplicas(state.isr(), state.partitionEpoch());
+    this.isr = new InSyncReplicas(state.isr(), state.eligible(), state.partitionEpoch());
     this.maxLagNanos = TimeUnit.MILLISECONDS.toNanos(context.config().replicaLagTimeMaxMs());
     this.quietUntilNanos = context.clock().monotonicNanos();
   }
 
   void start() {
     lagTimer = loop.schedule(this::checkLag, maxLagNanos / 2);
+    releaseEligible();
   }
 
   void close() {
@@ -85,9 +86,9 @@ final class InSyncControl {
   }
 
   /** Takes a state that the controller wrote. */
-  void accept(List<Integer> newIsr, int partitionEpoch) {
+  void accept(List<Integer> newIsr, List<Integer> eligible, int partitionEpoch) {
     List<Integer> before = isr.accepted();
-    if (!isr.accept(newIsr, partitionEpoch)) {
+    if (!isr.accept(newIsr, eligible, partitionEpoch)) {
       return;
     }
     cancel(retryTimer);
@@ -101,6 +102,23 @@ final class InSyncControl {
           newIsr);
     }
     leader.onInSyncChanged();
+    releaseEligible();
+  }
+
+  /**
+   * Asks the controller to give up the eligible leader replicas, if the partition may commit
+   * records without them. Only the leader can decide that: it knows the settings in its node's
+   * file.
+   */
+  void releaseEligible() {
+    if (!isr.hasEligible() || isr.isProposed() || leader.isClosed()) {
+      return;
+    }
+    if (size() >= leader.minInSync()) {
+      propose(isr.accepted(), "it is large enough without the eligible replicas");
+    } else if (!log.config().flushBeforeAck()) {
+      propose(isr.accepted(), "eligible replicas may lose records without flush.before.ack");
+    }
   }
 
   private void checkLag() {
@@ -108,6 +126,7 @@ final class InSyncControl {
       return;
     }
     lagTimer = loop.schedule(this::checkLag, maxLagNanos / 2);
+    releaseEligible(); // the settings may have changed
     if (isr.isProposed() || isr.accepted().size() == 1) {
       return;
     }
@@ -205,7 +224,7 @@ final class InSyncControl {
     }
     if (answer != null && answer.error() == ErrorCode.NONE) {
       if (answer.leaderEpoch() == leader.leaderEpoch()) {
-        accept(answer.isr(), answer.partitionEpoch());
+        accept(answer.isr(), answer.eligible(), answer.partitionEpoch());
       }
       return; // of another leader epoch: the image will end this role
     }

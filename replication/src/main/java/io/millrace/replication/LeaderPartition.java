@@ -412,7 +412,7 @@ final class LeaderPartition implements PartitionRole {
     var pending = new PendingProduces.Pending(requiredEnd, deadlineNanos, result, done);
     if (acks == 1) {
       awaitingDisk.add(pending);
-      awaitingDisk.reached(log.durableEndOffset(), ErrorCode.NONE, "");
+      awaitingDisk.reached(log.durableEndOffset());
     } else {
       awaitingCommit.add(pending);
       answerCommitted();
@@ -425,21 +425,20 @@ final class LeaderPartition implements PartitionRole {
       return;
     }
     int minInSync = minInSync();
-    boolean enough = inSync.size() >= minInSync;
-    if (!enough) {
+    if (inSync.size() >= minInSync) {
+      awaitingCommit.reached(log.highWatermark());
+      inSync.releaseEligible(); // min.insync.replicas may have been lowered
+    } else {
       rejections.doubt(context.clock().monotonicNanos());
+      awaitingCommit.failAll(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND, tooFew(minInSync));
     }
-    awaitingCommit.reached(
-        log.highWatermark(),
-        enough ? ErrorCode.NONE : ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
-        enough ? "" : tooFew(minInSync));
   }
 
   /**
    * The configured value, but at most the number of replicas, as in Kafka. Replicas that a move is
    * adding do not count, or writes would fail until they are in sync.
    */
-  private int minInSync() {
+  int minInSync() {
     int set = context.topicConfigs().minInSyncReplicas(log.id().topic(), replicationFactor);
     return Math.min(set, replicationFactor);
   }
@@ -511,7 +510,7 @@ final class LeaderPartition implements PartitionRole {
 
   /** The leader's own disk has caught up to an offset. */
   void onDurable(long durableEnd) {
-    awaitingDisk.reached(durableEnd, ErrorCode.NONE, "");
+    awaitingDisk.reached(durableEnd);
     advanceHighWatermark();
   }
 
@@ -576,7 +575,7 @@ final class LeaderPartition implements PartitionRole {
   /** Takes a newer state of the same leader epoch. */
   void onState(PartitionImage state) {
     trackReplicas(state);
-    inSync.accept(state.isr(), state.partitionEpoch());
+    inSync.accept(state.isr(), state.eligible(), state.partitionEpoch());
     findRivals();
   }
 

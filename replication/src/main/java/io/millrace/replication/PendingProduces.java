@@ -36,15 +36,12 @@ final class PendingProduces {
     return queue.isEmpty();
   }
 
-  /**
-   * Answers those that the end has reached: with their result, or with an error when one is given.
-   */
-  void reached(long end, ErrorCode error, String reason) {
+  /** Answers those that the end has reached. */
+  void reached(long end) {
     Pending head;
     while ((head = queue.peekFirst()) != null && head.requiredEnd() <= end) {
       queue.removeFirst();
-      head.done()
-          .complete(error == ErrorCode.NONE ? head.result() : ProduceResult.failed(error, reason));
+      head.done().complete(head.result());
     }
   }
 

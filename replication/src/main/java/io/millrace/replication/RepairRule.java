@@ -60,7 +60,9 @@ final class RepairRule {
    */
   static Repair repair(PartitionImage state, int self, boolean mayLoseRecords) {
     if (state.hasLeader()) {
-      return state.isr().contains(self) ? Repair.WAIT : Repair.REBUILD;
+      return state.isr().contains(self) || state.eligible().contains(self)
+          ? Repair.WAIT
+          : Repair.REBUILD;
     }
     return mayLoseRecords || state.isr().equals(List.of(self)) ? Repair.RESUME : Repair.WAIT;
   }

@@ -187,6 +187,29 @@ class LeaderPartitionTest {
   }
 
   @Test
+  void highWatermark_waitsForEligibleReplicas_untilTheControllerHasGivenThemUp() {
+    PartitionImage both = new PartitionImage(0, List.of(1, 2, 3), List.of(1, 2), 1, 0, 0);
+    node.partition.apply(both.next(1, List.of(1)), target -> {});
+    node.produce(1, "a");
+    node.runAll();
+    assertThat(node.log.highWatermark()).isZero();
+    assertThat(node.proposals).isEmpty();
+
+    node.minInSync = 1;
+    CompletableFuture<ProduceResult> produced = node.produce(-1, "b");
+    node.runAll();
+    assertThat(produced).isNotDone();
+
+    node.proposals
+        .get(0)
+        .answer()
+        .complete(new IsrAnswer(ErrorCode.NONE, 0, 2, List.of(1), List.of()));
+    node.runAll();
+    assertThat(node.log.highWatermark()).isEqualTo(2);
+    assertThat(produced.join().error()).isEqualTo(ErrorCode.NONE);
+  }
+
+  @Test
   void acksAll_noAnswerInTime_timesOut() {
     node.state(1, 0, 0, 1, 2, 3);
     CompletableFuture<ProduceResult> produced = node.produce(-1, "a");
@@ -528,7 +551,10 @@ class LeaderPartitionTest {
     IsrProposal proposal = node.proposals.get(0).proposal();
     assertThat(proposal.isr()).extracting(IsrProposal.Member::brokerId).containsExactly(1, 2);
     assertThat(node.log.highWatermark()).isZero();
-    node.proposals.get(0).answer().complete(new IsrAnswer(ErrorCode.NONE, 0, 1, List.of(1, 2)));
+    node.proposals
+        .get(0)
+        .answer()
+        .complete(new IsrAnswer(ErrorCode.NONE, 0, 1, List.of(1, 2), List.of()));
     node.runAll();
 
     assertThat(node.log.highWatermark()).isEqualTo(1);
@@ -568,7 +594,10 @@ class LeaderPartitionTest {
     node.fetch(2, 2, 0, 0);
     assertThat(node.log.highWatermark()).isEqualTo(1);
 
-    node.proposals.get(1).answer().complete(new IsrAnswer(ErrorCode.NONE, 0, 1, List.of(1, 2)));
+    node.proposals
+        .get(1)
+        .answer()
+        .complete(new IsrAnswer(ErrorCode.NONE, 0, 1, List.of(1, 2), List.of()));
     node.runAll();
 
     assertThat(node.log.highWatermark()).isEqualTo(2);

@@ -94,7 +94,14 @@ class PartitionRegistryTest {
   private static MetadataImage moveToBroker1(Integer... isr) {
     PartitionImage partition =
         new PartitionImage(
-            0, List.of(1, 2), List.of(isr), 2, 3, 3, new Reassignment(List.of(2), List.of(1)));
+            0,
+            List.of(1, 2),
+            List.of(isr),
+            2,
+            3,
+            3,
+            new Reassignment(List.of(2), List.of(1)),
+            List.of());
     return new MetadataImage(
         1,
         1,

@@ -53,7 +53,8 @@ class ReplicationThrottleTest {
             1,
             1,
             1,
-            new Reassignment(List.of(1, 2), List.of(3, 2)));
+            new Reassignment(List.of(1, 2), List.of(3, 2)),
+            List.of());
     TopicPartitionId id = partition("t", 0);
     topics = topics.with(new TopicImage(id.topicId(), "t", List.of(moving)));
     set(ConfigResource.BROKER_DEFAULT, "reassignment.throttled.rate", "1000");

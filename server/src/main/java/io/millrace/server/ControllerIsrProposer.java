@@ -42,7 +42,11 @@ final class ControllerIsrProposer implements IsrProposer {
     PartitionResult result = response.partitions().get(0);
     return result.result().isOk()
         ? new IsrAnswer(
-            result.result().error(), result.leaderEpoch(), result.partitionEpoch(), result.isr())
+            result.result().error(),
+            result.leaderEpoch(),
+            result.partitionEpoch(),
+            result.isr(),
+            result.eligible())
         : IsrAnswer.refused(result.result().error());
   }
 }

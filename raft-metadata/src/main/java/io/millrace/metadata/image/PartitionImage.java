@@ -1,7 +1,9 @@
 package io.millrace.metadata.image;
 
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param leaderEpoch grows with each change of the leader, and when a replica is removed
  * @param partitionEpoch grows with each change of anything here
  * @param reassignment the move in progress, or null
+ * @param eligible the eligible leader replicas (KIP-966): former members of the ISR that still have
+ *     all committed records, because the high watermark waits for them. There are none while the
+ *     ISR is a majority of the replicas. See decision 151.
  */
 public record PartitionImage(
     int partition,
@@ -23,11 +28,12 @@ public record PartitionImage(
     int leader,
     int leaderEpoch,
     int partitionEpoch,
-    @Nullable Reassignment reassignment) {
+    @Nullable Reassignment reassignment,
+    List<Integer> eligible) {
 
   public static final int NO_LEADER = -1;
 
-  /** A partition that is not moved. */
+  /** A partition that is not moved and has no eligible leader replicas. */
   public PartitionImage(
       int partition,
       List<Integer> replicas,
@@ -35,12 +41,13 @@ public record PartitionImage(
       int leader,
       int leaderEpoch,
       int partitionEpoch) {
-    this(partition, replicas, isr, leader, leaderEpoch, partitionEpoch, null);
+    this(partition, replicas, isr, leader, leaderEpoch, partitionEpoch, null, List.of());
   }
 
   public PartitionImage {
     replicas = List.copyOf(replicas);
     isr = List.copyOf(isr);
+    eligible = List.copyOf(eligible);
     if (partition < 0 || leaderEpoch < 0 || partitionEpoch < 0) {
       throw new IllegalArgumentException(
           "negative number in partition="
@@ -60,6 +67,17 @@ public record PartitionImage(
     if (leader != NO_LEADER && !isr.contains(leader)) {
       throw new IllegalArgumentException(
           "partition " + partition + " has leader " + leader + " outside its ISR " + isr);
+    }
+    if (!replicas.containsAll(eligible) || !Collections.disjoint(isr, eligible)) {
+      throw new IllegalArgumentException(
+          "partition "
+              + partition
+              + " has eligible replicas "
+              + eligible
+              + " beside ISR "
+              + isr
+              + " of replicas "
+              + replicas);
     }
     if (reassignment != null
         && !(replicas.containsAll(reassignment.original())
@@ -121,7 +139,30 @@ public record PartitionImage(
         newLeader,
         newLeader == leader ? leaderEpoch : leaderEpoch + 1,
         partitionEpoch + 1,
-        reassignment);
+        reassignment,
+        eligibleBeside(newIsr));
+  }
+
+  private List<Integer> eligibleBeside(List<Integer> newIsr) {
+    if (2 * newIsr.size() > replicationFactor()) {
+      return List.of();
+    }
+    // A replica that a move is adding may start again with an empty log once it has left the ISR.
+    return without(replicas, newIsr).stream()
+        .filter(id -> (isr.contains(id) || eligible.contains(id)) && !isBeingAdded(id))
+        .toList();
+  }
+
+  /**
+   * The next state, in which these replicas are not eligible; the same object if none of them is.
+   */
+  public PartitionImage withoutEligible(IntPredicate removed) {
+    if (eligible.isEmpty() || eligible.stream().noneMatch(removed::test)) {
+      return this;
+    }
+    List<Integer> rest = eligible.stream().filter(id -> !removed.test(id)).toList();
+    return new PartitionImage(
+        partition, replicas, isr, leader, leaderEpoch, partitionEpoch + 1, reassignment, rest);
   }
 
   /**
@@ -143,12 +184,20 @@ public record PartitionImage(
         newLeader,
         sameEpoch ? leaderEpoch : leaderEpoch + 1,
         partitionEpoch + 1,
-        newReassignment);
+        newReassignment,
+        eligible.stream().filter(newReplicas::contains).toList());
   }
 
   /** The same state with the next leader epoch, which makes requests of the current one stale. */
   public PartitionImage nextLeaderEpoch() {
     return new PartitionImage(
-        partition, replicas, isr, leader, leaderEpoch + 1, partitionEpoch + 1, reassignment);
+        partition,
+        replicas,
+        isr,
+        leader,
+        leaderEpoch + 1,
+        partitionEpoch + 1,
+        reassignment,
+        eligible);
   }
 }

@@ -80,7 +80,7 @@ public final class Elections {
   }
 
   /**
-   * As {@link #withoutBroker}, for a broker that was removed for good: partitions of which it had
+   * As {@link #withoutBroker}, for a broker whose data is gone for good: partitions of which it had
    * the only in-sync replica go on with the other replicas.
    */
   public static List<MetadataChange> withoutLostBroker(MetadataImage image, int id) {

@@ -7,8 +7,9 @@ import java.util.function.IntPredicate;
 
 /**
  * The rules for the leader of a partition. Pure. They guarantee that the leader is in the ISR, the
- * ISR is never empty, and a replica outside the ISR leads only if the configuration allows data
- * loss. A change of the leader or the ISR can also end a move, see {@link Reassignments#finish}.
+ * ISR is never empty, and a replica outside the ISR leads only if it is eligible or the
+ * configuration allows data loss. A change of the leader or the ISR can also end a move, see {@link
+ * Reassignments#finish}.
  */
 public final class LeaderElector {
 
@@ -16,8 +17,7 @@ public final class LeaderElector {
 
   /**
    * The state after a broker has failed. It is no longer the leader, and leaves the ISR unless it
-   * is the last member. The last member stays, because only it is known to have all acknowledged
-   * records.
+   * is the last member. The last member stays, unless an eligible replica can take over.
    *
    * @param active who may lead; false for the broker itself
    * @return the same object when nothing changes
@@ -33,6 +33,9 @@ public final class LeaderElector {
     if (leader == broker || leader == PartitionImage.NO_LEADER) {
       leader = firstActive(state.replicas(), isr, active);
     }
+    if (leader == PartitionImage.NO_LEADER && state.eligible().stream().anyMatch(active::test)) {
+      return electEligible(state, active);
+    }
     if (leader == PartitionImage.NO_LEADER && unclean) {
       return uncleanly(state, isr, electable(state), active);
     }
@@ -43,17 +46,21 @@ public final class LeaderElector {
   }
 
   /**
-   * The state after the operator has removed a broker and accepted the loss of what only it has. If
-   * it was the last member of the ISR, the other replicas continue with what they have. Otherwise
-   * it would lead again when it returned with an empty disk, and the others would delete their
-   * records.
+   * The state after the data of a broker is gone for good. If it was the last member of the ISR, an
+   * eligible replica takes its place, or else the other replicas continue with what they have.
+   * Otherwise it would lead again when it returned with an empty disk, and the others would delete
+   * their records.
    *
    * @param active who may lead; false for the broker itself
    */
   public static PartitionImage withoutLostBroker(
       PartitionImage state, int broker, IntPredicate active) {
     if (!state.isr().equals(List.of(broker)) || state.replicas().size() == 1) {
-      return withoutBroker(state, broker, active, false);
+      return withoutBroker(state, broker, active, false).withoutEligible(id -> id == broker);
+    }
+    if (!state.eligible().isEmpty()) {
+      PartitionImage waiting = state.next(PartitionImage.NO_LEADER, state.eligible().subList(0, 1));
+      return elect(waiting.withoutEligible(id -> id == broker), active, false);
     }
     List<Integer> others = new ArrayList<>(electable(state));
     others.remove((Integer) broker);
@@ -62,8 +69,8 @@ public final class LeaderElector {
     }
     int leader = firstActive(state.replicas(), others, active);
     return leader == PartitionImage.NO_LEADER
-        ? state.next(leader, others)
-        : Reassignments.finish(state.next(leader, List.of(leader)), active);
+        ? state.next(leader, others).withoutEligible(id -> true)
+        : uncleanly(state, state.isr(), others, active);
   }
 
   /**
@@ -77,7 +84,16 @@ public final class LeaderElector {
     if (leader != PartitionImage.NO_LEADER) {
       return Reassignments.finish(state.next(leader, state.isr()), active);
     }
+    if (state.eligible().stream().anyMatch(active::test)) {
+      return electEligible(state, active);
+    }
     return unclean ? uncleanly(state, state.isr(), electable(state), active) : state;
+  }
+
+  /** An active eligible replica leads alone, and the former ISR becomes eligible. */
+  private static PartitionImage electEligible(PartitionImage state, IntPredicate active) {
+    int leader = firstActive(state.replicas(), state.eligible(), active);
+    return Reassignments.finish(state.next(leader, List.of(leader)), active);
   }
 
   /**
@@ -126,7 +142,9 @@ public final class LeaderElector {
       boolean same = !state.hasLeader() && isr.equals(state.isr());
       return same ? state : state.next(PartitionImage.NO_LEADER, isr);
     }
-    return Reassignments.finish(state.next(leader, List.of(leader)), active);
+    // From now on, the log of the new leader defines what is committed.
+    return Reassignments.finish(
+        state.next(leader, List.of(leader)).withoutEligible(id -> true), active);
   }
 
   /** The first active broker in an order that is also among others, or {@code NO_LEADER}. */

@@ -27,6 +27,8 @@ public final class Partitions {
       for (PartitionImage state : topic.partitions()) {
         PartitionImage next = step.next(topic, state);
         if (!next.equals(state)) {
+          // A replica that is out of service may be rebuilt, and lose records for a while.
+          next = next.withoutEligible(serving(image, topic, state, id -> true).negate());
           changes.add(MetadataChange.put(new PartitionRecord(topic.id(), next)));
           if (changes.size() >= limit) {
             return changes;

@@ -167,6 +167,7 @@ public final class RecordValues {
         PartitionValue.newBuilder()
             .addAllReplicas(state.replicas())
             .addAllIsr(state.isr())
+            .addAllEligibleReplicas(state.eligible())
             .setLeader(state.leader())
             .setLeaderEpoch(state.leaderEpoch())
             .setPartitionEpoch(state.partitionEpoch());
@@ -195,7 +196,8 @@ public final class RecordValues {
             : new Reassignment(
                 value.getOriginalReplicasList(),
                 value.getTargetReplicasList(),
-                value.hasReassignmentReason() ? value.getReassignmentReason() : null));
+                value.hasReassignmentReason() ? value.getReassignmentReason() : null),
+        value.getEligibleReplicasList());
   }
 
   private static Membership membership(BrokerMembershipValue value) {

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Changes the in-sync replicas of partitions, at the request of their leader. When all target
- * replicas of a move have become in-sync, the move ends with this change.
+ * replicas of a move have become in-sync, the move ends with this change. A leader that proposes
+ * the current ISR gives up the eligible leader replicas.
  *
  * @param brokerId the leader
  * @param brokerEpoch the epoch of its registration
@@ -61,9 +62,11 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<IsrChange> par
       int leader,
       int leaderEpoch,
       List<Integer> isr,
-      int partitionEpoch) {
+      int partitionEpoch,
+      List<Integer> eligible) {
     public PartitionResult {
       isr = List.copyOf(isr);
+      eligible = List.copyOf(eligible);
     }
   }
 
@@ -95,7 +98,8 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<IsrChange> par
                 PartitionImage.NO_LEADER,
                 -1,
                 List.of(),
-                -1));
+                -1,
+                List.of()));
         continue;
       }
       List<Integer> isr = change.isr().stream().map(Member::brokerId).toList();
@@ -103,7 +107,7 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<IsrChange> par
       // proposal without an answer is rejected from now on.
       PartitionImage next =
           Reassignments.finish(
-              state.next(state.leader(), isr),
+              state.next(state.leader(), isr).withoutEligible(id -> isr.equals(state.isr())),
               id -> image.cluster().serves(id, change.topicId(), change.partition()));
       changes.add(MetadataChange.put(new PartitionRecord(change.topicId(), next)));
       answers.add(
@@ -114,7 +118,8 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<IsrChange> par
               next.leader(),
               next.leaderEpoch(),
               next.isr(),
-              next.partitionEpoch()));
+              next.partitionEpoch(),
+              next.eligible()));
     }
     return new ControlDecision<>(changes, new Response(Result.OK, answers));
   }

@@ -92,11 +92,13 @@ public record RegisterBroker(
       }
       // The former process has ended. Other brokers lead its partitions until this one has caught
       // up. A fenced broker stays in the ISRs of partitions that wait for one of their replicas.
-      boolean mayLead = old.fenced() && old.directory().equals(directory);
-      changes.addAll(
-          mayLead
-              ? Elections.withoutFollower(image, brokerId)
-              : Elections.withoutBroker(image, brokerId));
+      if (!old.directory().equals(directory)) {
+        changes.addAll(Elections.withoutLostBroker(image, brokerId));
+      } else if (old.fenced()) {
+        changes.addAll(Elections.withoutFollower(image, brokerId));
+      } else {
+        changes.addAll(Elections.withoutBroker(image, brokerId));
+      }
     }
     changes.add(
         MetadataChange.put(new BrokerRecord(brokerId, incarnation, directory, rack, endpoints)));
@@ -121,7 +123,7 @@ public record RegisterBroker(
   private static @Nullable String partitionWithoutOtherReplica(MetadataImage image, int id) {
     for (TopicImage topic : image.topics().byName()) {
       for (PartitionImage state : topic.partitions()) {
-        if (state.isr().equals(List.of(id))) {
+        if (state.isr().equals(List.of(id)) && state.eligible().isEmpty()) {
           return topic.name() + "-" + state.partition();
         }
       }

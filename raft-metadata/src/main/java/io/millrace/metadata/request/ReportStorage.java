@@ -45,7 +45,8 @@ public record ReportStorage(int brokerId, long brokerEpoch, BrokerStorage storag
                   Partitions.serving(
                       image, topic, state, id -> id != brokerId && image.cluster().isActive(id));
               if (isOffline) {
-                return LeaderElector.withoutBroker(state, brokerId, others, unclean);
+                return LeaderElector.withoutBroker(state, brokerId, others, unclean)
+                    .withoutEligible(id -> id == brokerId);
               }
               // The replica may have lost records that it had acknowledged. A delayed fetch of its
               // former log must not return it to the ISR, so a new leader epoch begins.

@@ -115,7 +115,7 @@ class BatchWriterTest {
   }
 
   private static PartitionImage ledBy(int partition, int leader) {
-    return new PartitionImage(partition, List.of(1, 2), List.of(1, 2), leader, leader, 1, null);
+    return new PartitionImage(partition, List.of(1, 2), List.of(1, 2), leader, leader, 1);
   }
 
   /** Accepts what a real log accepts, and tells the writer of the new revision. */

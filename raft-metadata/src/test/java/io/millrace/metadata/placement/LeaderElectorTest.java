@@ -81,6 +81,56 @@ class LeaderElectorTest {
         .isEqualTo(2);
   }
 
+  @Test
+  void replicaThatLeavesAMinorityBehind_staysEligible_untilAMajorityIsInSync() {
+    assertThat(state(1, 1, 2, 3).next(1, List.of(1, 2)).eligible()).isEmpty();
+    assertThat(withEligible2().eligible()).containsExactly(2);
+    assertThat(withEligible2().next(1, List.of(1, 3)).eligible()).isEmpty();
+  }
+
+  @Test
+  void eligibleReplica_leadsWhenTheLastIsrMemberIsDown() {
+    PartitionImage offline =
+        LeaderElector.withoutBroker(withEligible2(), 1, Set.of(3)::contains, false);
+    assertThat(offline.leader()).isEqualTo(NONE);
+
+    PartitionImage next = LeaderElector.elect(offline, Set.of(2, 3)::contains, false);
+
+    assertThat(next.leader()).isEqualTo(2);
+    assertThat(next.isr()).containsExactly(2);
+    assertThat(next.eligible()).containsExactly(1);
+  }
+
+  @Test
+  void uncleanElection_leavesNoReplicaEligible() {
+    PartitionImage next =
+        LeaderElector.withoutBroker(withEligible2(), 1, Set.of(3)::contains, true);
+
+    assertThat(next.leader()).isEqualTo(3);
+    assertThat(next.eligible()).isEmpty();
+  }
+
+  @Test
+  void lastIsrMemberWithoutItsData_isReplacedByTheEligibleReplica_evenIfThatIsDown() {
+    PartitionImage next = LeaderElector.withoutLostBroker(withEligible2(), 1, Set.of(3)::contains);
+
+    assertThat(next.leader()).isEqualTo(NONE);
+    assertThat(next.isr()).containsExactly(2);
+    assertThat(next.eligible()).isEmpty();
+  }
+
+  @Test
+  void replicaWithoutItsData_isNotEligible() {
+    assertThat(LeaderElector.withoutLostBroker(withEligible2(), 2, Set.of(1)::contains).eligible())
+        .isEmpty();
+    assertThat(LeaderElector.withoutLostBroker(state(1, 1, 2), 2, Set.of(1)::contains).eligible())
+        .isEmpty();
+  }
+
+  private static PartitionImage withEligible2() {
+    return state(1, 1, 2).next(1, List.of(1));
+  }
+
   private static PartitionImage state(int leader, Integer... isr) {
     return new PartitionImage(0, List.of(1, 2, 3), List.of(isr), leader, 5, 9);
   }

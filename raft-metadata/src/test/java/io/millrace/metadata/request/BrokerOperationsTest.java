@@ -80,12 +80,32 @@ class BrokerOperationsTest {
 
   @Test
   void emptyDirectory_isRefusedWhileItsBrokerIsTheOnlyReplicaInSync() {
-    MetadataImage alone = Images.fenced(Images.fenced(Images.fenced(image, 3), 2), 1);
+    MetadataImage alone = Images.withoutEligible(allFenced());
 
     var decision = decide(alone, registration(1, 99, 8), false);
 
     assertThat(decision.response().result().error()).isEqualTo(ErrorCode.INVALID_REGISTRATION);
     assertThat(decision.response().result().message()).contains("t-0");
+  }
+
+  @Test
+  void emptyDirectoryOfTheLastInSyncReplica_leavesThePartitionToTheEligibleOne() {
+    MetadataImage after =
+        Images.after(allFenced(), decide(allFenced(), registration(1, 99, 8), false));
+
+    assertThat(partition(after, 0).isr()).containsExactly(2);
+    assertThat(partition(after, 0).eligible()).isEmpty();
+  }
+
+  @Test
+  void eligibleReplica_staysEligibleAfterARestart_butNotWithAnEmptyDirectory() {
+    MetadataImage down = allFenced();
+
+    MetadataImage restarted = Images.after(down, decide(down, registration(2, 99, 7), false));
+    MetadataImage emptied = Images.after(down, decide(down, registration(2, 99, 8), false));
+
+    assertThat(partition(restarted, 0).eligible()).containsExactly(2);
+    assertThat(partition(emptied, 0).eligible()).isEmpty();
   }
 
   @Test
@@ -214,7 +234,7 @@ class BrokerOperationsTest {
 
   @Test
   void unregisteringTheLastInSyncReplica_letsTheOthersContinue() {
-    MetadataImage lost = Images.fenced(Images.fenced(Images.fenced(image, 3), 2), 1);
+    MetadataImage lost = Images.withoutEligible(allFenced());
     MetadataImage oneBack =
         Images.after(lost, decide(lost, new Heartbeat(2, epoch(lost, 2), 1_000, false)));
     assertThat(partition(lost, 0).isr()).containsExactly(1);
@@ -232,7 +252,7 @@ class BrokerOperationsTest {
 
   @Test
   void firstReplicaThatReturnsAfterThat_leads() {
-    MetadataImage lost = Images.fenced(Images.fenced(Images.fenced(image, 3), 2), 1);
+    MetadataImage lost = Images.withoutEligible(allFenced());
     MetadataImage waiting = Images.after(lost, decide(lost, new UnregisterBroker(1), false));
 
     MetadataImage registered = Images.after(waiting, decide(waiting, registration(2, 99, 7)));
@@ -283,7 +303,7 @@ class BrokerOperationsTest {
 
   @Test
   void allowingUncleanElection_givesLeaderlessPartitionsALeader() {
-    MetadataImage alone = Images.fenced(Images.fenced(Images.fenced(image, 3), 2), 1);
+    MetadataImage alone = Images.withoutEligible(allFenced());
     MetadataImage otherBack =
         Images.after(alone, decide(alone, new Heartbeat(2, epoch(alone, 2), 1_000, false)));
     assertThat(partition(otherBack, 0).hasLeader()).isFalse();
@@ -310,7 +330,7 @@ class BrokerOperationsTest {
 
   @Test
   void uncleanElectionAllowedByDefault_electsLeadersInTopicsThatDoNotForbidIt() {
-    MetadataImage alone = Images.fenced(Images.fenced(Images.fenced(image, 3), 2), 1);
+    MetadataImage alone = Images.withoutEligible(allFenced());
     MetadataImage otherBack =
         Images.after(alone, decide(alone, new Heartbeat(2, epoch(alone, 2), 1_000, false)));
     MetadataImage forbidden =
@@ -349,7 +369,7 @@ class BrokerOperationsTest {
 
   @Test
   void removingATopicsBanOnUncleanElection_electsALeader_whenTheDefaultAllowsIt() {
-    MetadataImage alone = Images.fenced(Images.fenced(Images.fenced(image, 3), 2), 1);
+    MetadataImage alone = Images.withoutEligible(allFenced());
     MetadataImage banned = setUnclean(alone, ConfigResource.topic("t"), "false");
     MetadataImage allowed = setUnclean(banned, ConfigResource.BROKER_DEFAULT, "true");
     MetadataImage otherBack =
@@ -427,5 +447,9 @@ class BrokerOperationsTest {
     // The revision as the seed gives each new topic an id of its own.
     return request.decide(
         image, Images.context(image.revision(), ConfigValidator.PERMISSIVE, id -> sessionAlive));
+  }
+
+  private MetadataImage allFenced() {
+    return Images.fenced(Images.fenced(Images.fenced(image, 3), 2), 1);
   }
 }

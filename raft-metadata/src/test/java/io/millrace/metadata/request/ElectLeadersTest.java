@@ -46,7 +46,7 @@ class ElectLeadersTest {
 
   @Test
   void uncleanElection_takesAReplicaOutsideTheIsr_onlyWhenNoInSyncReplicaIsActive() {
-    MetadataImage onlyOne = Images.fenced(Images.fenced(image, 2), 1);
+    MetadataImage onlyOne = Images.withoutEligible(Images.fenced(Images.fenced(image, 2), 1));
     List<Partition> both = List.of(new Partition("t", 0), new Partition("t", 1));
     assertThat(partition(onlyOne, 0).isr()).containsExactly(1);
     assertThat(errors(onlyOne, true, both)).containsOnly(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE);

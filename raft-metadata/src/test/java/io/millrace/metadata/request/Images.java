@@ -4,6 +4,7 @@ import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.placement.Elections;
+import io.millrace.metadata.placement.Partitions;
 import io.millrace.metadata.record.ImageReplay;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.BrokerRecord;
@@ -76,5 +77,13 @@ final class Images {
     ImageReplay replay = ImageReplay.after(image);
     changes.forEach(change -> replay.apply(change, image.revision() + 1));
     return replay.finish(image.revision() + 1, 1).image();
+  }
+
+  /** The image after each leader has continued without its eligible replicas. */
+  static MetadataImage withoutEligible(MetadataImage image) {
+    var changes =
+        Partitions.change(
+            image, Integer.MAX_VALUE, (topic, state) -> state.withoutEligible(id -> true));
+    return after(image, new ControlDecision<>(changes, true));
   }
 }

@@ -81,7 +81,8 @@ class OperationsTest {
             new AlterPartition.Response(
                 Result.OK,
                 List.of(
-                    new AlterPartition.PartitionResult(ID, 1, ERROR, -1, 2, List.of(1, 300), 3)))),
+                    new AlterPartition.PartitionResult(
+                        ID, 1, ERROR, -1, 2, List.of(1, 300), 3, List.of(2))))),
         new Example<>(
             new ElectLeaders(true, null),
             new ElectLeaders.Response(List.of(new ElectLeaders.PartitionResult("t", 1, ERROR)))),

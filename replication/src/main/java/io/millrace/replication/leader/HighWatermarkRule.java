@@ -3,9 +3,9 @@ package io.millrace.replication.leader;
 /**
  * How far a partition is committed: up to the lowest <em>durable</em> end among the leader and
  * every member of the maximal in-sync set. The maximal set is the set that the controller last
- * accepted together with members whose admission is proposed: whoever may be elected next must have
- * every committed record on disk. A proposed removal counts only once accepted, for the same
- * reason.
+ * accepted, the eligible leader replicas, and members whose admission is proposed: whoever may be
+ * elected next must have every committed record on disk. A proposed removal counts only once
+ * accepted, for the same reason.
  *
  * <p>Pure; any thread.
  */

@@ -24,18 +24,25 @@ import org.jspecify.annotations.Nullable;
 public final class InSyncReplicas {
 
   private List<Integer> accepted;
+  private List<Integer> eligible;
   private int partitionEpoch;
   private @Nullable IsrProposal proposed;
   private @Nullable IsrProposal refused;
 
-  public InSyncReplicas(List<Integer> accepted, int partitionEpoch) {
+  public InSyncReplicas(List<Integer> accepted, List<Integer> eligible, int partitionEpoch) {
     this.accepted = List.copyOf(accepted);
+    this.eligible = List.copyOf(eligible);
     this.partitionEpoch = partitionEpoch;
   }
 
   /** The set that the controller last accepted. */
   public List<Integer> accepted() {
     return accepted;
+  }
+
+  /** Whether replicas outside the set can be elected, so that the high watermark waits for them. */
+  public boolean hasEligible() {
+    return !eligible.isEmpty();
   }
 
   public int partitionEpoch() {
@@ -55,6 +62,7 @@ public final class InSyncReplicas {
   /** Whether a broker counts for the high watermark. */
   public boolean isInMaximalSet(int brokerId) {
     return accepted.contains(brokerId)
+        || eligible.contains(brokerId)
         || (proposed != null && proposed.has(brokerId))
         || (refused != null && refused.has(brokerId));
   }
@@ -91,11 +99,12 @@ public final class InSyncReplicas {
    *
    * @return false when it is not newer than what is known
    */
-  public boolean accept(List<Integer> isr, int newPartitionEpoch) {
+  public boolean accept(List<Integer> isr, List<Integer> newEligible, int newPartitionEpoch) {
     if (newPartitionEpoch <= partitionEpoch) {
       return false;
     }
     accepted = List.copyOf(isr);
+    eligible = List.copyOf(newEligible);
     partitionEpoch = newPartitionEpoch;
     // They started from an older state: accepted as this one or an earlier one, or never will be.
     proposed = null;

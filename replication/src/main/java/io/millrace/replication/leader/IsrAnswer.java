@@ -8,13 +8,19 @@ import java.util.List;
  *
  * @param error {@code NONE} when the set was accepted; then the rest is the state after the change
  */
-public record IsrAnswer(ErrorCode error, int leaderEpoch, int partitionEpoch, List<Integer> isr) {
+public record IsrAnswer(
+    ErrorCode error,
+    int leaderEpoch,
+    int partitionEpoch,
+    List<Integer> isr,
+    List<Integer> eligible) {
 
   public IsrAnswer {
     isr = List.copyOf(isr);
+    eligible = List.copyOf(eligible);
   }
 
   public static IsrAnswer refused(ErrorCode error) {
-    return new IsrAnswer(error, -1, -1, List.of());
+    return new IsrAnswer(error, -1, -1, List.of(), List.of());
   }
 }

@@ -22,7 +22,7 @@ class InSyncReplicasTest {
 
   @Test
   void proposedAddition_countsBeforeItIsAccepted() {
-    InSyncReplicas isr = new InSyncReplicas(List.of(1), 5);
+    InSyncReplicas isr = new InSyncReplicas(List.of(1), List.of(), 5);
 
     isr.propose(proposal(5, 1, 2));
 
@@ -32,34 +32,34 @@ class InSyncReplicasTest {
 
   @Test
   void proposedRemoval_countsUntilItIsAccepted() {
-    InSyncReplicas isr = new InSyncReplicas(List.of(1, 2), 5);
+    InSyncReplicas isr = new InSyncReplicas(List.of(1, 2), List.of(), 5);
 
     isr.propose(proposal(5, 1));
     assertThat(isr.isInMaximalSet(2)).isTrue();
 
-    assertThat(isr.accept(List.of(1), 6)).isTrue();
+    assertThat(isr.accept(List.of(1), List.of(), 6)).isTrue();
     assertThat(isr.isInMaximalSet(2)).isFalse();
   }
 
   @Test
   void refusedAddition_countsUntilTheEpochHasMovedOn() {
-    InSyncReplicas isr = new InSyncReplicas(List.of(1), 5);
+    InSyncReplicas isr = new InSyncReplicas(List.of(1), List.of(), 5);
     isr.propose(proposal(5, 1, 2));
 
     isr.replaceRefused(proposal(5, 1));
     assertThat(isr.isInMaximalSet(2)).as("an earlier sending may still be accepted").isTrue();
 
-    isr.accept(List.of(1), 6);
+    isr.accept(List.of(1), List.of(), 6);
     assertThat(isr.isInMaximalSet(2)).isFalse();
     assertThat(isr.isProposed()).isFalse();
   }
 
   @Test
   void olderState_changesNothing() {
-    InSyncReplicas isr = new InSyncReplicas(List.of(1), 5);
+    InSyncReplicas isr = new InSyncReplicas(List.of(1), List.of(), 5);
     isr.propose(proposal(5, 1, 2));
 
-    assertThat(isr.accept(List.of(1, 3), 5)).isFalse();
+    assertThat(isr.accept(List.of(1, 3), List.of(), 5)).isFalse();
 
     assertThat(isr.isProposed()).isTrue();
     assertThat(isr.isInMaximalSet(3)).isFalse();
@@ -67,7 +67,7 @@ class InSyncReplicasTest {
 
   @Test
   void secondProposal_isRefused() {
-    InSyncReplicas isr = new InSyncReplicas(List.of(1), 5);
+    InSyncReplicas isr = new InSyncReplicas(List.of(1), List.of(), 5);
     isr.propose(proposal(5, 1, 2));
 
     assertThatThrownBy(() -> isr.propose(proposal(5, 1, 3)))

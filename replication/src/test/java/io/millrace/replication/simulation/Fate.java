@@ -213,7 +213,9 @@ final class Fate {
 
   private boolean isReliedUpon(int id) {
     TopicImage topic = cluster.currentTopic();
-    return topic != null && topic.partitions().stream().anyMatch(state -> state.isr().contains(id));
+    return topic != null
+        && topic.partitions().stream()
+            .anyMatch(state -> state.isr().contains(id) || state.eligible().contains(id));
   }
 
   // ---- the worst moments

@@ -151,7 +151,8 @@ final class SimulatedMetadata implements IsrProposer, StorageKeeper.Reporter {
                   result.result().error(),
                   result.leaderEpoch(),
                   result.partitionEpoch(),
-                  result.isr());
+                  result.isr(),
+                  result.eligible());
             });
   }
 

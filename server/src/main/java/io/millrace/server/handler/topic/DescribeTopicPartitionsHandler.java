@@ -156,7 +156,7 @@ final class DescribeTopicPartitionsHandler
           .leaderEpoch(partition.leaderEpoch())
           .replicaNodes(partition.replicas())
           .isrNodes(partition.isr())
-          .eligibleLeaderReplicas(List.of())
+          .eligibleLeaderReplicas(partition.eligible())
           .lastKnownElr(List.of())
           .offlineReplicas(view.offlineReplicas(topic, partition))
           .build();
