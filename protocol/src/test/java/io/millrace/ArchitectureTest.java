@@ -23,7 +23,8 @@ class ArchitectureTest {
           .resideOutsideOfPackages(
               "io.millrace.protocol.codec",
               "io.millrace.protocol.record",
-              "io.millrace.protocol.network")
+              "io.millrace.protocol.network",
+              "io.millrace.protocol.tls")
           .and()
           .doNotHaveFullyQualifiedName("io.millrace.protocol.acl.Hosts$Range") // parses addresses
           .should()

@@ -4,6 +4,7 @@ import io.millrace.metadata.controller.ControllerConfig;
 import io.millrace.metadata.quorum.QuorumConfig;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.request.ConfigValidator;
+import io.millrace.protocol.tls.NodeTrust;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxConnections of a voter's controller port
  * @param controller the controller's settings, the same on every node
  * @param validator knows the dynamic configs
+ * @param trust null if the controller ports are plain
  */
 public record MetadataConfig(
     int nodeId,
@@ -30,7 +32,8 @@ public record MetadataConfig(
     @Nullable InetSocketAddress bindAddress,
     int maxConnections,
     ControllerConfig controller,
-    ConfigValidator validator) {
+    ConfigValidator validator,
+    @Nullable NodeTrust trust) {
 
   public MetadataConfig {
     voters = List.copyOf(voters);
@@ -50,7 +53,8 @@ public record MetadataConfig(
         null,
         1_000,
         controller,
-        validator);
+        validator,
+        null);
   }
 
   /** A node that is not a voter. */
@@ -59,6 +63,6 @@ public record MetadataConfig(
       List<VoterAddress> voters,
       ControllerConfig controller,
       ConfigValidator validator) {
-    return new MetadataConfig(nodeId, null, voters, null, null, 1_000, controller, validator);
+    return new MetadataConfig(nodeId, null, voters, null, null, 1_000, controller, validator, null);
   }
 }

@@ -4,6 +4,7 @@ import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ThreadEventLoop;
 import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.network.ControllerListener;
+import io.millrace.metadata.network.ControllerNetwork;
 import io.millrace.metadata.network.NetworkVoterDirectory;
 import io.millrace.metadata.network.VoterService;
 import io.millrace.metadata.publish.MetadataClient;
@@ -48,7 +49,7 @@ public final class MetadataNode implements AutoCloseable {
   private final MetadataConfig config;
   private final Clock clock;
   private final RatisQuorum.FatalHandler fatal;
-  private final NetworkLoops network;
+  private final ControllerNetwork network;
   private final ThreadEventLoop clientLoop;
   private final RemoteMetadataClient client;
   private final CompletableFuture<Void> started;
@@ -67,7 +68,10 @@ public final class MetadataNode implements AutoCloseable {
     this.clock = clock;
     this.fatal = fatal;
     this.voters = config.voters();
-    this.network = new NetworkLoops("metadata-network-" + config.nodeId(), NETWORK_THREADS);
+    this.network =
+        ControllerNetwork.of(
+            new NetworkLoops("metadata-network-" + config.nodeId(), NETWORK_THREADS),
+            config.trust());
     this.clientLoop = loop("metadata-client-" + config.nodeId(), clock);
     Path directory = config.directory();
     this.known = directory == null ? null : new KnownVoters(directory);
@@ -222,7 +226,7 @@ public final class MetadataNode implements AutoCloseable {
       own.loop.close();
     }
     clientLoop.close();
-    network.close();
+    network.loops().close();
   }
 
   private static ThreadEventLoop loop(String name, Clock clock) {

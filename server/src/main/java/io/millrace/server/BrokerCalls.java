@@ -1,13 +1,9 @@
 package io.millrace.server;
 
-import io.millrace.metadata.image.BrokerImage;
-import io.millrace.metadata.image.Endpoint;
-import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.network.Connection;
 import io.millrace.protocol.network.ConnectionConfig;
-import io.millrace.protocol.network.NetworkLoops;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,9 +50,7 @@ final class BrokerCalls<Q, A> {
     }
   }
 
-  private final String listener;
-  private final Supplier<MetadataImage> image;
-  private final NetworkLoops network;
+  private final BrokerDialer brokers;
   private final Duration timeout;
   private final int maxInFlight;
   private final Form<Q, A> form;
@@ -69,16 +62,8 @@ final class BrokerCalls<Q, A> {
    * @param maxInFlight the requests to one broker at a time; with 1, questions arrive in order
    */
   BrokerCalls(
-      String clientId,
-      String listener,
-      Supplier<MetadataImage> image,
-      NetworkLoops network,
-      Duration timeout,
-      int maxInFlight,
-      Form<Q, A> form) {
-    this.listener = listener;
-    this.image = image;
-    this.network = network;
+      String clientId, BrokerDialer brokers, Duration timeout, int maxInFlight, Form<Q, A> form) {
+    this.brokers = brokers;
     this.timeout = timeout;
     this.maxInFlight = maxInFlight;
     this.form = form;
@@ -117,7 +102,11 @@ final class BrokerCalls<Q, A> {
       }
     }
     send(
-        line, batch, open == null ? connect(line.broker) : CompletableFuture.completedFuture(open));
+        line,
+        batch,
+        open == null
+            ? brokers.connect(line.broker, config)
+            : CompletableFuture.completedFuture(open));
   }
 
   private void send(
@@ -152,14 +141,5 @@ final class BrokerCalls<Q, A> {
     if (connection != null && failed) {
       connection.close();
     }
-  }
-
-  private CompletableFuture<Connection> connect(int id) {
-    BrokerImage broker = image.get().cluster().broker(id);
-    Endpoint endpoint = broker == null ? null : broker.endpoint(listener);
-    return endpoint == null
-        ? CompletableFuture.failedFuture(
-            new IllegalStateException("broker " + id + " has no listener " + listener))
-        : Connection.connect(network, endpoint.host(), endpoint.port(), config);
   }
 }

@@ -1,19 +1,14 @@
 package io.millrace.server;
 
-import io.millrace.metadata.image.BrokerImage;
-import io.millrace.metadata.image.Endpoint;
-import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.network.Connection;
 import io.millrace.protocol.network.ConnectionConfig;
-import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.replication.follower.LeaderEndpoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,28 +37,18 @@ final class BrokerEndpoint implements LeaderEndpoint {
   }
 
   private final int leaderId;
-  private final String listener;
-  private final Supplier<MetadataImage> image;
-  private final NetworkLoops loops;
+  private final BrokerDialer brokers;
   private final ConnectionConfig config;
   private final Duration timeout;
   private final List<Line> lines = new ArrayList<>();
   private boolean closed;
 
-  BrokerEndpoint(
-      int nodeId,
-      int leaderId,
-      String listener,
-      Supplier<MetadataImage> image,
-      NetworkLoops loops,
-      Duration timeout) {
+  BrokerEndpoint(int leaderId, BrokerDialer brokers, Duration timeout) {
     this.leaderId = leaderId;
-    this.listener = listener;
-    this.image = image;
-    this.loops = loops;
+    this.brokers = brokers;
     this.timeout = timeout;
     this.config =
-        ConnectionConfig.withClientId("broker-" + nodeId + "-fetcher")
+        ConnectionConfig.withClientId("broker-" + brokers.nodeId() + "-fetcher")
             .withConnectTimeout(CONNECT_TIMEOUT)
             .withMaxInFlight(1)
             .withSharedFrames();
@@ -92,7 +77,7 @@ final class BrokerEndpoint implements LeaderEndpoint {
         return line;
       }
     }
-    Line line = new Line(connect());
+    Line line = new Line(brokers.connect(leaderId, config));
     lines.add(line);
     return line;
   }
@@ -103,15 +88,6 @@ final class BrokerEndpoint implements LeaderEndpoint {
       lines.remove(line);
       line.connection.thenAccept(Connection::close);
     }
-  }
-
-  private CompletableFuture<Connection> connect() {
-    BrokerImage broker = image.get().cluster().broker(leaderId);
-    Endpoint endpoint = broker == null ? null : broker.endpoint(listener);
-    return endpoint == null
-        ? CompletableFuture.failedFuture(
-            new IllegalStateException("broker " + leaderId + " has no listener " + listener))
-        : Connection.connect(loops, endpoint.host(), endpoint.port(), config);
   }
 
   @Override

@@ -71,6 +71,7 @@ final class BrokerRuntime {
 
   private BrokerRuntime(
       NodeConfig config,
+      BrokerDialer.Security security,
       MetadataClient metadata,
       TopicSettings settings,
       LogManager logs,
@@ -87,14 +88,12 @@ final class BrokerRuntime {
     this.waitingReads = loops::waitingReads;
     int nodeId = config.quorum().nodeId();
     this.fetchNetwork = new NetworkLoops("fetch-network@" + nodeId, FETCH_NETWORK_THREADS);
+    BrokerDialer brokers =
+        new BrokerDialer(
+            nodeId, config.listeners().interBroker(), metadata::image, fetchNetwork, security);
     BrokerFetchers fetchers =
         new BrokerFetchers(
-            nodeId,
-            config.listeners().interBroker(),
-            metadata::image,
-            fetchNetwork,
-            Duration.ofMillis(config.replication().requestTimeoutMs()),
-            loops);
+            brokers, Duration.ofMillis(config.replication().requestTimeoutMs()), loops);
     ReplicaContext context =
         new ReplicaContext(
             nodeId,
@@ -108,12 +107,7 @@ final class BrokerRuntime {
     this.registry = new PartitionRegistry(context, logs, loops.start("registry"), fetchers);
     EventLoop timers = loops.start("timers");
     PartitionEnds ends =
-        new PartitionEnds(
-            nodeId,
-            config.listeners().interBroker(),
-            metadata::image,
-            fetchNetwork,
-            Duration.ofMillis(config.replication().requestTimeoutMs()));
+        new PartitionEnds(brokers, Duration.ofMillis(config.replication().requestTimeoutMs()));
     CoordinatorLoops coordinatorLoops = new CoordinatorLoops(loops, config.groups().threads());
     this.groups =
         new GroupService(
@@ -131,8 +125,7 @@ final class BrokerRuntime {
             config.transactions(),
             metadata::image,
             producerIds,
-            new MarkerRequests(
-                nodeId, config.listeners().interBroker(), metadata::image, fetchNetwork),
+            new MarkerRequests(brokers),
             coordinatorLoops,
             clock,
             () -> settings.logConfig(TransactionCoordinator.TOPIC).maxMessageBytes());
@@ -140,8 +133,7 @@ final class BrokerRuntime {
     this.hanging =
         new HangingTransactions(
             registry::partitions,
-            new OpenTransactions(
-                nodeId, config.listeners().interBroker(), metadata::image, fetchNetwork),
+            new OpenTransactions(brokers),
             groups.pendingOffsets(),
             config.transactions().rules().maxTimeoutMs(),
             timers,
@@ -161,8 +153,7 @@ final class BrokerRuntime {
             groups.coordinator(),
             producerIds,
             transactions.coordinator(),
-            new TransactionQuestions(
-                nodeId, config.listeners().interBroker(), metadata::image, fetchNetwork),
+            new TransactionQuestions(brokers),
             timers,
             clock,
             random);
@@ -176,6 +167,7 @@ final class BrokerRuntime {
    */
   static BrokerRuntime open(
       NodeConfig config,
+      BrokerDialer.Security security,
       DataDirectories directories,
       MetadataClient metadata,
       BrokerSettings changeable,
@@ -185,7 +177,7 @@ final class BrokerRuntime {
     TopicSettings settings =
         new TopicSettings(config.quorum().nodeId(), metadata::image, config.topicConfigDefaults());
     LogManager logs = openLogs(config, directories, settings, changeable, loops, clock);
-    return new BrokerRuntime(config, metadata, settings, logs, loops, clock, random);
+    return new BrokerRuntime(config, security, metadata, settings, logs, loops, clock, random);
   }
 
   private static LogManager openLogs(

@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
@@ -9,7 +8,6 @@ import io.millrace.protocol.message.WriteTxnMarkersRequest.WritableTxnMarker;
 import io.millrace.protocol.message.WriteTxnMarkersRequest.WritableTxnMarkerTopic;
 import io.millrace.protocol.message.WriteTxnMarkersResponse;
 import io.millrace.protocol.message.WriteTxnMarkersResponse.WritableTxnMarkerResult;
-import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.server.coordinator.transaction.MarkerWriter;
 import io.millrace.server.coordinator.transaction.TopicPartition;
 import java.util.ArrayList;
@@ -17,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,10 +24,10 @@ final class MarkerRequests implements MarkerWriter {
 
   private final BrokerCalls<Markers, Map<TopicPartition, ErrorCode>> calls;
 
-  MarkerRequests(int nodeId, String listener, Supplier<MetadataImage> image, NetworkLoops network) {
+  MarkerRequests(BrokerDialer brokers) {
     this.calls =
         new BrokerCalls<>(
-            "broker-" + nodeId + "-markers", listener, image, network, TIMEOUT, 1, new Wire());
+            "broker-" + brokers.nodeId() + "-markers", brokers, TIMEOUT, 1, new Wire());
   }
 
   @Override

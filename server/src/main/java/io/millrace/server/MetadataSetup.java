@@ -14,6 +14,7 @@ import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.request.ConfigValidator;
 import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.tls.NodeTrust;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.coordinator.group.membership.GroupSettings;
 import io.millrace.server.quota.QuotaRules;
@@ -44,7 +45,11 @@ final class MetadataSetup {
    * @param directory the configured directory for the quorum's log
    */
   static MetadataConfig of(
-      NodeConfig config, List<VoterAddress> voters, QuorumConfig.Disk disk, Path directory) {
+      NodeConfig config,
+      List<VoterAddress> voters,
+      QuorumConfig.Disk disk,
+      Path directory,
+      @Nullable NodeTrust trust) {
     int nodeId = config.quorum().nodeId();
     @Nullable QuorumConfig quorum =
         config.quorum().controller()
@@ -61,7 +66,8 @@ final class MetadataSetup {
         bindAddress(config),
         MAX_CONTROLLER_CONNECTIONS,
         controller(config),
-        new Validator(config.topicConfigDefaults()));
+        new Validator(config.topicConfigDefaults()),
+        trust);
   }
 
   static @Nullable InetSocketAddress bindAddress(NodeConfig config) {

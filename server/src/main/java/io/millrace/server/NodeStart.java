@@ -14,10 +14,12 @@ import io.millrace.metadata.request.RegisterBroker;
 import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.RequestMessage;
+import io.millrace.protocol.tls.NodeTrust;
 import io.millrace.replication.BrokerSettings;
 import io.millrace.server.config.Endpoint;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.QuorumConfig;
+import io.millrace.server.identity.AuditLog;
 import io.millrace.server.network.NettyServer;
 import io.millrace.server.network.PortTakenException;
 import io.millrace.server.network.Reply;
@@ -107,10 +109,12 @@ final class NodeStart {
     config.warnings().forEach(LOG::warn);
     // Before the first step, because that may be recorded in one of them.
     Node.checkDirectories(config);
+    NodeSecurity security = new NodeSecurity(config, new AuditLog(clock), clock);
+    security.start(loops, parts.metrics());
     DelayedProcessor processor = new DelayedProcessor();
     if (config.quorum().broker()) {
       step("binding ports");
-      bind(processor);
+      bind(processor, security);
     }
     step("checking data directories");
     DataDirectories directories =
@@ -121,14 +125,19 @@ final class NodeStart {
       parts.lock(DataDirectories.lock(config.storage().metadataDir()));
     }
     isFirstStart = directories.clusterId() == null;
-    List<VoterAddress> voters = currentVoters();
+    List<VoterAddress> voters = currentVoters(security.trust());
     if (config.quorum().voters().isEmpty()) {
       config = config.withQuorum(config.quorum().withVoters(configured(voters)));
     }
     step("joining the metadata quorum");
     MetadataNode metadata =
         MetadataNode.start(
-            MetadataSetup.of(config, voters, diskOf(ofMetadata), config.storage().metadataDir()),
+            MetadataSetup.of(
+                config,
+                voters,
+                diskOf(ofMetadata),
+                config.storage().metadataDir(),
+                security.trust()),
             clock,
             this::onFatal);
     parts.metadata(metadata);
@@ -142,7 +151,15 @@ final class NodeStart {
     BrokerSettings settings =
         new BrokerSettings(config.quorum().nodeId(), metadata.client()::image, config.settings());
     BrokerRuntime broker =
-        BrokerRuntime.open(config, directories, metadata.client(), settings, loops, clock, random);
+        BrokerRuntime.open(
+            config,
+            security.ofBrokerConnections(parts.bound()),
+            directories,
+            metadata.client(),
+            settings,
+            loops,
+            clock,
+            random);
     parts.broker(broker);
     broker.publishMetrics(parts.metrics());
     awaitQuorum(metadata);
@@ -184,14 +201,14 @@ final class NodeStart {
   }
 
   /** The voters can have changed since the configuration was written. */
-  private List<VoterAddress> currentVoters() throws InterruptedException {
+  private List<VoterAddress> currentVoters(@Nullable NodeTrust trust) throws InterruptedException {
     QuorumConfig quorum = config.quorum();
     Path directory = MetadataSetup.quorumDirectory(config.storage().metadataDir());
     List<VoterAddress> known = KnownVoters.read(directory);
     if (quorum.voters().isEmpty()) {
       List<VoterAddress> members = RatisQuorum.rememberedVoters(directory);
       return members.isEmpty()
-          ? findVoters(known)
+          ? findVoters(known, trust)
           : members.stream().map(voter -> Advertised.current(voter, config)).toList();
     }
     // For the same id, the configuration is newer: the address of a node can change.
@@ -226,7 +243,8 @@ final class NodeStart {
    *
    * @param known the voters when this node ran last
    */
-  private List<VoterAddress> findVoters(List<VoterAddress> known) throws InterruptedException {
+  private List<VoterAddress> findVoters(List<VoterAddress> known, @Nullable NodeTrust trust)
+      throws InterruptedException {
     QuorumConfig quorum = config.quorum();
     Set<InetSocketAddress> servers = new LinkedHashSet<>(quorum.bootstrapServers());
     known.forEach(
@@ -234,7 +252,11 @@ final class NodeStart {
     step("finding the voters");
     try (VoterSearch search =
         VoterSearch.start(
-            quorum.nodeId(), MetadataSetup.bindAddress(config), List.copyOf(servers), clock)) {
+            quorum.nodeId(),
+            MetadataSetup.bindAddress(config),
+            List.copyOf(servers),
+            trust,
+            clock)) {
       List<VoterAddress> voters = awaitVoters(search);
       LOG.info("found the voters, node={} voters={}", quorum.nodeId(), voters);
       return voters;
@@ -301,7 +323,7 @@ final class NodeStart {
         cause);
   }
 
-  private void bind(RequestProcessor processor) {
+  private void bind(RequestProcessor processor, NodeSecurity security) {
     NettyServer server =
         new NettyServer(
             config.quorum().nodeId(), config.network(), processor, parts.metrics(), clock);
@@ -309,7 +331,7 @@ final class NodeStart {
     List<Endpoint> bound = new ArrayList<>();
     try {
       for (Endpoint listener : config.listeners().client()) {
-        bound.add(server.bind(listener, config.listeners().protocol(listener.listener())));
+        bound.add(server.bind(listener, security.listener(listener.listener())));
       }
     } catch (PortTakenException e) {
       throw new NodeStartException(

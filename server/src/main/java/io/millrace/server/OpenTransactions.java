@@ -12,7 +12,6 @@ import io.millrace.protocol.message.ListTransactionsResponse;
 import io.millrace.protocol.message.ListTransactionsResponse.TransactionState;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
-import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.server.coordinator.transaction.TransactionCoordinator;
 import io.millrace.server.handler.record.HangingTransactions;
 import java.time.Duration;
@@ -30,13 +29,11 @@ final class OpenTransactions implements HangingTransactions.Coordinators {
   private final BrokerCalls<Long, List<String>> ids;
   private final BrokerCalls<String, DescribeTransactionsResponse.TransactionState> descriptions;
 
-  OpenTransactions(
-      int nodeId, String listener, Supplier<MetadataImage> image, NetworkLoops network) {
-    String clientId = "broker-" + nodeId + HangingTransactions.CLIENT_ID_SUFFIX;
-    this.image = image;
-    this.ids = new BrokerCalls<>(clientId, listener, image, network, TIMEOUT, 1, new ListForm());
-    this.descriptions =
-        new BrokerCalls<>(clientId, listener, image, network, TIMEOUT, 1, new DescribeForm());
+  OpenTransactions(BrokerDialer brokers) {
+    String clientId = "broker-" + brokers.nodeId() + HangingTransactions.CLIENT_ID_SUFFIX;
+    this.image = brokers.image();
+    this.ids = new BrokerCalls<>(clientId, brokers, TIMEOUT, 1, new ListForm());
+    this.descriptions = new BrokerCalls<>(clientId, brokers, TIMEOUT, 1, new DescribeForm());
   }
 
   @Override

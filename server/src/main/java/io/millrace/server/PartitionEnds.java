@@ -1,7 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.metadata.image.BrokerImage;
-import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
@@ -12,9 +10,7 @@ import io.millrace.protocol.message.ListOffsetsRequest.ListOffsetsTopic;
 import io.millrace.protocol.message.ListOffsetsResponse;
 import io.millrace.protocol.message.ListOffsetsResponse.ListOffsetsPartitionResponse;
 import io.millrace.protocol.message.ListOffsetsResponse.ListOffsetsTopicResponse;
-import io.millrace.protocol.network.Connection;
 import io.millrace.protocol.network.ConnectionConfig;
-import io.millrace.protocol.network.NetworkLoops;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,7 +21,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,31 +36,22 @@ final class PartitionEnds {
   /** A partition, with the name of its topic. */
   record Asked(String topic, int partition) {}
 
-  private final String listener;
-  private final Supplier<MetadataImage> image;
-  private final NetworkLoops network;
+  private final BrokerDialer brokers;
   private final Duration timeout;
   private final ConnectionConfig config;
 
-  PartitionEnds(
-      int nodeId,
-      String listener,
-      Supplier<MetadataImage> image,
-      NetworkLoops network,
-      Duration timeout) {
-    this.listener = listener;
-    this.image = image;
-    this.network = network;
+  PartitionEnds(BrokerDialer brokers, Duration timeout) {
+    this.brokers = brokers;
     this.timeout = timeout;
     this.config =
-        ConnectionConfig.withClientId("broker-" + nodeId + "-ends")
+        ConnectionConfig.withClientId("broker-" + brokers.nodeId() + "-ends")
             .withConnectTimeout(CONNECT_TIMEOUT)
             .withMaxInFlight(1);
   }
 
   /** Never fails. Sends one request to each leader, on a new connection. */
   CompletableFuture<Map<Asked, Long>> of(Collection<Asked> wanted) {
-    MetadataImage now = image.get();
+    MetadataImage now = brokers.image().get();
     Map<Integer, Set<Asked>> byLeader = new HashMap<>();
     for (Asked one : wanted) {
       TopicImage topic = now.topics().topic(one.topic());
@@ -76,19 +62,14 @@ final class PartitionEnds {
     }
     Map<Asked, Long> ends = new ConcurrentHashMap<>();
     List<CompletableFuture<Void>> asked = new ArrayList<>();
-    byLeader.forEach((leader, partitions) -> asked.add(ask(now, leader, partitions, ends)));
+    byLeader.forEach((leader, partitions) -> asked.add(ask(leader, partitions, ends)));
     return CompletableFuture.allOf(asked.toArray(new CompletableFuture<?>[0]))
         .thenApply(done -> ends);
   }
 
-  private CompletableFuture<Void> ask(
-      MetadataImage now, int leader, Set<Asked> partitions, Map<Asked, Long> ends) {
-    BrokerImage broker = now.cluster().broker(leader);
-    Endpoint endpoint = broker == null ? null : broker.endpoint(listener);
-    if (endpoint == null) {
-      return CompletableFuture.completedFuture(null);
-    }
-    return Connection.connect(network, endpoint.host(), endpoint.port(), config)
+  private CompletableFuture<Void> ask(int leader, Set<Asked> partitions, Map<Asked, Long> ends) {
+    return brokers
+        .connect(leader, config)
         .thenCompose(
             connection ->
                 connection

@@ -12,7 +12,6 @@ import io.millrace.protocol.message.AddPartitionsToTxnResponse;
 import io.millrace.protocol.message.AddPartitionsToTxnResponse.AddPartitionsToTxnResult;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
-import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.server.coordinator.CoordinatorRuntime;
 import io.millrace.server.coordinator.transaction.Producer;
 import io.millrace.server.coordinator.transaction.TopicPartition;
@@ -44,15 +43,12 @@ final class TransactionQuestions implements TransactionGuard {
   private final Supplier<MetadataImage> image;
   private final BrokerCalls<Addition, Map<TopicPartition, ErrorCode>> calls;
 
-  TransactionQuestions(
-      int nodeId, String listener, Supplier<MetadataImage> image, NetworkLoops network) {
-    this.image = image;
+  TransactionQuestions(BrokerDialer brokers) {
+    this.image = brokers.image();
     this.calls =
         new BrokerCalls<>(
-            "broker-" + nodeId + "-transactions",
-            listener,
-            image,
-            network,
+            "broker-" + brokers.nodeId() + "-transactions",
+            brokers,
             TIMEOUT,
             MAX_IN_FLIGHT,
             new Wire());

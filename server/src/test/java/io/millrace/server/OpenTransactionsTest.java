@@ -90,7 +90,9 @@ class OpenTransactionsTest {
               .build());
       InitProducerIdResponse producer = register(node);
       addFirstPartition(node, producer);
-      OpenTransactions open = new OpenTransactions(9, "PLAINTEXT", node::image, loops);
+      OpenTransactions open =
+          new OpenTransactions(
+              new BrokerDialer(9, "PLAINTEXT", node::image, loops, BrokerDialer.Security.NONE));
       Uuid topic = new Uuid(1, 1);
 
       long id = producer.producerId();

@@ -11,8 +11,16 @@ public final class BadFrameException extends DecoderException {
 
   @Serial private static final long serialVersionUID = 1;
 
-  public BadFrameException(String message) {
+  private final boolean isTls;
+
+  BadFrameException(String message, boolean isTls) {
     super(message);
+    this.isTls = isTls;
+  }
+
+  /** Whether the bytes are TLS instead of a frame. */
+  public boolean isTls() {
+    return isTls;
   }
 
   @Override

@@ -1,19 +1,34 @@
 package io.millrace.protocol.network;
 
 import io.millrace.protocol.security.SecuritySettings;
+import io.millrace.protocol.tls.NodeTrust;
+import io.millrace.protocol.tls.SelfPass;
+import io.millrace.protocol.tls.TlsContext;
+import io.millrace.protocol.tls.TlsKeys;
+import io.netty.channel.Channel;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How outgoing connections are secured. Created once for all connections of a client. Thread-safe.
  */
 public final class ConnectionSecurity {
   /** No encryption and no login. */
-  public static final ConnectionSecurity NONE = new ConnectionSecurity();
+  public static final ConnectionSecurity NONE = new ConnectionSecurity((channel, host, port) -> {});
 
-  private ConnectionSecurity() {}
+  /** Adds handlers at the start of a new connection's pipeline. */
+  private interface Transport {
+    void secure(Channel channel, String host, int port);
+  }
+
+  private final Transport transport;
+
+  private ConnectionSecurity(Transport transport) {
+    this.transport = transport;
+  }
 
   /** Whether a client setting is one of those that {@link #of} reads. */
   public static boolean reads(String key) {
-    return key.equals(SecuritySettings.PROTOCOL);
+    return key.equals(SecuritySettings.PROTOCOL) || TlsKeys.OF_CLIENTS.contains(key);
   }
 
   /**
@@ -22,12 +37,28 @@ public final class ConnectionSecurity {
    * @throws IllegalArgumentException with the setting to change
    */
   public static ConnectionSecurity of(SecuritySettings settings) {
-    if (settings.protocol().usesTls()) {
-      throw new IllegalArgumentException("TLS is not supported yet");
-    }
+    return of(settings, settings.protocol().usesTls() ? TlsContext.ofClient(settings) : null);
+  }
+
+  /** The same with certificates that are already loaded; null for no TLS. */
+  public static ConnectionSecurity of(SecuritySettings settings, @Nullable TlsContext tls) {
     if (settings.protocol().usesSasl()) {
       throw new IllegalArgumentException("SASL is not supported yet");
     }
-    return NONE;
+    return tls == null ? NONE : new ConnectionSecurity(tls::secure);
+  }
+
+  /** For the connections of a broker to other brokers. */
+  public static ConnectionSecurity of(NodeTrust trust) {
+    return new ConnectionSecurity(trust::secure);
+  }
+
+  /** For the connections of a broker to itself. */
+  public static ConnectionSecurity of(SelfPass pass) {
+    return new ConnectionSecurity((channel, host, port) -> pass.show(channel));
+  }
+
+  void secure(Channel channel, String host, int port) {
+    transport.secure(channel, host, port);
   }
 }

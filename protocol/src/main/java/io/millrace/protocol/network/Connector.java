@@ -6,16 +6,20 @@ import io.millrace.protocol.message.ApiVersionsRequest;
 import io.millrace.protocol.message.ApiVersionsResponse;
 import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.network.ConnectionException.Kind;
+import io.millrace.protocol.tls.TlsFailures;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,6 +90,7 @@ final class Connector {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
+                    config.security().secure(channel, host, port);
                     channel
                         .pipeline()
                         .addLast(
@@ -98,14 +103,45 @@ final class Connector {
     connecting.addListener(
         done -> {
           if (done.isSuccess()) {
-            negotiate(
-                new Connection(connecting.channel(), peer, config, handler, inFlight), FIRST_ASKED);
+            awaitTls(
+                connecting.channel(),
+                new Connection(connecting.channel(), peer, config, handler, inFlight));
           } else if (index + 1 < addresses.length) {
             tryAddress(addresses, index + 1);
           } else {
             fail(String.valueOf(done.cause().getMessage()), done.cause());
           }
         });
+  }
+
+  private void awaitTls(Channel channel, Connection connection) {
+    SslHandler tls = channel.pipeline().get(SslHandler.class);
+    if (tls == null) {
+      negotiate(connection, FIRST_ASKED);
+      return;
+    }
+    Future<?> timeout =
+        channel
+            .eventLoop()
+            .schedule(
+                () -> {
+                  fail("it accepts connections, but does not finish the TLS handshake", null);
+                  connection.close();
+                },
+                config.connectTimeout().toNanos(),
+                TimeUnit.NANOSECONDS);
+    tls.handshakeFuture()
+        .addListener(
+            done -> {
+              timeout.cancel(false);
+              if (done.isSuccess()) {
+                negotiate(connection, FIRST_ASKED);
+              } else {
+                fail(
+                    "it closed the connection in the TLS handshake. Is this a TLS port?",
+                    done.cause());
+              }
+            });
   }
 
   private void negotiate(Connection connection, short version) {
@@ -163,8 +199,21 @@ final class Connector {
   }
 
   private void fail(String why, @Nullable Throwable cause) {
+    String refusal = cause == null ? null : tlsRefusal(cause);
     result.completeExceptionally(
         new ConnectionException(
-            Kind.NOT_CONNECTED, "cannot connect to " + peer + ": " + why, cause));
+            refusal == null ? Kind.NOT_CONNECTED : Kind.NOT_AUTHENTICATED,
+            "cannot connect to " + peer + ": " + (refusal == null ? why : refusal),
+            cause));
+  }
+
+  /** What to change if TLS, or the lack of it, caused the failure; otherwise null. */
+  private static @Nullable String tlsRefusal(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof BadFrameException bad && bad.isTls()) {
+        return "the broker expects TLS on this port. Set security.protocol to SSL or SASL_SSL";
+      }
+    }
+    return TlsFailures.isRefusal(failure) ? TlsFailures.advice(failure) : null;
   }
 }

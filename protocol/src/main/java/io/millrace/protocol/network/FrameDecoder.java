@@ -1,6 +1,7 @@
 package io.millrace.protocol.network;
 
 import io.millrace.protocol.codec.FrameLimits;
+import io.millrace.protocol.tls.WrongProtocol;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -21,6 +22,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
 
   private final int maxFrameBytes;
   private boolean failed;
+  private boolean isFirst = true;
 
   /**
    * @param maxFrameBytes a longer frame is refused by its length, before it is buffered
@@ -56,18 +58,19 @@ public final class FrameDecoder extends ByteToMessageDecoder {
       return;
     }
     int length = in.getInt(in.readerIndex());
-    if (length <= 0 || length > maxFrameBytes) {
+    // The limit of a client is so high that a TLS alert would pass for a length.
+    boolean isTls = isFirst && WrongProtocol.isTls(in) && in.getByte(in.readerIndex() + 1) == 3;
+    isFirst = false;
+    if (isTls || length <= 0 || length > maxFrameBytes) {
       failed = true;
       String message =
-          "frame of "
-              + length
-              + " bytes, allowed is 1 to "
-              + maxFrameBytes
-              + guess(in)
+          (isTls
+                  ? "the peer speaks TLS, but this end does not"
+                  : "frame of " + length + " bytes, allowed is 1 to " + maxFrameBytes + guess(in))
               + ", remote="
               + ctx.channel().remoteAddress();
       in.skipBytes(in.readableBytes());
-      throw new BadFrameException(message);
+      throw new BadFrameException(message, isTls);
     }
     if (in.readableBytes() - LENGTH_BYTES < length) {
       return;
@@ -78,11 +81,6 @@ public final class FrameDecoder extends ByteToMessageDecoder {
 
   /** Names other protocols that are sent to this port by mistake, for the log. */
   private static String guess(ByteBuf in) {
-    int first = in.getUnsignedByte(in.readerIndex());
-    int second = in.getUnsignedByte(in.readerIndex() + 1);
-    if (first == 0x16 && second == 0x03) {
-      return " (the peer speaks TLS)";
-    }
     String text = in.toString(in.readerIndex(), LENGTH_BYTES, StandardCharsets.US_ASCII);
     return switch (text) {
       case "GET ", "POST", "HEAD", "PUT ", "HTTP", "PRI ", "OPTI", "CONN" ->

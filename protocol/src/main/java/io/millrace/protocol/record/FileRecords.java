@@ -1,7 +1,7 @@
 package io.millrace.protocol.record;
 
+import io.millrace.protocol.codec.SharedFileRegion;
 import io.millrace.protocol.codec.WireWriter;
-import io.netty.channel.DefaultFileRegion;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,7 +39,7 @@ public final class FileRecords implements Records {
 
   @Override
   public void writeTo(WireWriter out) {
-    out.appendPiece(new SharedRegion(channel, position, sizeInBytes), sizeInBytes);
+    out.appendPiece(new SharedFileRegion(channel, position, sizeInBytes), sizeInBytes);
   }
 
   @Override
@@ -70,14 +70,4 @@ public final class FileRecords implements Records {
 
   @Override
   public void release() {}
-
-  /** A region that leaves the channel open, since others read from it too. */
-  private static final class SharedRegion extends DefaultFileRegion {
-    SharedRegion(FileChannel channel, long position, long count) {
-      super(channel, position, count);
-    }
-
-    @Override
-    protected void deallocate() {}
-  }
 }

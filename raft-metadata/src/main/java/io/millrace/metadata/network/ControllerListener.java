@@ -3,7 +3,10 @@ package io.millrace.metadata.network;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.RateLimitedLog;
 import io.millrace.protocol.network.FrameDecoder;
-import io.millrace.protocol.network.NetworkLoops;
+import io.millrace.protocol.tls.NodeRule;
+import io.millrace.protocol.tls.NodeTrust;
+import io.millrace.protocol.tls.PendingHandshakes;
+import io.millrace.protocol.tls.TlsPort;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -14,6 +17,9 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -30,14 +36,16 @@ import org.slf4j.LoggerFactory;
 public final class ControllerListener implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ControllerListener.class);
+  private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
-  private final NetworkLoops loops;
+  private final ControllerNetwork network;
   private final Clock clock;
   private final int maxConnections;
   private final ChannelGroup connections =
       new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
   private final AtomicLong connectionIds = new AtomicLong();
   private final RateLimitedLog strangers;
+  private final @Nullable TlsPort tls;
   private volatile VoterService service;
   private volatile @Nullable Channel listening;
 
@@ -45,20 +53,28 @@ public final class ControllerListener implements AutoCloseable {
    * @param maxConnections further connections are closed at once
    */
   public ControllerListener(
-      NetworkLoops loops, VoterService service, Clock clock, int maxConnections) {
-    this.loops = loops;
+      ControllerNetwork network, VoterService service, Clock clock, int maxConnections) {
+    this.network = network;
     this.service = service;
     this.clock = clock;
     this.maxConnections = maxConnections;
     this.strangers = new RateLimitedLog(LOG, clock);
+    // Peers that have proven nothing get only a part of the connections.
+    PendingHandshakes pending =
+        new PendingHandshakes(Math.max(1, maxConnections / 4), HANDSHAKE_TIMEOUT, clock);
+    NodeTrust trust = network.trust();
+    this.tls =
+        trust == null
+            ? null
+            : new TlsPort(null, trust, null, trust.acceptsPlain(), pending, Runnable::run);
   }
 
   /** Binds the port. Fails if it is in use. */
   public CompletableFuture<InetSocketAddress> bind(InetSocketAddress address) {
     CompletableFuture<InetSocketAddress> bound = new CompletableFuture<>();
     new ServerBootstrap()
-        .group(loops.group())
-        .channel(loops.serverChannelType())
+        .group(network.loops().group())
+        .channel(network.loops().serverChannelType())
         .option(ChannelOption.SO_REUSEADDR, true)
         .option(ChannelOption.SO_BACKLOG, 256)
         .childOption(ChannelOption.TCP_NODELAY, true)
@@ -116,14 +132,24 @@ public final class ControllerListener implements AutoCloseable {
       return;
     }
     connections.add(channel);
-    channel.pipeline().addLast(new FirstBytes(this::toOurs, this::toRaft, this::refused));
+    if (tls == null) {
+      serve(channel, NodeRule.ANY_NODE);
+    } else {
+      tls.accept(channel, new Arrival(channel));
+    }
   }
 
-  private void toOurs(ChannelHandlerContext ctx) {
+  private void serve(Channel channel, int node) {
+    channel
+        .pipeline()
+        .addLast(new FirstBytes(ctx -> toOurs(ctx, node), this::toRaft, this::refused));
+  }
+
+  private void toOurs(ChannelHandlerContext ctx, int node) {
     ctx.pipeline()
         .addLast(
             new FrameDecoder(ControllerProtocol.MAX_REQUEST_BYTES),
-            new VoterSession(service, clock, connectionIds.incrementAndGet()));
+            new VoterSession(service, clock, connectionIds.incrementAndGet(), node));
   }
 
   private void toRaft(ChannelHandlerContext ctx) {
@@ -131,7 +157,7 @@ public final class ControllerListener implements AutoCloseable {
     if (target == null) {
       ctx.close(); // the peer retries; then the quorum may run here
     } else {
-      Splice.join(ctx, loops.channelType(), target);
+      Splice.join(ctx, network, target);
     }
   }
 
@@ -141,5 +167,34 @@ public final class ControllerListener implements AutoCloseable {
             + ctx.channel().remoteAddress()
             + " sent="
             + seen);
+  }
+
+  private final class Arrival implements TlsPort.Outcome {
+    private final Channel channel;
+
+    Arrival(Channel channel) {
+      this.channel = channel;
+    }
+
+    @Override
+    public void plain() {
+      serve(channel, NodeRule.ANY_NODE);
+    }
+
+    @Override
+    public void client(@Nullable X509Certificate certificate) throws CertificateException {
+      throw new CertificateException("this port is only for nodes");
+    }
+
+    @Override
+    public void node(int id) {
+      serve(channel, id);
+    }
+
+    @Override
+    public void refused(String reason) {
+      strangers.warn(
+          "Controller connection refused: " + reason + ", remote=" + channel.remoteAddress());
+    }
   }
 }

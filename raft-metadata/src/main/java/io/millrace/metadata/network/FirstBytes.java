@@ -1,5 +1,6 @@
 package io.millrace.metadata.network;
 
+import io.millrace.protocol.tls.WrongProtocol;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -50,6 +51,12 @@ final class FirstBytes extends ByteToMessageDecoder {
   protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
     boolean maybeOurs = startsLike(in, ControllerProtocol.MAGIC);
     boolean maybeRaft = startsLike(in, ControllerProtocol.HTTP2_PREFACE);
+    if (WrongProtocol.isTls(in)) {
+      ctx.writeAndFlush(WrongProtocol.answerToTls());
+      in.skipBytes(in.readableBytes());
+      refuse(ctx, "TLS, which this port does not use");
+      return;
+    }
     if (!maybeOurs && !maybeRaft) {
       StringBuilder seen = new StringBuilder();
       for (int i = 0; i < Math.min(8, in.readableBytes()); i++) {

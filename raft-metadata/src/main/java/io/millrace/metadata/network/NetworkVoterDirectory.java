@@ -3,12 +3,12 @@ package io.millrace.metadata.network;
 import io.millrace.metadata.network.proto.ProbeCall;
 import io.millrace.metadata.network.proto.Request;
 import io.millrace.metadata.network.proto.Response;
+import io.millrace.metadata.quorum.RaftAccess;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.quorum.VoterDirectory;
 import io.millrace.metadata.quorum.proto.JoinAnswer;
 import io.millrace.metadata.quorum.proto.JoinRequest;
 import io.millrace.metadata.quorum.proto.VoterStatus;
-import io.millrace.protocol.network.NetworkLoops;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -22,10 +22,10 @@ public final class NetworkVoterDirectory implements VoterDirectory {
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(60);
 
-  private final NetworkLoops loops;
+  private final ControllerNetwork network;
 
-  public NetworkVoterDirectory(NetworkLoops loops) {
-    this.loops = loops;
+  public NetworkVoterDirectory(ControllerNetwork network) {
+    this.network = network;
   }
 
   @Override
@@ -52,14 +52,19 @@ public final class NetworkVoterDirectory implements VoterDirectory {
 
   @Override
   public Line keepLine(VoterAddress voter, Runnable gone) {
-    VoterLine line = new VoterLine(loops, voter, gone);
+    VoterLine line = new VoterLine(network, voter, gone);
     line.connect();
     return line;
   }
 
+  @Override
+  public RaftAccess raftAccess() {
+    return network.raftAccess();
+  }
+
   private CompletableFuture<Response> ask(
       VoterAddress voter, Request.Builder request, Duration timeout) {
-    return VoterConnection.connect(loops, voter, CONNECT_TIMEOUT)
+    return VoterConnection.connect(network, voter, CONNECT_TIMEOUT)
         .thenCompose(
             connection ->
                 connection

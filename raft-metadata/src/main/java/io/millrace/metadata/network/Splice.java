@@ -9,6 +9,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.util.ReferenceCountUtil;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +26,7 @@ final class Splice extends ChannelInboundHandlerAdapter {
   private @Nullable Channel other;
 
   /** Connects the channel of the context with a new connection to the target. */
-  static void join(
-      ChannelHandlerContext ctx, Class<? extends Channel> channelType, InetSocketAddress target) {
+  static void join(ChannelHandlerContext ctx, ControllerNetwork network, InetSocketAddress target) {
     Channel incoming = ctx.channel();
     incoming.config().setAutoRead(false);
     Splice incomingEnd = new Splice();
@@ -35,7 +35,7 @@ final class Splice extends ChannelInboundHandlerAdapter {
     ctx.pipeline().addLast(incomingEnd);
     new Bootstrap()
         .group(incoming.eventLoop())
-        .channel(channelType)
+        .channel(network.loops().channelType())
         .option(ChannelOption.TCP_NODELAY, true)
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 2_000)
         .handler(outgoingEnd)
@@ -44,6 +44,11 @@ final class Splice extends ChannelInboundHandlerAdapter {
             (ChannelFutureListener)
                 done -> {
                   if (done.isSuccess() && incoming.isActive()) {
+                    SocketAddress from = done.channel().localAddress();
+                    network.raftAccess().relayOpened(from);
+                    done.channel()
+                        .closeFuture()
+                        .addListener(closed -> network.raftAccess().relayClosed(from));
                     incomingEnd.connected(done.channel());
                     incoming.config().setAutoRead(true);
                   } else {

@@ -6,7 +6,7 @@ import io.millrace.metadata.network.proto.WatchCall;
 import io.millrace.metadata.network.proto.WatchEvent;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.protocol.network.FrameDecoder;
-import io.millrace.protocol.network.NetworkLoops;
+import io.millrace.protocol.tls.NodeTrust;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -58,25 +58,29 @@ public final class VoterConnection implements AutoCloseable {
    * and the connections of Ratis.
    */
   public static CompletableFuture<VoterConnection> connect(
-      NetworkLoops loops, VoterAddress voter, Duration connectTimeout) {
-    return loops
+      ControllerNetwork network, VoterAddress voter, Duration connectTimeout) {
+    return network
+        .loops()
         .lookUp(voter.host())
         .thenCompose(
             addresses ->
                 connect(
-                    loops,
+                    network,
                     voter,
                     new InetSocketAddress(addresses[0], voter.port()),
                     connectTimeout));
   }
 
   private static CompletableFuture<VoterConnection> connect(
-      NetworkLoops loops, VoterAddress voter, InetSocketAddress address, Duration connectTimeout) {
+      ControllerNetwork network,
+      VoterAddress voter,
+      InetSocketAddress address,
+      Duration connectTimeout) {
     CompletableFuture<VoterConnection> connected = new CompletableFuture<>();
     Answers answers = new Answers(voter);
     new Bootstrap()
-        .group(loops.group())
-        .channel(loops.channelType())
+        .group(network.loops().group())
+        .channel(network.loops().channelType())
         .option(ChannelOption.TCP_NODELAY, true)
         .option(ChannelOption.SO_KEEPALIVE, true)
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectTimeout.toMillis())
@@ -84,6 +88,10 @@ public final class VoterConnection implements AutoCloseable {
             new ChannelInitializer<Channel>() {
               @Override
               protected void initChannel(Channel channel) {
+                NodeTrust trust = network.trust();
+                if (trust != null) {
+                  trust.secure(channel, voter.host(), voter.port());
+                }
                 channel
                     .pipeline()
                     .addLast(new FrameDecoder(ControllerProtocol.MAX_RESPONSE_BYTES), answers);

@@ -2,7 +2,6 @@ package io.millrace.metadata.network;
 
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.quorum.VoterDirectory;
-import io.millrace.protocol.network.NetworkLoops;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +21,7 @@ final class VoterLine implements VoterDirectory.Line {
   private static final long BROKEN_AGAIN_MILLIS = 20;
   private static final long FAILED_AGAIN_MILLIS = 500;
 
-  private final NetworkLoops loops;
+  private final ControllerNetwork network;
   private final VoterAddress voter;
   private final Runnable gone;
   // Guarded by this.
@@ -30,8 +29,8 @@ final class VoterLine implements VoterDirectory.Line {
   private boolean stood;
   private boolean closed;
 
-  VoterLine(NetworkLoops loops, VoterAddress voter, Runnable gone) {
-    this.loops = loops;
+  VoterLine(ControllerNetwork network, VoterAddress voter, Runnable gone) {
+    this.network = network;
     this.voter = voter;
     this.gone = gone;
   }
@@ -40,7 +39,7 @@ final class VoterLine implements VoterDirectory.Line {
     if (isClosed()) {
       return;
     }
-    VoterConnection.connect(loops, voter, CONNECT_TIMEOUT)
+    VoterConnection.connect(network, voter, CONNECT_TIMEOUT)
         .whenComplete(
             (made, failure) -> {
               if (made != null) {
@@ -80,8 +79,8 @@ final class VoterLine implements VoterDirectory.Line {
   }
 
   private void again(long millis) {
-    if (!isClosed() && !loops.group().isShuttingDown()) {
-      var unused = loops.group().schedule(this::connect, millis, TimeUnit.MILLISECONDS);
+    if (!isClosed() && !network.loops().group().isShuttingDown()) {
+      var unused = network.loops().group().schedule(this::connect, millis, TimeUnit.MILLISECONDS);
     }
   }
 

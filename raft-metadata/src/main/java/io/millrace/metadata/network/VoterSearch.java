@@ -11,6 +11,7 @@ import io.millrace.metadata.quorum.proto.JoinRequest;
 import io.millrace.metadata.quorum.proto.VoterIdentity;
 import io.millrace.metadata.quorum.proto.VoterStatus;
 import io.millrace.protocol.network.NetworkLoops;
+import io.millrace.protocol.tls.NodeTrust;
 import java.io.EOFException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -46,11 +47,16 @@ public final class VoterSearch implements AutoCloseable {
   private volatile Set<InetSocketAddress> strangers = Set.of();
 
   private VoterSearch(
-      int nodeId, @Nullable InetSocketAddress bind, List<InetSocketAddress> servers, Clock clock) {
+      int nodeId,
+      @Nullable InetSocketAddress bind,
+      List<InetSocketAddress> servers,
+      @Nullable NodeTrust trust,
+      Clock clock) {
     this.nodeId = nodeId;
     this.servers = List.copyOf(servers);
     this.network = new NetworkLoops("voter-search-" + nodeId, 1);
-    this.directory = new NetworkVoterDirectory(network);
+    ControllerNetwork controllers = ControllerNetwork.of(network, trust);
+    this.directory = new NetworkVoterDirectory(controllers);
     if (bind == null) {
       incarnation = null;
       listener = null;
@@ -59,7 +65,7 @@ public final class VoterSearch implements AutoCloseable {
       String name = UUID.randomUUID().toString();
       incarnation = name;
       ControllerListener own =
-          new ControllerListener(network, new Searching(nodeId, name), clock, MAX_CONNECTIONS);
+          new ControllerListener(controllers, new Searching(nodeId, name), clock, MAX_CONNECTIONS);
       listener = own;
       own.bind(bind)
           .whenComplete(
@@ -78,10 +84,15 @@ public final class VoterSearch implements AutoCloseable {
    *
    * @param bind where this node listens as a controller; null if it is not one
    * @param servers the configured addresses, at least one
+   * @param trust null if the controller ports are plain
    */
   public static VoterSearch start(
-      int nodeId, @Nullable InetSocketAddress bind, List<InetSocketAddress> servers, Clock clock) {
-    return new VoterSearch(nodeId, bind, servers, clock);
+      int nodeId,
+      @Nullable InetSocketAddress bind,
+      List<InetSocketAddress> servers,
+      @Nullable NodeTrust trust,
+      Clock clock) {
+    return new VoterSearch(nodeId, bind, servers, trust, clock);
   }
 
   /**

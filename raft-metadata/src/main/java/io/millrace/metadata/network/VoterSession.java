@@ -3,13 +3,18 @@ package io.millrace.metadata.network;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.millrace.concurrent.Clock;
 import io.millrace.metadata.controller.ControllerUnavailableException;
+import io.millrace.metadata.kv.QuorumStatus;
 import io.millrace.metadata.network.proto.OperationCall;
 import io.millrace.metadata.network.proto.Request;
 import io.millrace.metadata.network.proto.Response;
 import io.millrace.metadata.network.proto.Unavailable;
+import io.millrace.metadata.quorum.proto.JoinAnswer;
+import io.millrace.metadata.quorum.proto.JoinRequest;
 import io.millrace.metadata.request.ControllerRequest;
 import io.millrace.metadata.request.Heartbeat;
 import io.millrace.metadata.request.Operations;
+import io.millrace.metadata.request.RegisterBroker;
+import io.millrace.protocol.tls.NodeRule;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -43,6 +48,7 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
   private final VoterService service;
   private final Clock clock;
   private final long connection;
+  private final int node;
   private @Nullable WatchStream watch;
   private int inFlight;
   private long lastRead;
@@ -50,8 +56,10 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
 
   /**
    * @param connection this connection's number, never 0
+   * @param node the id in the peer's certificate, or {@link NodeRule#ANY_NODE}
    */
-  VoterSession(VoterService service, Clock clock, long connection) {
+  VoterSession(VoterService service, Clock clock, long connection, int node) {
+    this.node = node;
     this.service = service;
     this.clock = clock;
     this.connection = connection;
@@ -75,9 +83,7 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
           answerLater(
               ctx,
               request.getId(),
-              service
-                  .admit(request.getJoin())
-                  .thenApply(one -> Response.newBuilder().setJoin(one)));
+              admit(request.getJoin()).thenApply(one -> Response.newBuilder().setJoin(one)));
       case WATCH -> {
         if (watch != null) {
           watch.close();
@@ -97,6 +103,22 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
     }
   }
 
+  private CompletableFuture<JoinAnswer> admit(JoinRequest request) {
+    int claimed = request.getJoiner().getNodeId();
+    return NodeRule.mayActAs(node, claimed)
+        ? service.admit(request)
+        : CompletableFuture.completedFuture(
+            JoinAnswer.newBuilder()
+                .setStatus(JoinAnswer.Status.REFUSED)
+                .setLeaderId(QuorumStatus.NO_LEADER)
+                .setReason(wrongCertificate(claimed))
+                .build());
+  }
+
+  private String wrongCertificate(int claimed) {
+    return "node " + claimed + " has the certificate of node " + node;
+  }
+
   private CompletableFuture<Response.Builder> control(OperationCall call) {
     ControllerRequest<?> request;
     try {
@@ -104,6 +126,10 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
     } catch (IllegalArgumentException e) {
       return CompletableFuture.completedFuture(
           Response.newBuilder().setRejected(String.valueOf(e.getMessage())));
+    }
+    if (request instanceof RegisterBroker broker && !NodeRule.mayActAs(node, broker.brokerId())) {
+      return CompletableFuture.completedFuture(
+          Response.newBuilder().setRejected(wrongCertificate(broker.brokerId())));
     }
     if (lastRead - burstEnd < 0 && !(request instanceof Heartbeat)) {
       return CompletableFuture.completedFuture(

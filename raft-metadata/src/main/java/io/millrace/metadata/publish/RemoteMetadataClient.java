@@ -5,6 +5,7 @@ import io.millrace.concurrent.EventLoop;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.kv.QuorumStatus;
+import io.millrace.metadata.network.ControllerNetwork;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.request.AllocateProducerIds;
 import io.millrace.metadata.request.AlterPartition;
@@ -13,7 +14,6 @@ import io.millrace.metadata.request.ControllerRequest;
 import io.millrace.metadata.request.ControllerResponse;
 import io.millrace.metadata.request.DescribeQuorum;
 import io.millrace.metadata.request.RegisterBroker;
-import io.millrace.protocol.network.NetworkLoops;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +58,7 @@ public final class RemoteMetadataClient implements MetadataClient {
       int nodeId,
       List<VoterAddress> voters,
       Consumer<List<VoterAddress>> onVotersChanged,
-      NetworkLoops network,
+      ControllerNetwork network,
       EventLoop loop,
       Clock clock,
       Duration sessionTimeout) {

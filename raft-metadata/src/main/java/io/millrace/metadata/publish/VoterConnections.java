@@ -2,11 +2,11 @@ package io.millrace.metadata.publish;
 
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
+import io.millrace.metadata.network.ControllerNetwork;
 import io.millrace.metadata.network.VoterConnection;
 import io.millrace.metadata.network.proto.Request;
 import io.millrace.metadata.network.proto.Response;
 import io.millrace.metadata.quorum.VoterAddress;
-import io.millrace.protocol.network.NetworkLoops;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ final class VoterConnections implements ControllerCalls.Voters {
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
-  private final NetworkLoops network;
+  private final ControllerNetwork network;
   private final EventLoop loop;
   private final int nodeId;
   private final Consumer<List<VoterAddress>> onChanged;
@@ -43,7 +43,7 @@ final class VoterConnections implements ControllerCalls.Voters {
    * @param onBroken called on the loop with a voter whose connection ended
    */
   VoterConnections(
-      NetworkLoops network,
+      ControllerNetwork network,
       EventLoop loop,
       int nodeId,
       List<VoterAddress> voters,

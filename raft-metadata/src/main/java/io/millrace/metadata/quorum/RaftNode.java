@@ -95,6 +95,7 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
    */
   static RaftNode start(
       QuorumConfig config,
+      RaftAccess access,
       RaftDirectory names,
       VoterIdentity self,
       List<VoterIdentity> members,
@@ -109,12 +110,14 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
     MetadataStateMachine machine =
         new MetadataStateMachine(applied, storage, names, snapshots, events);
     Parameters parameters = new Parameters();
+    access.secureClients(parameters);
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters,
         (builder, types) ->
-            builder
-                .intercept(new DurableVotes(machine::forceVote))
-                .intercept(new IdentityCheck(Voters.peerId(self))));
+            access.secureServer(
+                builder
+                    .intercept(new DurableVotes(machine::forceVote))
+                    .intercept(new IdentityCheck(Voters.peerId(self)))));
     RaftServer server =
         RaftServer.newBuilder()
             .setServerId(Voters.peerId(self))

@@ -208,6 +208,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
     RaftNode running =
         RaftNode.start(
             members.isEmpty() ? config : config.withVoters(Voters.addresses(members)),
+            directory.raftAccess(),
             new RaftDirectory(VoterStorage.raftDirectory(config), force),
             file.self(),
             members,

@@ -28,6 +28,11 @@ public interface VoterDirectory {
    */
   Line keepLine(VoterAddress voter, Runnable gone);
 
+  /** How Ratis is secured on the same ports. */
+  default RaftAccess raftAccess() {
+    return new RaftAccess(null);
+  }
+
   /** A connection that stays open. */
   interface Line extends AutoCloseable {
     @Override

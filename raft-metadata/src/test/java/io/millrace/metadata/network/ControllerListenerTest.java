@@ -74,7 +74,7 @@ class ControllerListenerTest {
   private final AtomicReference<@Nullable InetSocketAddress> raft = new AtomicReference<>();
   private final SkippingClock clock = new SkippingClock();
   private final ControllerListener listener =
-      new ControllerListener(loops, new Service(1), clock, 10);
+      new ControllerListener(ControllerNetwork.of(loops, null), new Service(1), clock, 10);
   private InetSocketAddress address = new InetSocketAddress(0);
 
   @BeforeEach
@@ -190,7 +190,9 @@ class ControllerListenerTest {
     NetworkLoops asking = new NetworkLoops("asking", 1);
     VoterAddress voter = new VoterAddress(1, "no-such-host.invalid", 9093);
 
-    assertThat(VoterConnection.connect(asking, voter, Duration.ofSeconds(5)))
+    assertThat(
+            VoterConnection.connect(
+                ControllerNetwork.of(asking, null), voter, Duration.ofSeconds(5)))
         .failsWithin(Duration.ofSeconds(60))
         .withThrowableThat()
         .withMessageContaining("no-such-host.invalid");
@@ -267,7 +269,8 @@ class ControllerListenerTest {
 
   private VoterConnection connect() throws Exception {
     VoterAddress voter = new VoterAddress(1, address.getHostString(), address.getPort());
-    return VoterConnection.connect(loops, voter, Duration.ofSeconds(5)).get(10, TimeUnit.SECONDS);
+    return VoterConnection.connect(ControllerNetwork.of(loops, null), voter, Duration.ofSeconds(5))
+        .get(10, TimeUnit.SECONDS);
   }
 
   private boolean closedAfter(byte[] opening) throws IOException {

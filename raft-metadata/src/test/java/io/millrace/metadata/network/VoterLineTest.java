@@ -26,7 +26,8 @@ class VoterLineTest {
           new VoterAddress(
               2, InetAddress.getLoopbackAddress().getHostAddress(), port.getLocalPort());
       try (VoterDirectory.Line line =
-          new NetworkVoterDirectory(loops).keepLine(voter, gone::countDown)) {
+          new NetworkVoterDirectory(ControllerNetwork.of(loops, null))
+              .keepLine(voter, gone::countDown)) {
         assertThat(line).isNotNull();
         // when the connection breaks, it is made again
         port.accept().close();
@@ -51,10 +52,13 @@ class VoterLineTest {
       VoterAddress voter =
           new VoterAddress(2, InetAddress.getLoopbackAddress().getHostAddress(), port);
       try (VoterDirectory.Line line =
-          new NetworkVoterDirectory(loops).keepLine(voter, gone::countDown)) {
+          new NetworkVoterDirectory(ControllerNetwork.of(loops, null))
+              .keepLine(voter, gone::countDown)) {
         assertThat(line).isNotNull();
         // it is refused at least once, and goes on trying
-        VoterConnection.connect(loops, voter, Duration.ofSeconds(30)).handle((c, e) -> e).join();
+        VoterConnection.connect(ControllerNetwork.of(loops, null), voter, Duration.ofSeconds(30))
+            .handle((c, e) -> e)
+            .join();
         try (ServerSocket late = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {
           late.setSoTimeout(30_000);
           late.accept().close();

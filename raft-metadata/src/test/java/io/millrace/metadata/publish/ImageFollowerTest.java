@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ThreadEventLoop;
+import io.millrace.metadata.network.ControllerNetwork;
 import io.millrace.metadata.network.proto.Request;
 import io.millrace.metadata.network.proto.Response;
 import io.millrace.metadata.network.proto.Tick;
@@ -34,7 +35,7 @@ class ImageFollowerTest {
         Voter leader = new Voter(2)) {
       VoterConnections connections =
           new VoterConnections(
-              network,
+              ControllerNetwork.of(network, null),
               loop,
               0,
               List.of(first.address(), leader.address()),

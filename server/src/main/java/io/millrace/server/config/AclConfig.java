@@ -48,10 +48,10 @@ public record AclConfig(boolean enabled, Authorizer authorizer) {
   static AclConfig from(ConfigValues values) {
     ListenerConfig listeners = ListenerConfig.from(values);
     String name = values.get(AUTHORIZER);
-    boolean authenticates =
-        listeners.client().stream().anyMatch(one -> listeners.protocol(one.listener()).usesSasl());
+
     return new AclConfig(
-        name.equals(AUTO) ? authenticates : !name.equals(NONE), authorizerOf(values.given()));
+        name.equals(AUTO) ? listeners.authenticatesClients() : !name.equals(NONE),
+        authorizerOf(values.given()));
   }
 
   /** The authorizer of a broker with these settings, by their names. */
@@ -66,6 +66,9 @@ public record AclConfig(boolean enabled, Authorizer authorizer) {
       } catch (IllegalArgumentException malformed) {
         throw ConfigValues.bad(SUPER_USERS, entry, SUPER_USERS.allowed());
       }
+    }
+    if (TlsConfig.transition(values).acceptsPlain()) {
+      superUsers.add(Principal.ANONYMOUS);
     }
     return new Authorizer(superUsers, values.get(OPEN_WITHOUT_ACLS));
   }

@@ -43,6 +43,12 @@ final class ConfigValues {
         .overriddenBy(ListenerKeys.PREFIX + listener + "." + mechanism + ".");
   }
 
+  ConfigValues without(ConfigKey<?> key) {
+    Map<String, String> rest = new HashMap<>(given);
+    rest.remove(key.name());
+    return new ConfigValues(rest);
+  }
+
   private ConfigValues overriddenBy(String prefix) {
     Map<String, String> merged = new HashMap<>(given);
     given.forEach(

@@ -1,6 +1,5 @@
 package io.millrace.server.config;
 
-import io.millrace.config.ConfigException;
 import io.millrace.config.ConfigKey;
 import io.millrace.protocol.security.SecurityProtocol;
 import java.util.ArrayList;
@@ -24,7 +23,8 @@ public record ListenerConfig(
     List<Endpoint> client,
     Map<String, Endpoint> advertised,
     String interBroker,
-    Map<String, SecurityProtocol> protocols) {
+    Map<String, SecurityProtocol> protocols,
+    TlsConfig tls) {
 
   static final ConfigKey<List<String>> LISTENERS =
       ConfigKey.list(
@@ -59,6 +59,13 @@ public record ListenerConfig(
           "the name of one of the client listeners",
           "Listener that other brokers fetch from; the first client listener when not set.");
 
+  static final ConfigKey<String> INTER_BROKER_PROTOCOL =
+      ConfigKey.text(
+          "security.inter.broker.protocol",
+          "",
+          SecurityProtocol.NAMES,
+          "The older form of inter.broker.listener.name, for a listener named after its protocol.");
+
   public ListenerConfig {
     client = List.copyOf(client);
     advertised = Map.copyOf(advertised);
@@ -70,8 +77,16 @@ public record ListenerConfig(
     return protocols.getOrDefault(listener, SecurityProtocol.PLAINTEXT);
   }
 
+  /** Whether clients log in or present a certificate on any listener. */
+  public boolean authenticatesClients() {
+    return client.stream()
+        .map(Endpoint::listener)
+        .anyMatch(name -> protocol(name).usesSasl() || tls.listener(name).asksForCertificates());
+  }
+
   static List<ConfigKey<?>> keys() {
-    return List.of(LISTENERS, ADVERTISED, SECURITY_MAP, CONTROLLER_NAMES, INTER_BROKER);
+    return List.of(
+        LISTENERS, ADVERTISED, SECURITY_MAP, CONTROLLER_NAMES, INTER_BROKER, INTER_BROKER_PROTOCOL);
   }
 
   static ListenerConfig from(ConfigValues values) {
@@ -102,17 +117,25 @@ public record ListenerConfig(
       }
       advertised.put(endpoint.listener(), endpoint);
     }
-    return new ListenerConfig(client, advertised, interBroker(values, client), protocols(values));
+    Map<String, SecurityProtocol> protocols = protocols(values);
+    return new ListenerConfig(
+        client,
+        advertised,
+        interBroker(values, client),
+        protocols,
+        TlsConfig.from(values, client, protocols));
   }
 
   private static String interBroker(ConfigValues values, List<Endpoint> client) {
-    String name = Endpoint.listenerName(values.get(INTER_BROKER));
+    ConfigKey<String> key =
+        values.isGiven(INTER_BROKER) || client.isEmpty() ? INTER_BROKER : INTER_BROKER_PROTOCOL;
+    String name = Endpoint.listenerName(values.get(key));
     if (name.isEmpty()) {
       return client.isEmpty() ? "" : client.get(0).listener();
     }
     if (client.stream().noneMatch(endpoint -> endpoint.listener().equals(name))) {
       throw ConfigValues.bad(
-          INTER_BROKER, name, "one of " + client.stream().map(Endpoint::listener).toList());
+          key, name, "one of " + client.stream().map(Endpoint::listener).toList());
     }
     return name;
   }
@@ -137,14 +160,6 @@ public record ListenerConfig(
         throw ConfigValues.bad(SECURITY_MAP, entry, SECURITY_MAP.allowed());
       }
       protocols.put(Endpoint.listenerName(entry.substring(0, colon)), protocol);
-    }
-    for (String text : values.get(LISTENERS)) {
-      String name = Endpoint.parse(LISTENERS.name(), text).listener();
-      SecurityProtocol protocol = protocols.getOrDefault(name, SecurityProtocol.PLAINTEXT);
-      if (protocol.usesTls()) {
-        throw new ConfigException(
-            "listener " + name + " uses " + protocol + ": TLS is not implemented yet");
-      }
     }
     return protocols;
   }

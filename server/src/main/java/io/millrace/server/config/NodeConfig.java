@@ -86,6 +86,7 @@ public record NodeConfig(
     List<ConfigKey<?>> keys = new ArrayList<>();
     keys.addAll(QuorumConfig.keys());
     keys.addAll(ListenerConfig.keys());
+    keys.addAll(TlsConfig.keys());
     keys.addAll(NetworkConfig.keys());
     keys.addAll(StorageConfig.keys());
     keys.addAll(ReplicationConfig.keys());

@@ -1,6 +1,7 @@
 package io.millrace.server.identity;
 
 import io.millrace.protocol.acl.Principal;
+import io.millrace.protocol.tls.NodeRule;
 import java.net.InetAddress;
 
 /**
@@ -30,7 +31,11 @@ public record Identity(Principal principal, InetAddress address, boolean byToken
 
   /** The same client after it proved to be a node of this cluster. Nodes need no ACLs. */
   public Identity asNode(int id) {
-    return new Identity(new Principal("Node", Integer.toString(id)), address, false, id);
+    return new Identity(
+        new Principal("Node", id == NodeRule.ANY_NODE ? "unnumbered" : Integer.toString(id)),
+        address,
+        false,
+        id);
   }
 
   public boolean isNode() {

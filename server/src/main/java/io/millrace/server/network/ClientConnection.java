@@ -9,6 +9,7 @@ import io.millrace.protocol.message.ResponseHeader;
 import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.network.BadFrameException;
 import io.millrace.protocol.network.FrameDecoder;
+import io.millrace.protocol.tls.WrongProtocol;
 import io.millrace.server.network.ResponseSequencer.Slot;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -419,7 +420,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
       // The peer went away.
       LOG.debug("connection broke, remote={} reason={}", peer.remote(), reason.toString());
       ctx.close();
-    } else if (reason instanceof BadFrameException) {
+    } else if (reason instanceof BadFrameException bad) {
+      if (bad.isTls()) {
+        ctx.writeAndFlush(WrongProtocol.answerToTls());
+      }
       refuse(ctx, String.valueOf(reason.getMessage())); // the message contains the peer
     } else {
       LOG.error("connection failed, remote={}", peer.remote(), reason);

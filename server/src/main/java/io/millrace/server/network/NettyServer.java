@@ -6,10 +6,8 @@ import io.millrace.protocol.codec.FrameLimits;
 import io.millrace.protocol.network.FrameDecoder;
 import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.protocol.network.OutboundFrameWriter;
-import io.millrace.protocol.security.SecurityProtocol;
 import io.millrace.server.config.Endpoint;
 import io.millrace.server.config.NetworkConfig;
-import io.millrace.server.identity.Identity;
 import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.server.quota.Quotas;
 import io.netty.bootstrap.ServerBootstrap;
@@ -20,7 +18,6 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,8 +79,8 @@ public final class NettyServer implements AutoCloseable {
    * @return the endpoint with its actual port
    * @throws PortTakenException if the address cannot be bound
    */
-  public Endpoint bind(Endpoint endpoint, SecurityProtocol protocol) {
-    if (protocol.usesSasl()) {
+  public Endpoint bind(Endpoint endpoint, ListenerSecurity security) {
+    if (security.protocol().usesSasl()) {
       throw new IllegalArgumentException("SASL is not implemented yet");
     }
     ServerBootstrap bootstrap =
@@ -95,7 +92,7 @@ public final class NettyServer implements AutoCloseable {
             .option(ChannelOption.AUTO_READ, false)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
-            .childHandler(new Connections(endpoint.listener(), protocol));
+            .childHandler(new Connections(endpoint.listener(), security));
     if (config.sendBufferBytes() > 0) {
       bootstrap.childOption(ChannelOption.SO_SNDBUF, config.sendBufferBytes());
     }
@@ -171,10 +168,10 @@ public final class NettyServer implements AutoCloseable {
   /** Creates the pipeline of each connection, or closes it if there are too many. */
   private final class Connections extends ChannelInitializer<Channel> {
     private final RequestDecoder decoder;
-    private final SecurityProtocol protocol;
+    private final ListenerSecurity security;
 
-    Connections(String listener, SecurityProtocol protocol) {
-      this.protocol = protocol;
+    Connections(String listener, ListenerSecurity security) {
+      this.security = security;
       this.decoder =
           new RequestDecoder(
               shared.processor(),
@@ -204,8 +201,7 @@ public final class NettyServer implements AutoCloseable {
                 connectionCount.decrementAndGet();
                 shared.metrics().connectionClosed();
               });
-      InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
-      serve(channel, new Transport(protocol, Identity.anonymous(address)));
+      security.accept(channel, transport -> serve(channel, transport));
     }
 
     /** Adds the handlers for requests. */
@@ -216,6 +212,9 @@ public final class NettyServer implements AutoCloseable {
               transport.identity().address(),
               channel.eventLoop());
       peer.identify(transport.identity());
+      if (security.requiresProofOfReplicas()) {
+        peer.requireProofOfReplica();
+      }
       FrameDecoder frames = new FrameDecoder(config.maxRequestBytes());
       channel
           .pipeline()

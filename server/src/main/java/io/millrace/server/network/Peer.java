@@ -2,6 +2,7 @@ package io.millrace.server.network;
 
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.protocol.ApiKey;
+import io.millrace.protocol.tls.NodeRule;
 import io.millrace.server.identity.Identity;
 import io.millrace.server.quota.Allowance;
 import java.net.InetAddress;
@@ -39,6 +40,7 @@ public final class Peer {
   private long fetchEndedNanos = NEVER;
   private long silentNanos;
   private Allowance allowance = Allowance.UNLIMITED;
+  private boolean mustProveReplica;
   private volatile boolean open = true;
 
   /** A peer on this machine. */
@@ -68,6 +70,18 @@ public final class Peer {
 
   public String remote() {
     return remote;
+  }
+
+  /**
+   * Whether a fetch of this peer counts as the progress of a replica. If the nodes have
+   * certificates, only that node's fetches do, whatever the ACLs say.
+   */
+  public boolean mayFetchAs(int replicaId) {
+    return identity.isNode() ? NodeRule.mayActAs(identity.nodeId(), replicaId) : !mustProveReplica;
+  }
+
+  void requireProofOfReplica() {
+    mustProveReplica = true;
   }
 
   public Executor loop() {

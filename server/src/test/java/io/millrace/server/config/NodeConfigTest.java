@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.config.ConfigException;
 import io.millrace.config.ConfigKey;
+import io.millrace.protocol.security.SecurityProtocol;
 import java.util.Map;
 import java.util.Properties;
 import org.jspecify.annotations.NullUnmarked;
@@ -176,15 +177,16 @@ class NodeConfigTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "SSL://:9092 | PLAINTEXT:PLAINTEXT | listener SSL uses SSL",
-        "sasl_ssl://:9092 | PLAINTEXT:PLAINTEXT | listener SASL_SSL uses SASL_SSL",
-        "OUTSIDE://:9092 | outside:ssl | listener OUTSIDE uses SSL"
+        "SSL://:9092 | PLAINTEXT:PLAINTEXT | SSL",
+        "sasl_ssl://:9092 | PLAINTEXT:PLAINTEXT | SASL_SSL",
+        "OUTSIDE://:9092 | outside:ssl | SSL"
       })
-  void listenerThatWouldBeEncrypted_isNeverOpenedInPlainText(
-      String listeners, String map, String reason) {
-    assertThatThrownBy(() -> config("listeners", listeners, "listener.security.protocol.map", map))
-        .hasMessageContaining(reason)
-        .hasMessageContaining("not implemented yet");
+  void protocolOfAListener_comesFromTheMapOrItsName(
+      String listeners, String map, SecurityProtocol protocol) {
+    ListenerConfig config =
+        config("listeners", listeners, "listener.security.protocol.map", map).listeners();
+
+    assertThat(config.protocol(config.client().get(0).listener())).isEqualTo(protocol);
   }
 
   @Test

@@ -44,6 +44,12 @@ final class FetchHandler implements RequestHandler<FetchRequest> {
 
   @Override
   public CompletableFuture<Reply> handle(RequestContext context, FetchRequest request) {
+    if (replicaId(request) >= 0 && !context.peer().mayFetchAs(replicaId(request))) {
+      // Older versions have no place for the error.
+      return context.version() < FIRST_WITH_SESSIONS
+          ? CompletableFuture.completedFuture(Reply.CLOSE)
+          : failed(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+    }
     boolean noSession =
         context.version() < FIRST_WITH_SESSIONS
             || request.sessionEpoch() == FetchSession.FINAL_EPOCH;

@@ -1,0 +1,109 @@
+package io.millrace.protocol.tls;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.RateLimitedLog;
+import io.millrace.protocol.security.SecuritySettings;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandler;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Mutual TLS between the nodes of a cluster, on the controller port and on the port that brokers
+ * fetch from. See decision 220. Thread-safe.
+ */
+public final class NodeTrust {
+  /**
+   * The server name (SNI) with which a node asks for the handshake between nodes on a port for
+   * clients.
+   */
+  static final String SERVER_NAME = "node.millrace.invalid";
+
+  private static final Logger LOG = LoggerFactory.getLogger(NodeTrust.class);
+
+  private final TlsContext context;
+  private final NodeRule rule;
+  private final Transition transition;
+  private final RateLimitedLog refusals;
+
+  /**
+   * Reads the certificates.
+   *
+   * @throws IllegalArgumentException if they cannot be read, or other nodes would refuse them
+   */
+  public NodeTrust(SecuritySettings settings, NodeRule rule, Transition transition, Clock clock) {
+    this.context = TlsContext.ofNode(settings, rule);
+    this.rule = rule;
+    this.transition = transition;
+    this.refusals = new RateLimitedLog(LOG, clock);
+  }
+
+  public TlsContext context() {
+    return context;
+  }
+
+  public boolean acceptsPlain() {
+    return transition.acceptsPlain();
+  }
+
+  public boolean connectsWithTls() {
+    return transition != Transition.ACCEPT;
+  }
+
+  /**
+   * Adds TLS to a new connection to another node, if {@link #connectsWithTls}. Logs a refusal,
+   * because the callers only retry.
+   */
+  public void secure(Channel channel, String host, int port) {
+    if (!connectsWithTls()) {
+      return;
+    }
+    // Without a host, no session is resumed: each connection checks the certificates.
+    SslHandler handler = context.loaded().client().newHandler(channel.alloc());
+    SSLParameters parameters = handler.engine().getSSLParameters();
+    parameters.setServerNames(List.of(new SNIHostName(SERVER_NAME)));
+    handler.engine().setSSLParameters(parameters);
+    channel
+        .pipeline()
+        .addFirst(
+            handler,
+            new ChannelInboundHandlerAdapter() {
+              @Override
+              public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+                if (TlsFailures.isRefusal(cause)) {
+                  refusals.warn(
+                      "TLS with the node at "
+                          + host
+                          + ":"
+                          + port
+                          + " failed: "
+                          + TlsFailures.reason(cause));
+                }
+                ctx.fireExceptionCaught(cause);
+              }
+            });
+  }
+
+  /** For a library that connects to nodes itself. Follows reloads. */
+  public KeyManager keyManager() {
+    return new CurrentKeys(context);
+  }
+
+  /** See {@link #keyManager}. */
+  public TrustManager trustManager() {
+    return new NodeCheck(context::credentials, rule);
+  }
+
+  int nodeOf(X509Certificate peer) throws CertificateException {
+    return rule.nodeOf(peer, context.credentials().certificate());
+  }
+}

@@ -1,0 +1,58 @@
+package io.millrace.server;
+
+import io.millrace.metadata.image.BrokerImage;
+import io.millrace.metadata.image.Endpoint;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.protocol.network.Connection;
+import io.millrace.protocol.network.ConnectionConfig;
+import io.millrace.protocol.network.ConnectionSecurity;
+import io.millrace.protocol.network.NetworkLoops;
+import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens the connections of this broker to all brokers, including itself. Any thread.
+ *
+ * @param listener the name of the listener for brokers
+ */
+record BrokerDialer(
+    int nodeId,
+    String listener,
+    Supplier<MetadataImage> image,
+    NetworkLoops network,
+    Security security) {
+
+  /**
+   * How the broker proves who it is.
+   *
+   * @param ownAddress where it reaches itself; null to treat itself like the others
+   */
+  record Security(
+      ConnectionSecurity toOthers,
+      ConnectionSecurity toSelf,
+      @Nullable InetSocketAddress ownAddress) {
+    static final Security NONE =
+        new Security(ConnectionSecurity.NONE, ConnectionSecurity.NONE, null);
+  }
+
+  /** Fails if the broker is unknown or cannot be reached. */
+  CompletableFuture<Connection> connect(int id, ConnectionConfig config) {
+    InetSocketAddress own = security.ownAddress();
+    if (id == nodeId && own != null) {
+      return Connection.connect(
+          network,
+          own.getAddress().getHostAddress(),
+          own.getPort(),
+          config.withSecurity(security.toSelf()));
+    }
+    BrokerImage broker = image.get().cluster().broker(id);
+    Endpoint endpoint = broker == null ? null : broker.endpoint(listener);
+    return endpoint == null
+        ? CompletableFuture.failedFuture(
+            new IllegalStateException("broker " + id + " has no listener " + listener))
+        : Connection.connect(
+            network, endpoint.host(), endpoint.port(), config.withSecurity(security.toOthers()));
+  }
+}

@@ -1,0 +1,190 @@
+package io.millrace.server;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.EventLoop;
+import io.millrace.concurrent.IdleThreadExecutor;
+import io.millrace.protocol.acl.Principal;
+import io.millrace.protocol.network.ConnectionSecurity;
+import io.millrace.protocol.security.SecurityProtocol;
+import io.millrace.protocol.security.SecuritySettings;
+import io.millrace.protocol.tls.NodeRule;
+import io.millrace.protocol.tls.NodeTrust;
+import io.millrace.protocol.tls.PendingHandshakes;
+import io.millrace.protocol.tls.SelfPass;
+import io.millrace.protocol.tls.TlsContext;
+import io.millrace.protocol.tls.TlsPort;
+import io.millrace.protocol.tls.Transition;
+import io.millrace.server.config.Endpoint;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.config.TlsConfig;
+import io.millrace.server.identity.AuditLog;
+import io.millrace.server.metrics.ServerMetrics;
+import io.millrace.server.network.ListenerSecurity;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The certificates of a node, and how its listeners and outgoing connections use them. Created on
+ * the start thread; then read from any thread.
+ */
+final class NodeSecurity {
+  private final NodeConfig config;
+  private final Clock clock;
+  private final @Nullable NodeTrust trust;
+  private final @Nullable SelfPass self;
+  private final Map<String, TlsContext> contexts = new HashMap<>();
+  private final Map<String, ListenerSecurity> listeners = new HashMap<>();
+  private final List<CertificateWatch> watches = new ArrayList<>();
+
+  /**
+   * Reads the certificates.
+   *
+   * @throws NodeStartException if they cannot be used
+   */
+  NodeSecurity(NodeConfig config, AuditLog audit, Clock clock) {
+    this.config = config;
+    this.clock = clock;
+    TlsConfig tls = config.listeners().tls();
+    this.trust = tls.nodes() == null ? null : loadTrust(tls.nodes());
+    boolean secured =
+        trust != null
+            || config.acls().enabled()
+            || tls.listeners().values().stream()
+                .anyMatch(listener -> listener.settings().protocol() != SecurityProtocol.PLAINTEXT);
+    this.self = secured ? new SelfPass(config.quorum().nodeId()) : null;
+    if (config.quorum().broker()) {
+      tls.listeners()
+          .forEach(
+              (name, listener) ->
+                  listeners.put(
+                      name,
+                      new ListenerSecurity(
+                          name, listener, secured ? port(name, listener) : null, audit, clock)));
+    }
+  }
+
+  private NodeTrust loadTrust(TlsConfig.Listener nodes) {
+    NodeRule rule =
+        new NodeRule(
+            config.quorum().nodeId(), subject -> isSuperUser(nodes.principals().userOf(subject)));
+    String use = "connections between nodes";
+    NodeTrust loaded =
+        load(
+            use,
+            () ->
+                new NodeTrust(
+                    nodes.settings(), rule, config.listeners().tls().transition(), clock));
+    watches.add(new CertificateWatch(use, loaded.context(), clock));
+    return loaded;
+  }
+
+  private boolean isSuperUser(@Nullable Principal user) {
+    return user != null
+        && !user.equals(Principal.ANONYMOUS)
+        && config.acls().authorizer().superUsers().contains(user);
+  }
+
+  private TlsPort port(String name, TlsConfig.Listener listener) {
+    boolean usesTls = listener.settings().protocol().usesTls();
+    if (usesTls) {
+      TlsContext context =
+          load("listener " + name, () -> TlsContext.ofListener(listener.settings()));
+      contexts.put(name, context);
+      watches.add(new CertificateWatch("listener " + name, context, clock));
+    }
+    int limit = listener.maxPendingHandshakes();
+    return new TlsPort(
+        contexts.get(name),
+        trust,
+        self,
+        !usesTls || config.listeners().tls().transition().acceptsPlain(),
+        new PendingHandshakes(limit, Duration.ofMillis(listener.handshakeTimeoutMs()), clock),
+        new IdleThreadExecutor(
+            "handshake@" + config.quorum().nodeId(), config.network().networkThreads(), limit));
+  }
+
+  private static <T> T load(String use, Supplier<T> loader) {
+    try {
+      return loader.get();
+    } catch (IllegalArgumentException e) {
+      throw new NodeStartException(use + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** Starts to watch the files, and adds the metrics. */
+  void start(Loops loops, ServerMetrics metrics) {
+    if (watches.isEmpty()) {
+      return;
+    }
+    EventLoop loop = loops.start("certificates");
+    watches.forEach(watch -> watch.start(loop, config.listeners().tls().reloadIntervalMs()));
+    metrics.gauge(
+        "tls-certificate-seconds-left",
+        () ->
+            watches.stream().mapToLong(CertificateWatch::millisToExpiry).min().orElseThrow()
+                / 1_000);
+    metrics.gauge(
+        "tls-reloads-failing", () -> watches.stream().filter(CertificateWatch::isFailing).count());
+    metrics.gauge("tls-handshakes-total", () -> sum(ListenerSecurity::handshakes));
+    metrics.gauge("tls-handshakes-failed-total", () -> sum(ListenerSecurity::failedHandshakes));
+    metrics.gauge("tls-handshakes-pending", () -> sum(ListenerSecurity::pendingHandshakes));
+    metrics.gauge("plain-connections", () -> sum(ListenerSecurity::plainConnections));
+  }
+
+  private long sum(ToLongFunction<ListenerSecurity> count) {
+    return listeners.values().stream().mapToLong(count).sum();
+  }
+
+  /** Null if the nodes have no certificates for one another. */
+  @Nullable NodeTrust trust() {
+    return trust;
+  }
+
+  ListenerSecurity listener(String name) {
+    return Objects.requireNonNull(listeners.get(name), name);
+  }
+
+  /**
+   * How this broker connects to brokers.
+   *
+   * @param bound the client listeners with their actual ports
+   */
+  BrokerDialer.Security ofBrokerConnections(List<Endpoint> bound) {
+    if (self == null || bound.isEmpty()) {
+      return BrokerDialer.Security.NONE;
+    }
+    String name = config.listeners().interBroker();
+    Endpoint own =
+        bound.stream().filter(one -> one.listener().equals(name)).findFirst().orElseThrow();
+    // Not the advertised address: the pass must not leave this machine.
+    InetAddress address = new InetSocketAddress(own.bindHost(), own.port()).getAddress();
+    return new BrokerDialer.Security(
+        toOtherBrokers(name),
+        ConnectionSecurity.of(self),
+        new InetSocketAddress(
+            address.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : address, own.port()));
+  }
+
+  /**
+   * Without trust between nodes, a broker connects as a client of the listener would, as in Kafka.
+   */
+  private ConnectionSecurity toOtherBrokers(String listener) {
+    if (trust != null) {
+      return ConnectionSecurity.of(trust);
+    }
+    TlsConfig tls = config.listeners().tls();
+    if (tls.transition() == Transition.ACCEPT && contexts.containsKey(listener)) {
+      return ConnectionSecurity.NONE;
+    }
+    return ConnectionSecurity.of(SecuritySettings.PLAINTEXT, contexts.get(listener));
+  }
+}
