@@ -21,11 +21,12 @@ public final class CommandNode implements AutoCloseable {
   /** How a command ended and what it printed. */
   public record Ended(int code, String out, String err) {}
 
+  private final int controllerPort;
   private final Node node;
   private final Admin admin;
 
   public CommandNode(Path directory, Map<String, String> settings) throws Exception {
-    int controllerPort = FreePorts.find();
+    controllerPort = FreePorts.find();
     Properties properties = new Properties();
     properties.setProperty("node.id", "1");
     properties.setProperty(
@@ -44,6 +45,10 @@ public final class CommandNode implements AutoCloseable {
 
   public String bootstrap() {
     return "localhost:" + node.port();
+  }
+
+  public String controllerAddress() {
+    return "localhost:" + controllerPort;
   }
 
   public Admin admin() {

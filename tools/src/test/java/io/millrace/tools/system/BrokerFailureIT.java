@@ -1,0 +1,160 @@
+package io.millrace.tools.system;
+
+import static io.millrace.tools.CommandNode.get;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.client.Consumer;
+import io.millrace.client.Deserializers;
+import io.millrace.client.OffsetReset;
+import io.millrace.client.PartitionDescription;
+import io.millrace.client.Producer;
+import io.millrace.client.ProducerRecord;
+import io.millrace.client.Serializers;
+import io.millrace.client.TopicPartition;
+import io.millrace.server.Node;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.tools.CommandNode;
+import io.millrace.tools.CommandNode.Ended;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The procedures of docs/operations.md for failed brokers. Node 1 is the only voter; brokers 2 and
+ * 3 have the topic.
+ */
+@Timeout(120)
+class BrokerFailureIT {
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  private final Map<Integer, Node> brokers = new HashMap<>();
+  @TempDir private Path directory;
+  private CommandNode voter;
+
+  @BeforeEach
+  void startCluster() throws Exception {
+    voter =
+        new CommandNode(
+            directory,
+            Map.of("auto.rebalance.enable", "false", "auto.leader.rebalance.enable", "false"));
+    start(2, "disk-2");
+    start(3, "disk-3");
+    run("topics create orders --replica-assignment 2:3 --config min.insync.replicas=2");
+    send("first");
+  }
+
+  @AfterEach
+  void stopCluster() {
+    List.copyOf(brokers.keySet()).forEach(this::stop);
+    voter.close();
+  }
+
+  @Test
+  void lastInSyncReplicaLosesItsDisk_theEligibleReplicaLeadsAndRefillsIt() throws Exception {
+    stop(3);
+    stop(2);
+
+    start(2, "new-disk");
+    assertThat(partition().hasLeader()).isFalse();
+    start(3, "disk-3");
+    await("both are in sync", state -> state.inSyncReplicas().size() == 2);
+    assertThat(run("leaders elect --preferred")).contains("Elected 1 leader.");
+
+    assertThat(partition().leader()).isEqualTo(2);
+    assertThat(read(1)).containsExactly("first");
+  }
+
+  @Test
+  void replicaThatMissedRecords_leadsOnlyAfterAnUncleanElection() throws Exception {
+    stop(3);
+    run("topics alter orders --config min.insync.replicas=1");
+    send("only on broker 2");
+    stop(2);
+    start(3, "disk-3");
+    assertThat(partition().hasLeader()).isFalse();
+
+    run("leaders elect --unclean orders --yes");
+    send("second");
+
+    assertThat(read(2)).containsExactly("first", "second");
+    assertThat(run("metadata history /configs/topics/orders")).contains("min.insync.replicas");
+  }
+
+  @Test
+  void brokerThatStaysAway_isReplaced_andCanBeRemoved() throws Exception {
+    run("configs alter --broker-defaults replica.heal.after.ms=1000");
+
+    stop(2);
+    await("broker 1 has replaced it", state -> !state.replicas().contains(2));
+    run("broker remove 2");
+    send("second");
+
+    assertThat(partition().inSyncReplicas()).containsExactlyInAnyOrder(1, 3);
+    assertThat(read(2)).containsExactly("first", "second");
+  }
+
+  private void start(int id, String disk) throws Exception {
+    Properties properties = new Properties();
+    properties.setProperty("node.id", String.valueOf(id));
+    properties.setProperty("listeners", "PLAINTEXT://localhost:0");
+    properties.setProperty("controller.quorum.bootstrap.servers", voter.controllerAddress());
+    properties.setProperty("log.dirs", directory.resolve(disk).toString());
+    brokers.put(id, get(Node.start(NodeConfig.from(properties))));
+  }
+
+  private void stop(int id) {
+    get(Objects.requireNonNull(brokers.remove(id)).stop());
+  }
+
+  private String run(String command) {
+    Ended ended = voter.run(command);
+    assertThat(ended.code()).as("%s: %s", command, ended.err()).isZero();
+    return ended.out();
+  }
+
+  private void send(String value) {
+    try (var producer =
+        Producer.builder(Serializers.string(), Serializers.string())
+            .bootstrapServers(voter.bootstrap())
+            .build()) {
+      get(producer.send(ProducerRecord.of("orders", value)));
+    }
+  }
+
+  private List<String> read(int records) {
+    List<String> values = new ArrayList<>();
+    try (var consumer =
+        Consumer.builder(Deserializers.string(), Deserializers.string())
+            .bootstrapServers(voter.bootstrap())
+            .offsetReset(OffsetReset.EARLIEST)
+            .build()) {
+      consumer.assign(List.of(new TopicPartition("orders", 0)));
+      while (values.size() < records) {
+        consumer.poll(Duration.ofSeconds(1)).forEach(record -> values.add(record.value()));
+      }
+    }
+    return values;
+  }
+
+  private PartitionDescription partition() {
+    return get(Objects.requireNonNull(
+            voter.admin().describeTopics(List.of("orders")).get("orders")))
+        .partitions()
+        .get(0);
+  }
+
+  private void await(String what, Predicate<PartitionDescription> condition) {
+    Await.until(what, LIMIT, () -> condition.test(partition()));
+  }
+}
