@@ -103,7 +103,7 @@ final class BrokerRuntime {
             metadata::image,
             metadata::brokerEpoch,
             () -> standing(metadata),
-            new ControllerIsrProposer(metadata));
+            new ControllerIsrProposer(metadata::alterPartition));
     this.registry = new PartitionRegistry(context, logs, loops.start("registry"), fetchers);
     EventLoop timers = loops.start("timers");
     PartitionEnds ends =

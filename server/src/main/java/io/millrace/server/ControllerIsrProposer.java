@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.metadata.request.AlterPartition;
 import io.millrace.metadata.request.AlterPartition.IsrChange;
 import io.millrace.metadata.request.AlterPartition.Member;
@@ -8,15 +7,32 @@ import io.millrace.metadata.request.AlterPartition.PartitionResult;
 import io.millrace.replication.leader.IsrAnswer;
 import io.millrace.replication.leader.IsrProposal;
 import io.millrace.replication.leader.IsrProposer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/** Proposes changes of in-sync sets to the controller. Any thread. */
+/**
+ * Proposes changes of in-sync sets to the controller. One request is in flight; the proposals that
+ * arrive meanwhile share the next one. Any thread.
+ */
 final class ControllerIsrProposer implements IsrProposer {
-  private final MetadataClient metadata;
+  private static final int MAX_PER_REQUEST = 2_000;
 
-  ControllerIsrProposer(MetadataClient metadata) {
-    this.metadata = metadata;
+  private record Waiting(IsrChange change, CompletableFuture<IsrAnswer> answer) {}
+
+  private final Function<List<IsrChange>, CompletableFuture<AlterPartition.Response>> controller;
+
+  // Guarded by this. Each leader has one proposal at a time.
+  private final Queue<Waiting> waiting = new ArrayDeque<>();
+  private boolean inFlight;
+
+  ControllerIsrProposer(
+      Function<List<IsrChange>, CompletableFuture<AlterPartition.Response>> controller) {
+    this.controller = controller;
   }
 
   @Override
@@ -32,14 +48,57 @@ final class ControllerIsrProposer implements IsrProposer {
             proposal.leaderEpoch(),
             proposal.partitionEpoch(),
             members);
-    return metadata.alterPartition(List.of(change)).thenApply(ControllerIsrProposer::answer);
+    CompletableFuture<IsrAnswer> answer = new CompletableFuture<>();
+    synchronized (this) {
+      waiting.add(new Waiting(change, answer));
+    }
+    sendNext();
+    return answer;
   }
 
-  private static IsrAnswer answer(AlterPartition.Response response) {
+  private void sendNext() {
+    List<Waiting> batch = takeBatch();
+    if (batch.isEmpty()) {
+      return;
+    }
+    CompletableFuture<AlterPartition.Response> response =
+        CompletableFuture.completedFuture(batch.stream().map(Waiting::change).toList())
+            .thenCompose(controller);
+    response.whenComplete((result, failure) -> answered(batch, result, failure));
+  }
+
+  /** Empty while a request is in flight. */
+  private synchronized List<Waiting> takeBatch() {
+    List<Waiting> batch = new ArrayList<>();
+    while (!inFlight && !waiting.isEmpty() && batch.size() < MAX_PER_REQUEST) {
+      batch.add(waiting.remove());
+    }
+    inFlight |= !batch.isEmpty();
+    return batch;
+  }
+
+  private void answered(
+      List<Waiting> batch,
+      AlterPartition.@Nullable Response response,
+      @Nullable Throwable failure) {
+    synchronized (this) {
+      inFlight = false;
+    }
+    sendNext();
+    for (int i = 0; i < batch.size(); i++) {
+      if (response == null) {
+        batch.get(i).answer().completeExceptionally(failure);
+      } else {
+        batch.get(i).answer().complete(answer(response, i));
+      }
+    }
+  }
+
+  private static IsrAnswer answer(AlterPartition.Response response, int index) {
     if (!response.result().isOk()) {
       return IsrAnswer.refused(response.result().error());
     }
-    PartitionResult result = response.partitions().get(0);
+    PartitionResult result = response.partitions().get(index);
     return result.result().isOk()
         ? new IsrAnswer(
             result.result().error(),
