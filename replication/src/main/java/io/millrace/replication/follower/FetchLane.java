@@ -32,6 +32,9 @@ final class FetchLane {
   /** Whether the fetcher still asks for this target. */
   boolean isHere;
 
+  /** The number of the fetch that asked for it last. */
+  long lastFetch;
+
   FetchPosition position = new FetchPosition(0, -1, 0, 0);
 
   FetchLane(FetchTarget target) {
@@ -45,6 +48,7 @@ final class FetchLane {
         .fetchOffset(position.fetchOffset())
         .lastFetchedEpoch(position.lastFetchedEpoch())
         .logStartOffset(target.logStartOffset())
+        .highWatermark(position.highWatermark())
         .partitionMaxBytes(maxBytes)
         .build();
   }

@@ -1,7 +1,7 @@
 package io.millrace.replication.follower;
 
 import io.millrace.concurrent.ConfinedTo;
-import io.millrace.log.TopicPartitionId;
+import io.millrace.protocol.Uuid;
 import io.millrace.replication.follower.FetchLane.State;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,24 +17,34 @@ import org.jspecify.annotations.Nullable;
 @ConfinedTo("the fetcher's loop")
 final class FetchLanes {
 
-  private final LinkedHashMap<TopicPartitionId, FetchLane> lanes = new LinkedHashMap<>();
+  private record Key(Uuid topicId, int partition) {
+    static Key of(FetchTarget target) {
+      return new Key(target.id().topicId(), target.id().partition());
+    }
+  }
+
+  private final LinkedHashMap<Key, FetchLane> lanes = new LinkedHashMap<>();
   private int ready;
   private int busy;
 
   /** Takes a partition in, in place of an earlier target of it. */
   void add(FetchLane lane) {
-    leave(lanes.put(lane.target.id(), lane));
+    leave(lanes.put(Key.of(lane.target), lane));
     lane.isHere = true;
     count(lane.state, 1);
   }
 
   /** Lets a partition go, if it still is this target's. */
   void remove(FetchTarget target) {
-    FetchLane lane = lanes.get(target.id());
+    FetchLane lane = lanes.get(Key.of(target));
     if (lane != null && lane.target == target) {
-      lanes.remove(target.id());
+      lanes.remove(Key.of(target));
       leave(lane);
     }
+  }
+
+  @Nullable FetchLane find(Uuid topicId, int partition) {
+    return lanes.get(new Key(topicId, partition));
   }
 
   void clear() {
@@ -68,8 +78,8 @@ final class FetchLanes {
 
   /** The others are asked for before it from now on. */
   void moveToTheEnd(FetchLane lane) {
-    lanes.remove(lane.target.id());
-    lanes.put(lane.target.id(), lane);
+    lanes.remove(Key.of(lane.target));
+    lanes.put(Key.of(lane.target), lane);
   }
 
   boolean anyReady() {

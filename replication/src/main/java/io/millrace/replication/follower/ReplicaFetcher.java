@@ -3,7 +3,6 @@ package io.millrace.replication.follower;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.IndependentTasks;
-import io.millrace.log.TopicPartitionId;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.FetchRequest;
@@ -66,6 +65,7 @@ public final class ReplicaFetcher {
 
   private final FetcherInbox inbox;
   private final FetchLanes lanes = new FetchLanes();
+  private long fetches;
   private int inFlight;
 
   /** How many of those in flight are brief; nothing else is sent while there is one. */
@@ -187,11 +187,14 @@ public final class ReplicaFetcher {
     if (asked.isEmpty()) {
       return;
     }
+    long number = ++fetches;
+    asked.forEach(lane -> lane.lastFetch = number);
     inFlight++;
     briefInFlight += brief ? 1 : 0;
     ask(requestFor(asked, brief))
         .whenComplete(
-            (response, failure) -> inbox.offer(new FetchEnd(asked, brief, response, failure)));
+            (response, failure) ->
+                inbox.offer(new FetchEnd(number, asked, brief, response, failure)));
   }
 
   private void sendAfter(long nanos) {
@@ -241,16 +244,19 @@ public final class ReplicaFetcher {
 
   /** What became of a fetch. */
   private final class FetchEnd implements FetcherInbox.Message {
+    private final long number;
     private final List<FetchLane> asked;
     private final boolean brief;
     private final @Nullable FetchResponse response;
     private final @Nullable Throwable failure;
 
     FetchEnd(
+        long number,
         List<FetchLane> asked,
         boolean brief,
         @Nullable FetchResponse response,
         @Nullable Throwable failure) {
+      this.number = number;
       this.asked = asked;
       this.brief = brief;
       this.response = response;
@@ -266,7 +272,7 @@ public final class ReplicaFetcher {
           restAll(asked, String.valueOf(why()));
           drop();
         } else {
-          onResponse(asked, response);
+          onResponse(number, asked, response);
         }
       } catch (RuntimeException | Error e) {
         restAll(asked, e.toString()); // whatever it is: who is not asked for again stays behind
@@ -286,26 +292,17 @@ public final class ReplicaFetcher {
     }
   }
 
-  private void onResponse(List<FetchLane> asked, FetchResponse response) {
+  private void onResponse(long number, List<FetchLane> asked, FetchResponse response) {
     if (failures > 0) {
       failures = 0;
       LOG.info("fetching again leader={}", leaderId);
     }
-    Map<TopicPartitionId, FetchLane> awaited = new HashMap<>();
-    Map<Uuid, Map<Integer, FetchLane>> byTopic = new HashMap<>();
-    for (FetchLane lane : asked) {
-      awaited.put(lane.target.id(), lane);
-      byTopic
-          .computeIfAbsent(lane.target.id().topicId(), id -> new HashMap<>())
-          .put(lane.target.id().partition(), lane);
-    }
     Map<EventLoop, List<Runnable>> work = new HashMap<>();
     try {
       for (FetchableTopicResponse topic : response.responses()) {
-        Map<Integer, FetchLane> partitions = byTopic.getOrDefault(topic.topicId(), Map.of());
         for (PartitionData data : topic.partitions()) {
-          FetchLane lane = partitions.get(data.partitionIndex());
-          if (lane == null || !lane.isHere || awaited.remove(lane.target.id()) == null) {
+          FetchLane lane = lanes.find(topic.topicId(), data.partitionIndex());
+          if (lane == null || lane.state != State.ASKED || lane.lastFetch != number) {
             FetchAnswer.release(data.records()); // removed meanwhile, or not asked for
           } else {
             onPartition(lane, data, work);
@@ -315,7 +312,7 @@ public final class ReplicaFetcher {
     } finally {
       work.forEach((appendLoop, tasks) -> handOver(appendLoop, tasks));
     }
-    awaited.values().forEach(lane -> lanes.become(lane, State.READY)); // passed over by the leader
+    askAgain(asked); // the leader leaves out partitions without news
   }
 
   /** The tasks hold records and the lanes wait for their answers, so each of them must run. */
@@ -422,11 +419,7 @@ public final class ReplicaFetcher {
           asked.size(),
           why);
     }
-    for (FetchLane lane : asked) {
-      if (lane.state == State.ASKED) {
-        lanes.become(lane, State.READY);
-      }
-    }
+    askAgain(asked);
     resting = true;
     loop.schedule(
         () -> {
@@ -434,6 +427,15 @@ public final class ReplicaFetcher {
           sendIfWorthwhile();
         },
         backoffNanos());
+  }
+
+  /** Makes the lanes ready that got no answer. */
+  private void askAgain(List<FetchLane> asked) {
+    for (FetchLane lane : asked) {
+      if (lane.state == State.ASKED) {
+        lanes.become(lane, State.READY);
+      }
+    }
   }
 
   private long backoffNanos() {

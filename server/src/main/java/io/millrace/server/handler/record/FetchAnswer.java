@@ -78,11 +78,11 @@ final class FetchAnswer {
   }
 
   private boolean mustTell(FetchAttempt.Outcome outcome) {
-    if (session == null) {
-      return true;
-    }
     ReadResult result = outcome.result();
     boolean hasRecords = result.records().sizeInBytes() > 0;
+    if (session == null) {
+      return hasRecords || outcome.isNotable() || !outcome.wish().knowsOffsetsOf(result);
+    }
     return session.tell(
         outcome.wish().key(),
         result.highWatermark(),

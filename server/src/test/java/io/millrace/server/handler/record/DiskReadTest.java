@@ -95,7 +95,9 @@ class DiskReadTest {
   private CompletableFuture<Reply> fetch(int maxWaitMs, int minBytes, TopicPartitionId... wanted) {
     List<FetchWish> wishes = new ArrayList<>();
     for (TopicPartitionId id : wanted) {
-      wishes.add(new FetchWish(id.topic(), Uuid.ZERO, 0, -1, 0, -1, 1_000, -1));
+      wishes.add(
+          new FetchWish(
+              id.topic(), Uuid.ZERO, 0, -1, 0, -1, 1_000, -1, FetchWish.UNKNOWN_HIGH_WATERMARK));
     }
     return fetch(maxWaitMs, minBytes, wishes);
   }
@@ -187,8 +189,10 @@ class DiskReadTest {
     values(answer);
     List<FetchWish> wishes =
         List.of(
-            new FetchWish("old", Uuid.ZERO, 0, -1, 0, -1, 1_000, -1),
-            new FetchWish("fresh", Uuid.ZERO, 0, -1, 1, -1, 1_000, -1));
+            new FetchWish(
+                "old", Uuid.ZERO, 0, -1, 0, -1, 1_000, -1, FetchWish.UNKNOWN_HIGH_WATERMARK),
+            new FetchWish(
+                "fresh", Uuid.ZERO, 0, -1, 1, -1, 1_000, -1, FetchWish.UNKNOWN_HIGH_WATERMARK));
     answer = fetch(500, 1, wishes);
     assertThat(answer).isNotDone();
 

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 class FetchAttemptTest {
 
   private static FetchWish wish(int partition) {
-    return new FetchWish("t", Uuid.ZERO, partition, -1, 0, -1, 1_000, -1);
+    return new FetchWish(
+        "t", Uuid.ZERO, partition, -1, 0, -1, 1_000, -1, FetchWish.UNKNOWN_HIGH_WATERMARK);
   }
 
   @Test

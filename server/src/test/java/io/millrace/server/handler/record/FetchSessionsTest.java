@@ -22,7 +22,8 @@ class FetchSessionsTest {
   private final FetchSessions sessions = new FetchSessions(2, clock, new SplittableRandom(1));
 
   private static FetchWish wish(int partition, long offset) {
-    return new FetchWish("t", Uuid.ZERO, partition, -1, offset, -1, 100, -1);
+    return new FetchWish(
+        "t", Uuid.ZERO, partition, -1, offset, -1, 100, -1, FetchWish.UNKNOWN_HIGH_WATERMARK);
   }
 
   @Test

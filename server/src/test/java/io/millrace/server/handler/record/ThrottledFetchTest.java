@@ -78,8 +78,15 @@ class ThrottledFetchTest {
   }
 
   private CompletableFuture<Reply> fetch(PartitionLookup partitions, long offset, int bytes) {
-    FetchRequest request = FetchRequest.builder().maxWaitMs(5_000).minBytes(1).build();
-    FetchWish wish = new FetchWish("orders", Uuid.ZERO, 0, -1, offset, -1, bytes, 0);
+    return fetch(
+        partitions,
+        new FetchWish(
+            "orders", Uuid.ZERO, 0, -1, offset, -1, bytes, 0, FetchWish.UNKNOWN_HIGH_WATERMARK),
+        5_000);
+  }
+
+  private CompletableFuture<Reply> fetch(PartitionLookup partitions, FetchWish wish, int waitMs) {
+    FetchRequest request = FetchRequest.builder().maxWaitMs(waitMs).minBytes(1).build();
     RequestContext context =
         new RequestContext(ApiKey.FETCH, (short) 12, false, 1, "broker-2", "PLAINTEXT", peer);
     return new FetchAttempt(
@@ -125,5 +132,19 @@ class ThrottledFetchTest {
     CompletableFuture<Reply> third = fetch(partitions, 1);
     ManualLoop.runAll(readers, connection);
     assertThat(bytes(third)).isPositive();
+  }
+
+  @Test
+  void followerWithAllRecords_hearsOfAPartitionOnlyIfItsHighWatermarkIsBehind() {
+    PartitionLookup partitions = partitionsAfterRestart(2, 10);
+
+    for (long known : List.of(1L, 2L)) {
+      Reply reply =
+          fetch(partitions, new FetchWish("orders", Uuid.ZERO, 0, -1, 2, -1, 500, 0, known), 0)
+              .join();
+
+      assertThat(((FetchResponse) Objects.requireNonNull(reply.message())).responses())
+          .hasSize(known < 2 ? 1 : 0);
+    }
   }
 }
