@@ -223,6 +223,14 @@ public interface PartitionLog {
   LogRead readCommitted(long fromOffset, int maxBytes, long upToOffset, boolean minOneBatch);
 
   /**
+   * Reads at least one batch for a reader that jumps about, and so loads nothing ahead.
+   *
+   * @param committed like {@link #readCommitted} up to the last stable offset; otherwise like
+   *     {@link #read} up to the high watermark
+   */
+  LogRead readAtRandom(long fromOffset, int maxBytes, boolean committed);
+
+  /**
    * Whether {@link #read} from an offset in this log, or sending what it returns, may wait for the
    * disk. Never waits itself. Call {@link #load} first then.
    */

@@ -1,5 +1,6 @@
 package io.millrace.log.compact;
 
+import io.millrace.log.AbortedRecords;
 import io.millrace.protocol.record.BatchThinner;
 import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.CorruptRecordsException;

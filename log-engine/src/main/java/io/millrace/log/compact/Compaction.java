@@ -1,5 +1,6 @@
 package io.millrace.log.compact;
 
+import io.millrace.log.AbortedRecords;
 import io.millrace.log.AbortedTransaction;
 import io.millrace.log.compact.CompactionRules.Piece;
 import io.millrace.log.segment.Segment;

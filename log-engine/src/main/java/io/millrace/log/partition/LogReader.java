@@ -54,7 +54,8 @@ final class LogReader {
     return loads.load(fromOffset, maxBytes);
   }
 
-  LogRead read(long fromOffset, int maxBytes, long upToOffset, boolean minOneBatch) {
+  LogRead read(
+      long fromOffset, int maxBytes, long upToOffset, boolean minOneBatch, boolean sequential) {
     if (state.isOffline()) {
       return new LogRead.Failed(ErrorCode.KAFKA_STORAGE_ERROR, state.offlineReason);
     }
@@ -79,7 +80,7 @@ final class LogReader {
       return failure;
     }
     LogRead read = fromFiles(fromOffset, maxBytes, upTo, minOneBatch);
-    if (read instanceof LogRead.Data data) {
+    if (sequential && read instanceof LogRead.Data data) {
       readAhead(data.nextOffset(), maxBytes);
     }
     return read;
@@ -90,10 +91,11 @@ final class LogReader {
    * changed: compaction removes aborted records and what is known of them.
    */
   @SuppressWarnings("ReferenceEquality") // a version is its own identity
-  LogRead readCommitted(long fromOffset, int maxBytes, long upToOffset, boolean minOneBatch) {
+  LogRead readCommitted(
+      long fromOffset, int maxBytes, long upToOffset, boolean minOneBatch, boolean sequential) {
     while (true) {
       Object version = state.segments.version();
-      LogRead read = read(fromOffset, maxBytes, upToOffset, minOneBatch);
+      LogRead read = read(fromOffset, maxBytes, upToOffset, minOneBatch, sequential);
       if (!(read instanceof LogRead.Data data) || data.records().sizeInBytes() == 0) {
         return read;
       }

@@ -750,13 +750,22 @@ public final class SegmentedLog implements PartitionLog {
 
   @Override
   public LogRead read(long fromOffset, int maxBytes, long upToOffset, boolean minOneBatch) {
-    return reader.read(fromOffset, maxBytes, upToOffset, minOneBatch);
+    return reader.read(fromOffset, maxBytes, upToOffset, minOneBatch, /* sequential= */ true);
   }
 
   @Override
   public LogRead readCommitted(
       long fromOffset, int maxBytes, long upToOffset, boolean minOneBatch) {
-    return reader.readCommitted(fromOffset, maxBytes, upToOffset, minOneBatch);
+    return reader.readCommitted(
+        fromOffset, maxBytes, upToOffset, minOneBatch, /* sequential= */ true);
+  }
+
+  @Override
+  public LogRead readAtRandom(long fromOffset, int maxBytes, boolean committed) {
+    return committed
+        ? reader.readCommitted(
+            fromOffset, maxBytes, lastStableOffset(), true, /* sequential= */ false)
+        : reader.read(fromOffset, maxBytes, highWatermark(), true, /* sequential= */ false);
   }
 
   /** The aborted transactions that may have records in a range of offsets. May read the disk. */

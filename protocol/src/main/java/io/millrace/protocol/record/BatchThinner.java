@@ -72,13 +72,13 @@ public final class BatchThinner {
     return sealed(bytes);
   }
 
-  private static void copyHeader(RecordBatch from, ByteBuffer to, int count) {
+  static void copyHeader(RecordBatch from, ByteBuffer to, int count) {
     to.put(0, from.bytes(), 0, RecordBatch.HEADER_SIZE);
     to.putInt(RecordBatch.LENGTH, to.limit() - RecordBatch.LOG_OVERHEAD);
     to.putInt(RecordBatch.RECORD_COUNT, count);
   }
 
-  private static RecordBatch sealed(ByteBuffer bytes) {
+  static RecordBatch sealed(ByteBuffer bytes) {
     RecordBatch batch = new RecordBatch(bytes, 0);
     batch.updateCrc();
     return batch;

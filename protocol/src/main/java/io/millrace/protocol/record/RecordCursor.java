@@ -2,6 +2,7 @@ package io.millrace.protocol.record;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates over the records of a batch without creating objects, to read the offsets and keys of
@@ -24,6 +25,7 @@ public final class RecordCursor extends RecordBytes {
   private int keyPosition;
   private int keyLength;
   private int valueLength;
+  private int headersPosition;
 
   private RecordCursor(RecordBatch batch, ByteBuffer bytes) {
     super(bytes); // decompressed, little-endian for hashing
@@ -71,6 +73,7 @@ public final class RecordCursor extends RecordBytes {
     skip(keyLength);
     valueLength = varint();
     skip(valueLength);
+    headersPosition = position;
     position = end;
     return true;
   }
@@ -121,6 +124,37 @@ public final class RecordCursor extends RecordBytes {
 
   public int keyLength() {
     return Math.max(0, keyLength);
+  }
+
+  /**
+   * The value of the record's last header with a name, as a view; null if there is none.
+   *
+   * @param name in UTF-8
+   */
+  public @Nullable ByteBuffer header(byte[] name) {
+    ByteBuffer value = null;
+    position = headersPosition;
+    for (int left = varint(); left > 0; left--) {
+      int nameLength = varint();
+      skip(nameLength);
+      boolean wanted = nameLength == name.length && isBeforePosition(name);
+      int length = varint();
+      skip(length);
+      if (wanted) {
+        value = length < 0 ? null : bytes.slice(position - length, length);
+      }
+    }
+    position = end;
+    return value;
+  }
+
+  private boolean isBeforePosition(byte[] expected) {
+    for (int i = 0; i < expected.length; i++) {
+      if (bytes.get(position - expected.length + i) != expected[i]) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Copies the record as it is. */

@@ -1,6 +1,5 @@
-package io.millrace.log.compact;
+package io.millrace.log;
 
-import io.millrace.log.AbortedTransaction;
 import io.millrace.protocol.record.RecordBatch;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -8,15 +7,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Tells which batches belong to aborted transactions. Confined to one cleaning. */
-final class AbortedRecords {
+/** Tells which batches belong to aborted transactions. Immutable. */
+public final class AbortedRecords {
 
   private final List<AbortedTransaction> transactions;
 
   /** For each producer, the marker's offset by the first offset. */
   private final Map<Long, TreeMap<Long, Long>> byProducer = new HashMap<>();
 
-  AbortedRecords(List<AbortedTransaction> transactions) {
+  public AbortedRecords(List<AbortedTransaction> transactions) {
     this.transactions = transactions;
     for (AbortedTransaction transaction : transactions) {
       byProducer
@@ -25,7 +24,7 @@ final class AbortedRecords {
     }
   }
 
-  boolean contains(RecordBatch batch) {
+  public boolean contains(RecordBatch batch) {
     if (!batch.isTransactional()) {
       return false;
     }
@@ -36,7 +35,7 @@ final class AbortedRecords {
   }
 
   /** The transactions whose markers lie between two offsets, by the marker's offset. */
-  List<AbortedTransaction> endingBetween(long from, long to) {
+  public List<AbortedTransaction> endingBetween(long from, long to) {
     List<AbortedTransaction> ending = new ArrayList<>();
     for (AbortedTransaction transaction : transactions) {
       if (transaction.lastOffset() >= from && transaction.lastOffset() < to) {
