@@ -31,6 +31,9 @@ public interface CoordinatorLog {
    */
   CompletableFuture<Chunk> read(long fromOffset);
 
+  /** Begins to delete the committed records before an offset. They may stay, or come back. */
+  void deleteBefore(long offset);
+
   /** The maximum size of one batch. */
   int maxBatchBytes();
 

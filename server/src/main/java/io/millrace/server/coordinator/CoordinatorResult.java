@@ -13,13 +13,15 @@ import java.util.function.Consumer;
  * @param atOnce responses that can be sent at once
  * @param afterCommit turns to run when everything appended so far is committed
  * @param pending calls to other parts of the node whose results the shard waits for
+ * @param replacesLog whether the records restate the whole state
  */
 public record CoordinatorResult<R>(
     List<R> records,
     List<Delivery<?>> deliveries,
     List<Delivery<?>> atOnce,
     List<Consumer<CoordinatorTurn<R>>> afterCommit,
-    List<Call<R, ?>> pending) {
+    List<Call<R, ?>> pending,
+    boolean replacesLog) {
 
   public CoordinatorResult {
     records = List.copyOf(records);

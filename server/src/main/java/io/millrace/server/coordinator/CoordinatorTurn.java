@@ -27,6 +27,7 @@ public final class CoordinatorTurn<R> {
   private final List<Delivery<?>> atOnce = new ArrayList<>();
   private final List<Consumer<CoordinatorTurn<R>>> afterCommit = new ArrayList<>();
   private final List<Call<R, ?>> pending = new ArrayList<>();
+  private boolean replacesLog;
 
   public CoordinatorTurn(
       int leaderEpoch,
@@ -103,12 +104,20 @@ public final class CoordinatorTurn<R> {
     pending.add(new Call<>(result, next));
   }
 
+  /**
+   * Declares that the records of this turn restate the whole state, for a topic that is not
+   * compacted. When they are committed, earlier records are deleted, though maybe not all.
+   */
+  public void replaceLog() {
+    replacesLog = true;
+  }
+
   /** Whether this turn has appended no records so far. */
   public boolean isReadOnly() {
     return records.isEmpty();
   }
 
   public CoordinatorResult<R> result() {
-    return new CoordinatorResult<>(records, deliveries, atOnce, afterCommit, pending);
+    return new CoordinatorResult<>(records, deliveries, atOnce, afterCommit, pending, replacesLog);
   }
 }

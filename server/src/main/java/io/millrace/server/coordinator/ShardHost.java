@@ -73,6 +73,7 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
   private int load;
 
   private EventLoop.@Nullable Timer patience;
+  private long committedEnd;
   private long loadedRecords;
   private long loadBeganMillis;
 
@@ -174,6 +175,10 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
     result.pending().forEach(this::await);
     List<Runnable> effects = new ArrayList<>();
     result.afterCommit().forEach(next -> effects.add(later(next)));
+    if (result.replacesLog()) {
+      long outdated = committedEnd;
+      effects.add(() -> log.deleteBefore(outdated));
+    }
     if (result.records().isEmpty()) {
       BatchQueue.Batch last = waiting.isEmpty() ? inFlight : waiting.last();
       if (last != null) {
@@ -296,6 +301,7 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
       return;
     }
     inFlight = null;
+    committedEnd += batch.records.size();
     setup.stats().appended(batch.records.size());
     batch.deliveries.forEach(this::deliver);
     batch.effects.forEach(Runnable::run);
@@ -404,6 +410,7 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
       return;
     }
     state = State.ACTIVE;
+    committedEnd = chunk.nextOffset();
     long millis = nowMillis() - loadBeganMillis;
     setup.stats().loaded(millis);
     LOG.info(

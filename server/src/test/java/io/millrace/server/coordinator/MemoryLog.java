@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A partition in memory. The test decides when appends are committed, and which fail. */
 public final class MemoryLog implements CoordinatorLog {
@@ -14,6 +15,7 @@ public final class MemoryLog implements CoordinatorLog {
 
   private final ArrayDeque<Pending> pending = new ArrayDeque<>();
   private final List<Integer> batchSizes = new ArrayList<>();
+  private final AtomicLong start;
   private boolean held;
   private boolean led = true;
   private int maxBatchBytes = 1 << 20;
@@ -21,16 +23,17 @@ public final class MemoryLog implements CoordinatorLog {
   private record Pending(List<StoredRecord> records, CompletableFuture<Void> done) {}
 
   public MemoryLog() {
-    this(new ArrayList<>());
+    this(new ArrayList<>(), new AtomicLong());
   }
 
-  private MemoryLog(List<StoredRecord> committed) {
+  private MemoryLog(List<StoredRecord> committed, AtomicLong start) {
     this.committed = committed;
+    this.start = start;
   }
 
   /** The same partition in the next leader epoch. */
   public MemoryLog next() {
-    return new MemoryLog(committed);
+    return new MemoryLog(committed, start);
   }
 
   public List<StoredRecord> committed() {
@@ -104,7 +107,12 @@ public final class MemoryLog implements CoordinatorLog {
 
   @Override
   public long startOffset() {
-    return 0;
+    return start.get();
+  }
+
+  @Override
+  public void deleteBefore(long offset) {
+    start.accumulateAndGet(offset, Math::max);
   }
 
   @Override

@@ -39,6 +39,7 @@ import java.util.function.IntSupplier;
 public final class ReplicatedCoordinatorLog implements CoordinatorLog {
   private static final short COMMITTED_BY_ALL = -1;
   private static final int NO_TIMEOUT_MS = Integer.MAX_VALUE;
+  private static final int DELETE_TIMEOUT_MS = 30_000;
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final long LOOK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -142,6 +143,11 @@ public final class ReplicatedCoordinatorLog implements CoordinatorLog {
       done.completeExceptionally(
           new CoordinatorException(result.error(), Objects.toString(result.reason())));
     }
+  }
+
+  @Override
+  public void deleteBefore(long offset) {
+    partition.deleteRecords(offset, DELETE_TIMEOUT_MS);
   }
 
   // ---- read

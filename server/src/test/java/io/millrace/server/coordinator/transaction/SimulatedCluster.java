@@ -123,6 +123,11 @@ final class SimulatedCluster {
     }
 
     @Override
+    public void deleteBefore(long offset) {
+      throw new AssertionError("the log of transactions is compacted");
+    }
+
+    @Override
     public long startOffset() {
       return 0;
     }
