@@ -1,0 +1,133 @@
+package io.millrace.server.coordinator.share.state;
+
+import io.millrace.server.coordinator.RecordBytes;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * Which records of a share partition are open, and how often they were delivered. It has nothing
+ * that the log can tell: no due times of headers, no priorities and no keys.
+ *
+ * <pre>
+ *   settled ... | open and settled, mixed | open, never delivered ...
+ *               start                     end
+ * </pre>
+ *
+ * <p>The leader of the partition and the shard each own a copy, and apply the same {@link Change}s.
+ */
+public final class Ledger {
+  private static final long NOT_STARTED = -1;
+
+  /** The open offsets before the end. */
+  private final OffsetSet open = new OffsetSet();
+
+  private final TreeMap<Long, Attempts> attempts = new TreeMap<>();
+  private final Map<DeadLetterSource, Long> redriven = new LinkedHashMap<>();
+  private long end = NOT_STARTED;
+
+  /** Whether a start offset has been chosen. Nothing else has a meaning before that. */
+  public boolean isStarted() {
+    return end != NOT_STARTED;
+  }
+
+  /** The first open offset. */
+  public long start() {
+    return nextOpen(0);
+  }
+
+  /** From here on, all offsets are open and have no attempts. */
+  public long end() {
+    return end;
+  }
+
+  public boolean isOpen(long offset) {
+    return offset >= end || open.contains(offset);
+  }
+
+  /** The first open offset at or after the given one. */
+  public long nextOpen(long from) {
+    return from >= end ? from : Math.min(open.next(from), end);
+  }
+
+  /** The end of the run of open offsets without attempts that begins here, at most the limit. */
+  public long endOfUntried(long from, long limit) {
+    Long tried = attempts.ceilingKey(from);
+    return from >= end
+        ? limit
+        : open.nextMissing(from, tried == null ? limit : Math.min(tried, limit));
+  }
+
+  /** The number of open offsets in a log that ends here. */
+  public long depth(long logEnd) {
+    return open.size() + Math.max(0, logEnd - end);
+  }
+
+  public Attempts attemptsOf(long offset) {
+    return attempts.getOrDefault(offset, Attempts.NONE);
+  }
+
+  /** The open records that have been delivered, in the order of their offsets. A view. */
+  public NavigableMap<Long, Attempts> attempts() {
+    return Collections.unmodifiableNavigableMap(attempts);
+  }
+
+  /** Where a redrive continues in each partition of dead letters. */
+  public Map<DeadLetterSource, Long> redriven() {
+    return Map.copyOf(redriven);
+  }
+
+  void startAt(long offset) {
+    truncate(0);
+    end = offset;
+  }
+
+  void truncate(long offset) {
+    open.remove(offset, end);
+    attempts.tailMap(offset).clear();
+    end = Math.min(end, offset);
+  }
+
+  void settle(long from, long to) {
+    open.remove(from, to);
+    open.add(end, from);
+    end = Math.max(end, to);
+    if (!attempts.isEmpty()) {
+      attempts.subMap(from, to).clear();
+    }
+  }
+
+  void open(long offset, Attempts soFar) {
+    open.add(Math.min(end, offset), offset + 1);
+    end = Math.max(end, offset + 1);
+    if (soFar.count() == 0) {
+      attempts.remove(offset);
+    } else {
+      attempts.put(offset, soFar);
+    }
+  }
+
+  void markRedriven(DeadLetterSource source, long nextOffset) {
+    redriven.put(source, nextOffset);
+  }
+
+  void write(RecordBytes out) {
+    open.write(out.putLong(end));
+    List<Change> rest = new ArrayList<>();
+    attempts.forEach((offset, soFar) -> rest.add(new Change.Open(offset, soFar)));
+    redriven.forEach((source, next) -> rest.add(new Change.Redriven(source, next)));
+    out.putCompactList(rest, (bytes, change) -> change.write(bytes));
+  }
+
+  static Ledger read(RecordBytes in) {
+    Ledger ledger = new Ledger();
+    ledger.end = in.readLong();
+    ledger.open.read(in);
+    in.readList(true, Change::read).forEach(change -> change.applyTo(ledger));
+    return ledger;
+  }
+}

@@ -1,0 +1,222 @@
+package io.millrace.server.coordinator.share.state;
+
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.server.coordinator.CoordinatorShard;
+import io.millrace.server.coordinator.CoordinatorTurn;
+import io.millrace.server.coordinator.share.state.StateRecord.Delete;
+import io.millrace.server.coordinator.share.state.StateRecord.Load;
+import io.millrace.server.coordinator.share.state.StateRecord.SnapshotPart;
+import io.millrace.server.coordinator.share.state.StateRecord.Update;
+import io.millrace.server.coordinator.share.state.StateStore.Result;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One partition of {@code __share_group_state}: the ledgers of some groups, and who may write them.
+ *
+ * <p>When the log has grown to several times the size of the state, the shard appends a snapshot of
+ * every share partition and deletes the records before them. That bounds both the size of the topic
+ * and the time to load it.
+ */
+@ConfinedTo("the shard's loop")
+public final class ShareStateShard implements CoordinatorShard<StateRecord> {
+  /** The size below which a log is not worth replacing by snapshots. */
+  public static final int MIN_LOG_BYTES = 2 << 20;
+
+  private static final Logger LOG = LoggerFactory.getLogger(ShareStateShard.class);
+  private static final int LOG_TO_STATE_RATIO = 4;
+  private static final int MAX_PART_BYTES = 256 << 10;
+  private static final int MAX_CHANGES_PER_RECORD = 20_000;
+
+  // Estimates for the size of the log.
+  private static final int RECORD_BYTES = 120;
+  private static final int CHANGE_BYTES = 18;
+
+  private final int minLogBytes;
+
+  /** Sorted, so that the partitions of a topic are neighbours. */
+  private final TreeMap<SharePartitionKey, StoredState> states =
+      new TreeMap<>(
+          Comparator.comparing(SharePartitionKey::groupId)
+              .thenComparingLong(key -> key.topicId().mostSignificantBits())
+              .thenComparingLong(key -> key.topicId().leastSignificantBits())
+              .thenComparingInt(SharePartitionKey::partition));
+
+  /** The snapshot whose last part is still to come. */
+  private @Nullable ByteBuffer unfinished;
+
+  private long lastStateEpoch;
+  private long logBytes;
+  private long snapshotBytes;
+
+  /**
+   * @param minLogBytes see {@link #MIN_LOG_BYTES}
+   */
+  public ShareStateShard(int minLogBytes) {
+    this.minLogBytes = minLogBytes;
+  }
+
+  List<Result> handle(List<StateRecord> records, CoordinatorTurn<StateRecord> turn) {
+    List<Result> results = new ArrayList<>(records.size());
+    for (StateRecord record : records) {
+      if (record instanceof Update update) {
+        results.add(Result.of(update(update, turn)));
+      } else if (record instanceof Load load) {
+        results.add(load(load, turn));
+      } else if (record instanceof Delete delete) {
+        results.add(Result.of(delete(delete, turn)));
+      } else {
+        results.add(Result.of(ErrorCode.INVALID_REQUEST));
+      }
+    }
+    if (logBytes > Math.max(minLogBytes, LOG_TO_STATE_RATIO * snapshotBytes)) {
+      logBytes = 0;
+      new TreeMap<>(states).forEach((key, state) -> appendSnapshot(key, state.encode(), turn));
+      snapshotBytes = logBytes;
+      turn.replaceLog();
+    }
+    return results;
+  }
+
+  private Result load(Load load, CoordinatorTurn<StateRecord> turn) {
+    StoredState state = states.get(load.key());
+    if (state == null) {
+      if (!load.create()) {
+        return Result.of(ErrorCode.NONE);
+      }
+      state = new StoredState(0, -1, 0, -1, firstPartitions(load), load.revision(), new Ledger());
+    }
+    if (load.leaderEpoch() < state.leaderEpoch()) {
+      return Result.of(ErrorCode.FENCED_LEADER_EPOCH);
+    }
+    // The time keeps epochs unique after the log has forgotten a deleted share partition.
+    long stateEpoch = Math.max(lastStateEpoch + 1, turn.wallMillis());
+    ByteBuffer snapshot = state.loaded(stateEpoch, load.leaderEpoch()).encode();
+    appendSnapshot(load.key(), snapshot, turn);
+    return new Result(ErrorCode.NONE, snapshot);
+  }
+
+  private int firstPartitions(Load load) {
+    SharePartitionKey key = load.key();
+    var sibling =
+        states
+            .subMap(
+                new SharePartitionKey(key.groupId(), key.topicId(), 0),
+                true,
+                new SharePartitionKey(key.groupId(), key.topicId(), Integer.MAX_VALUE),
+                true)
+            .firstEntry();
+    return sibling == null ? load.partitions() : sibling.getValue().firstPartitions();
+  }
+
+  private ErrorCode update(Update update, CoordinatorTurn<StateRecord> turn) {
+    StoredState state = states.get(update.key());
+    if (state == null
+        || state.stateEpoch() != update.stateEpoch()
+        || update.sequence() > state.sequence() + 1) {
+      return ErrorCode.FENCED_STATE_EPOCH;
+    }
+    if (update.sequence() <= state.sequence()) {
+      return ErrorCode.NONE;
+    }
+    List<Change> changes = update.changes();
+    for (int from = 0; from < changes.size(); from += MAX_CHANGES_PER_RECORD) {
+      int to = Math.min(changes.size(), from + MAX_CHANGES_PER_RECORD);
+      // If only the first records survive, the update must not look like a duplicate.
+      long sequence = to == changes.size() ? update.sequence() : state.sequence();
+      turn.append(
+          new Update(update.key(), update.stateEpoch(), sequence, changes.subList(from, to)));
+    }
+    return ErrorCode.NONE;
+  }
+
+  private ErrorCode delete(Delete delete, CoordinatorTurn<StateRecord> turn) {
+    StoredState state = states.get(delete.key());
+    if (state == null) {
+      return ErrorCode.NONE;
+    }
+    if (state.stateEpoch() != delete.stateEpoch()) {
+      return ErrorCode.FENCED_STATE_EPOCH;
+    }
+    turn.append(delete);
+    return ErrorCode.NONE;
+  }
+
+  private static void appendSnapshot(
+      SharePartitionKey key, ByteBuffer snapshot, CoordinatorTurn<StateRecord> turn) {
+    int total = snapshot.remaining();
+    for (int at = 0; at < total; at += MAX_PART_BYTES) {
+      turn.append(
+          new SnapshotPart(
+              key, at, total, snapshot.slice(at, Math.min(MAX_PART_BYTES, total - at))));
+    }
+  }
+
+  /**
+   * Deletes the state of deleted topics, but not of those that are too new for this broker's image.
+   */
+  public void forgetDeletedTopics(CoordinatorTurn<StateRecord> turn) {
+    MetadataImage image = turn.image();
+    new TreeMap<>(states)
+        .forEach(
+            (key, state) -> {
+              if (state.revision() <= image.revision()
+                  && image.topics().topic(key.topicId()) == null) {
+                LOG.info("deleting the state of a deleted topic sharePartition={}", key);
+                turn.append(new Delete(key, state.stateEpoch()));
+              }
+            });
+  }
+
+  // The log may begin with updates and parts whose snapshot was deleted. A newer one follows them.
+  @Override
+  public void replay(StateRecord record) {
+    logBytes += RECORD_BYTES + record.key().groupId().length();
+    if (record instanceof Update update) {
+      logBytes += (long) CHANGE_BYTES * update.changes().size();
+      StoredState state = states.get(update.key());
+      if (state != null) {
+        update.changes().forEach(change -> change.applyTo(state.ledger()));
+        states.put(update.key(), state.updated(update.sequence()));
+      }
+    } else if (record instanceof SnapshotPart part) {
+      logBytes += part.bytes().remaining();
+      replayPart(part);
+    } else if (record instanceof Delete) {
+      states.remove(record.key());
+    }
+  }
+
+  private void replayPart(SnapshotPart part) {
+    if (part.position() == 0) {
+      unfinished = ByteBuffer.allocate(part.totalBytes());
+    }
+    if (unfinished != null && !unfinished.put(part.bytes().duplicate()).hasRemaining()) {
+      StoredState state = StoredState.decode(unfinished.flip());
+      unfinished = null;
+      states.put(part.key(), state);
+      lastStateEpoch = Math.max(lastStateEpoch, state.stateEpoch());
+    }
+  }
+
+  @Override
+  public void onLoaded(CoordinatorTurn<StateRecord> turn) {
+    forgetDeletedTopics(turn);
+  }
+
+  @Override
+  public String summary() {
+    return "sharePartitions=" + states.size();
+  }
+
+  @Override
+  public void onTimer(Object key, CoordinatorTurn<StateRecord> turn) {}
+}
