@@ -1,0 +1,15 @@
+package io.millrace.server.coordinator.share.partition;
+
+/** A member's verdict on the offsets from {@code from} up to, but not including, {@code to}. */
+public record Acknowledgement(long from, long to, Type type) {
+  /** In the order of their numbers on the wire. */
+  public enum Type {
+    /** The member found no record at the offset. */
+    GAP,
+    ACCEPT,
+    RELEASE,
+    REJECT,
+    /** Starts the lock again (KIP-1222). */
+    RENEW
+  }
+}

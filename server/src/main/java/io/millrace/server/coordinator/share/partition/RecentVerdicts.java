@@ -1,0 +1,33 @@
+package io.millrace.server.coordinator.share.partition;
+
+import io.millrace.server.coordinator.share.state.OffsetSet;
+import java.util.ArrayDeque;
+
+/**
+ * The newest acknowledgements, so that one that is repeated after a lost response succeeds again.
+ */
+final class RecentVerdicts {
+  private static final int MAX_RANGES = 2_048;
+
+  private record Verdict(String member, long from, long to, Acknowledgement.Type type) {}
+
+  private final ArrayDeque<Verdict> newestFirst = new ArrayDeque<>();
+
+  void add(String member, long from, long to, Acknowledgement.Type type) {
+    if (newestFirst.size() == MAX_RANGES) {
+      newestFirst.removeLast();
+    }
+    newestFirst.addFirst(new Verdict(member, from, to, type));
+  }
+
+  /** Whether the member has given this verdict on all of the offsets. */
+  boolean contains(String member, Acknowledgement repeated) {
+    OffsetSet covered = new OffsetSet();
+    for (Verdict verdict : newestFirst) {
+      if (verdict.type == repeated.type() && verdict.member.equals(member)) {
+        covered.add(Math.max(verdict.from, repeated.from()), Math.min(verdict.to, repeated.to()));
+      }
+    }
+    return covered.size() == repeated.to() - repeated.from();
+  }
+}

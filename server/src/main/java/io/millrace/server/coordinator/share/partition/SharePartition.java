@@ -1,0 +1,524 @@
+package io.millrace.server.coordinator.share.partition;
+
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.server.coordinator.share.partition.Locks.Lock;
+import io.millrace.server.coordinator.share.partition.Reservation.Run;
+import io.millrace.server.coordinator.share.partition.SharePartitionStatus.Holding;
+import io.millrace.server.coordinator.share.state.Attempts;
+import io.millrace.server.coordinator.share.state.Attempts.Fate;
+import io.millrace.server.coordinator.share.state.Change;
+import io.millrace.server.coordinator.share.state.Journal;
+import io.millrace.server.coordinator.share.state.Ledger;
+import io.millrace.server.coordinator.share.state.OffsetRange;
+import io.millrace.server.coordinator.share.state.OffsetSet;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One partition as a queue for one group (KIP-932): a deterministic state machine. Time and the
+ * bounds of the log come in through {@link #advanceTo}; what must be stored goes to the journal.
+ *
+ * <pre>
+ *   backlog --reserve--> reserved --hand out--> locked --accept--------------------> settled
+ *      ^                    |                    |  '--reject, limit--> archiving ------^
+ *      '--------------------'--------------------' release, expiry
+ * </pre>
+ *
+ * <p>A record whose lock has ended stays taken until that is committed. Only then is it delivered
+ * again, its dead letter written, or the next record of its key delivered.
+ */
+@ConfinedTo("the group's loop")
+public final class SharePartition {
+  private final Journal journal;
+  private final Ledger ledger;
+  private final ShareMetric.Values metrics;
+  private final Locks locks = new Locks();
+  private final RecentVerdicts verdicts = new RecentVerdicts();
+
+  /** Reserved, locked, or waiting for a commit. The lock limit counts these. */
+  private final OffsetSet taken = new OffsetSet();
+
+  /** The records whose dead letters may be written. */
+  private final OffsetSet archiving = new OffsetSet();
+
+  private DeliveryRules rules;
+  private Backlog backlog;
+  private long nowMillis;
+  private long wallMillis;
+  private long logStart;
+  private long logEnd;
+
+  /** No offset from here on has been handed out. */
+  private long acquiredEnd;
+
+  /** Continues from a started ledger, without any locks. */
+  public SharePartition(Journal journal, DeliveryRules rules, ShareMetric.Values metrics) {
+    this.journal = journal;
+    this.ledger = journal.ledger();
+    this.rules = rules;
+    this.metrics = metrics;
+    this.backlog = new Backlog(ledger, taken);
+    this.acquiredEnd = ledger.end();
+    new LinkedHashMap<>(ledger.attempts())
+        .forEach(
+            (offset, attempts) -> {
+              if (attempts.isArchiving()) {
+                archiving.add(offset);
+              } else if (rules.isLast(attempts.count())) {
+                // Its last attempt ended with the previous leader.
+                archive(offset, attempts.count(), Fate.EXHAUSTED);
+              }
+            });
+  }
+
+  public DeliveryRules rules() {
+    return rules;
+  }
+
+  /** Takes new rules. Locks stay as they are. A scan that is in progress must be dropped. */
+  public void reconfigure(DeliveryRules newRules) {
+    if (!newRules.scansLike(rules)) {
+      backlog = new Backlog(ledger, taken);
+    }
+    rules = newRules;
+  }
+
+  /**
+   * Catches up with the time and the log.
+   *
+   * @param monotonicMillis the time for locks
+   * @param unixMillis the time for delays
+   * @param readable the offsets that the group may read
+   */
+  public void advanceTo(long monotonicMillis, long unixMillis, OffsetRange readable) {
+    nowMillis = monotonicMillis;
+    wallMillis = unixMillis;
+    logEnd = readable.to();
+    if (readable.from() > logStart) {
+      logStart = readable.from();
+      long before = ledger.depth(logStart);
+      skip(new OffsetRange(0, logStart));
+      metrics.add(ShareMetric.RECORDS_LOST_TO_RETENTION, before - ledger.depth(logStart));
+    }
+    backlog.advanceTo(wallMillis);
+    for (Lock lock : locks.removeExpired(nowMillis)) {
+      metrics.add(ShareMetric.LOCKS_EXPIRED, lock.size());
+      fail(lock);
+    }
+    while (!rules.needsScan() && nextToScan() != OffsetSet.NONE) {
+      backlog.addUnread(Math.min(logEnd, backlog.nextToScan() + rules.lookAhead()));
+    }
+  }
+
+  /** The time until a lock may expire or a record becomes due, but at most the given one. */
+  public long millisUntilNextEvent(long mostMillis) {
+    long expiry = Math.min(locks.nextExpiryMillis(), nowMillis + mostMillis) - nowMillis;
+    return Math.max(0, Math.min(expiry, backlog.firstDueMillis() - wallMillis));
+  }
+
+  // ---- the log
+
+  /** The end of what the group may read. */
+  public long logEnd() {
+    return logEnd;
+  }
+
+  /** Where the log should be scanned next; {@link OffsetSet#NONE} if there is no need. */
+  public long nextToScan() {
+    long next = backlog.nextToScan();
+    // Retries lie before the ledger's end, and must be found however many records are ready.
+    boolean wanted = next < logEnd && (next < ledger.end() || backlog.ready() < rules.lookAhead());
+    return wanted ? next : OffsetSet.NONE;
+  }
+
+  /** Takes a scan that began at {@link #nextToScan}. */
+  public void onScanned(Scan scan) {
+    scan.absent().forEach(this::skip);
+    backlog.add(scan);
+  }
+
+  /** Settles offsets that have no record for the group. Dead letters that are owed stay owed. */
+  public void skip(OffsetRange absent) {
+    if (ledger.nextOpen(absent.from()) >= absent.to()) {
+      return;
+    }
+    long from = absent.from();
+    for (var tried : new LinkedHashMap<>(ledger.attempts().subMap(from, absent.to())).entrySet()) {
+      if (tried.getValue().isArchiving()) {
+        journal.record(new Change.Settle(from, tried.getKey()));
+        from = tried.getKey() + 1;
+      }
+    }
+    journal.record(new Change.Settle(from, absent.to()));
+    // A record that is taken keeps its key until it comes back.
+    for (long at = absent.from(); at < absent.to(); ) {
+      long to = Math.min(absent.to(), taken.next(at));
+      backlog.remove(at, to);
+      at = taken.nextMissing(to, absent.to());
+    }
+  }
+
+  // ---- acquire
+
+  /** Whether a member without locks might get a record. */
+  public boolean hasAvailable() {
+    return taken.size() < rules.group().maxRecordLocks() && backlog.ready() > 0;
+  }
+
+  /**
+   * Sets records aside for a fetch. {@link #handOut} must follow.
+   *
+   * <p>A member never holds more locks than remain free, so that a slow one cannot starve others,
+   * not even those that come later.
+   *
+   * @param rivals the other fetches that wait for this partition; all get equal parts
+   * @param alone whether the response has no other records
+   * @return null if there is nothing for this member
+   */
+  public @Nullable Reservation reserve(String member, int maxRecords, int rivals, boolean alone) {
+    long free = rules.group().maxRecordLocks() - taken.size();
+    long share =
+        Math.min(
+            (free - locks.recordsOf(member) + 1) / 2, (backlog.ready() + rivals) / (rivals + 1));
+    Reservation reserved =
+        share <= 0 ? null : backlog.take((int) Math.min(maxRecords, share), rules, alone);
+    if (reserved != null && reserved.lastAttempt()) {
+      // Otherwise a record that brings down its broker would be delivered for ever.
+      Run only = reserved.runs().get(0);
+      journal.record(
+          new Change.Open(only.from(), new Attempts(only.deliveryCount(), 0, Fate.DELIVER)));
+    }
+    return reserved;
+  }
+
+  /**
+   * Locks the reserved records that are in the response. The others go back without an attempt.
+   *
+   * @param sent a part of the reservation, in order
+   * @return what the member has acquired, in order
+   */
+  public List<Run> handOut(Reservation reserved, String member, List<OffsetRange> sent) {
+    OffsetSet inResponse = new OffsetSet();
+    sent.forEach(range -> inResponse.add(range.from(), range.to()));
+    List<Run> acquired = new ArrayList<>();
+    for (Run run : reserved.runs()) {
+      Lock whole =
+          new Lock(
+              run.from(), run.to(), member, run.deliveryCount(), reserved.priority(), lockExpiry());
+      for (long at = run.from(); at < run.to(); ) {
+        long from = Math.min(inResponse.next(at), run.to());
+        giveBack(whole.part(at, from));
+        at = inResponse.nextMissing(from, run.to());
+        if (from < at) {
+          locks.add(whole.part(from, at));
+          new Run(from, at, run.deliveryCount()).appendTo(acquired);
+          acquiredEnd = Math.max(acquiredEnd, at);
+        }
+      }
+    }
+    metrics.add(ShareMetric.RECORDS_ACQUIRED, inResponse.size());
+    return acquired;
+  }
+
+  private long lockExpiry() {
+    return nowMillis + rules.group().lockDurationMs();
+  }
+
+  /** Whether a member has any lock here. */
+  public boolean isHolder(String member) {
+    return locks.recordsOf(member) > 0;
+  }
+
+  // ---- acknowledge
+
+  /**
+   * Applies a member's verdicts on the records that it holds. Tell the result only when the journal
+   * is committed.
+   *
+   * @return {@code INVALID_RECORD_STATE} if it does not hold some of the records, unless it repeats
+   *     its verdict on them; {@code INVALID_REQUEST}, with nothing applied, if a range reaches from
+   *     its records to some that were never handed out
+   */
+  public ErrorCode acknowledge(String member, List<Acknowledgement> acknowledgements) {
+    for (Acknowledgement one : acknowledgements) {
+      Lock first = one.to() > acquiredEnd ? locks.at(one.from()) : null;
+      if (first != null && first.member().equals(member)) {
+        return ErrorCode.INVALID_REQUEST;
+      }
+    }
+    boolean valid = true;
+    for (Acknowledgement one : acknowledgements) {
+      if (one.type() == Acknowledgement.Type.RENEW && !rules.group().renewEnabled()) {
+        valid = false;
+        continue;
+      }
+      long held = 0;
+      for (Lock lock : locks.remove(member, one.from(), one.to())) {
+        held += lock.size();
+        apply(one.type(), lock);
+      }
+      valid = valid && (held == one.to() - one.from() || verdicts.contains(member, one));
+    }
+    return valid ? ErrorCode.NONE : ErrorCode.INVALID_RECORD_STATE;
+  }
+
+  private void apply(Acknowledgement.Type type, Lock lock) {
+    switch (type) {
+      case GAP -> settle(lock.from(), lock.to());
+      case ACCEPT -> {
+        metrics.add(ShareMetric.RECORDS_ACCEPTED, lock.size());
+        settle(lock.from(), lock.to());
+      }
+      case RELEASE -> {
+        metrics.add(ShareMetric.RECORDS_RELEASED, lock.size());
+        fail(lock);
+      }
+      case REJECT -> {
+        metrics.add(ShareMetric.RECORDS_REJECTED, lock.size());
+        for (long offset = lock.from(); offset < lock.to(); offset++) {
+          archive(offset, lock.deliveryCount(), Fate.REJECTED);
+        }
+      }
+      case RENEW -> {
+        metrics.add(ShareMetric.LOCKS_RENEWED, lock.size());
+        locks.add(lock.until(lockExpiry()));
+      }
+    }
+    if (type != Acknowledgement.Type.RENEW) {
+      verdicts.add(lock.member(), lock.from(), lock.to(), type);
+    }
+  }
+
+  /**
+   * Ends all locks of a member.
+   *
+   * @param clean whether it closed its session. Otherwise the attempt counts, because one of the
+   *     records may have killed it.
+   */
+  public void release(String member, boolean clean) {
+    locks.remove(member, 0, Long.MAX_VALUE).forEach(clean ? this::giveBack : this::fail);
+  }
+
+  private void fail(Lock lock) {
+    int count = lock.deliveryCount();
+    Attempts attempts = new Attempts(count, rules.retryAtMillis(count, wallMillis), Fate.DELIVER);
+    for (long offset = lock.from(); offset < lock.to(); offset++) {
+      if (rules.isLast(count)) {
+        archive(offset, count, Fate.EXHAUSTED);
+      } else {
+        retry(offset, lock.priority(), attempts);
+      }
+    }
+  }
+
+  private void giveBack(Lock lock) {
+    for (long offset = lock.from(); offset < lock.to(); offset++) {
+      retry(offset, lock.priority(), new Attempts(lock.deliveryCount() - 1, 0, Fate.DELIVER));
+    }
+  }
+
+  private void retry(long offset, int priority, Attempts attempts) {
+    if (ledger.isOpen(offset) && ledger.attemptsOf(offset).count() != attempts.count()) {
+      journal.record(new Change.Open(offset, attempts));
+      journal.afterCommit(() -> putBack(offset, priority));
+    } else {
+      putBack(offset, priority);
+    }
+  }
+
+  private void putBack(long offset, int priority) {
+    taken.remove(offset);
+    if (ledger.isOpen(offset)) {
+      backlog.putBack(offset, priority);
+    } else {
+      backlog.remove(offset, offset + 1);
+    }
+  }
+
+  private void settle(long from, long to) {
+    journal.record(new Change.Settle(from, to));
+    journal.afterCommit(() -> forget(from, to));
+  }
+
+  private void forget(long from, long to) {
+    taken.remove(from, to);
+    backlog.remove(from, to);
+  }
+
+  // ---- dead letters
+
+  private void archive(long offset, int deliveryCount, Fate fate) {
+    if (fate == Fate.EXHAUSTED) {
+      metrics.add(ShareMetric.RECORDS_EXHAUSTED, 1);
+    }
+    taken.add(offset);
+    if (rules.group().deadLetterTopic().isEmpty()) {
+      settle(offset, offset + 1);
+      return;
+    }
+    journal.record(new Change.Open(offset, new Attempts(deliveryCount, 0, fate)));
+    journal.afterCommit(
+        () -> {
+          forget(offset, offset + 1);
+          archiving.add(offset);
+        });
+  }
+
+  /**
+   * Records whose dead letters are owed, from an offset on, or from the start if there are none.
+   */
+  public NavigableMap<Long, Attempts> owedDeadLetters(long from, int most) {
+    NavigableMap<Long, Attempts> owed = new TreeMap<>();
+    long offset = archiving.next(from) == OffsetSet.NONE ? archiving.first() : archiving.next(from);
+    for (; offset != OffsetSet.NONE && owed.size() < most; offset = archiving.next(offset + 1)) {
+      owed.put(offset, ledger.attemptsOf(offset));
+    }
+    return owed;
+  }
+
+  /** The dead letter for an entry of {@link #owedDeadLetters} is committed. */
+  @SuppressWarnings("ReferenceEquality") // after a redrive, an equal failure needs its own letter
+  public void onDeadLetterWritten(long offset, Attempts attempts) {
+    if (ledger.attemptsOf(offset) == attempts && archiving.remove(offset)) {
+      journal.record(new Change.Settle(offset, offset + 1));
+    }
+  }
+
+  /** Reopens records with no attempts. With key order, each goes to the end of its line. */
+  public Redrive.Outcome redrive(Redrive redrive) {
+    long next = ledger.redriven().getOrDefault(redrive.source(), 0L);
+    List<Redrive.Letter> gone = new ArrayList<>();
+    int reopened = 0;
+    for (Redrive.Letter letter : redrive.letters()) {
+      long offset = letter.originalOffset();
+      if (letter.offset() < next) {
+        continue;
+      }
+      next = letter.offset() + 1;
+      if (offset < logStart || offset >= Math.max(logEnd, ledger.end())) {
+        gone.add(letter);
+      } else if (!taken.contains(offset) && (archiving.remove(offset) || !ledger.isOpen(offset))) {
+        journal.record(new Change.Open(offset, Attempts.NONE));
+        if (backlog.isScanned(offset)) {
+          backlog.scanAgain(offset);
+        }
+        reopened++;
+      }
+    }
+    journal.record(new Change.Redriven(redrive.source(), next));
+    return new Redrive.Outcome(reopened, gone);
+  }
+
+  // ---- describe
+
+  /** The memory for delayed records and key order. */
+  public long backlogBytes() {
+    return backlog.sizeInBytes();
+  }
+
+  /** Why no new records are delivered; empty if they are. */
+  public String problem() {
+    return backlog.hasTooManyFailures()
+        ? "new records wait until fewer than "
+            + Backlog.MAX_FAILED_RECORDS
+            + " wait for a retry or a dead letter"
+        : "";
+  }
+
+  /** This partition's part of the metrics that describe the present. */
+  public Map<ShareMetric, Long> gauges() {
+    return Map.of(
+        ShareMetric.RECORDS_OPEN,
+        ledger.depth(logEnd),
+        ShareMetric.RECORDS_IN_FLIGHT,
+        (long) locks.records(),
+        ShareMetric.RECORDS_DELAYED,
+        backlog.delayed(),
+        ShareMetric.RECORDS_BLOCKED,
+        backlog.blocked(),
+        ShareMetric.RECORDS_ARCHIVING,
+        archiving.size());
+  }
+
+  public SharePartitionStatus status() {
+    Map<Integer, Long> attempts = new TreeMap<>();
+    ledger
+        .attempts()
+        .forEach(
+            (offset, soFar) -> {
+              if (locks.at(offset) == null) {
+                attempts.merge(soFar.count(), 1L, Long::sum);
+              }
+            });
+    List<Holding> holdings = new ArrayList<>();
+    for (Lock lock : locks.all()) {
+      attempts.merge(lock.deliveryCount(), (long) lock.size(), Long::sum);
+      holdings.add(
+          new Holding(
+              lock.member(),
+              lock.from(),
+              lock.to() - 1,
+              lock.deliveryCount(),
+              lock.expiryMillis() - nowMillis));
+    }
+    return new SharePartitionStatus(
+        ledger.start(),
+        logEnd,
+        ledger.depth(logEnd),
+        locks.records(),
+        backlog.delayed(),
+        backlog.blocked(),
+        archiving.size(),
+        attempts,
+        holdings,
+        ledger.redriven());
+  }
+
+  /** The first open offsets in the log at or after the given one. */
+  public List<OffsetRange> openOffsets(long from, int most) {
+    List<OffsetRange> open = new ArrayList<>();
+    long offset = ledger.nextOpen(Math.max(from, logStart));
+    for (int i = 0; i < most && offset < logEnd; i++, offset = ledger.nextOpen(offset + 1)) {
+      OffsetRange.append(open, offset, offset + 1);
+    }
+    return open;
+  }
+
+  /** The states of the {@link #openOffsets}. */
+  public List<OpenRecord> peek(long from, int most) {
+    List<OffsetRange> open = openOffsets(from, most);
+    if (open.isEmpty()) {
+      return List.of();
+    }
+    Map<Long, Long> due = backlog.dueTimes(open.get(0).from(), open.get(open.size() - 1).to());
+    return open.stream()
+        .flatMapToLong(range -> LongStream.range(range.from(), range.to()))
+        .mapToObj(offset -> describe(offset, due.getOrDefault(offset, 0L)))
+        .toList();
+  }
+
+  private OpenRecord describe(long offset, long dueMillis) {
+    Lock lock = locks.at(offset);
+    if (lock != null) {
+      return new OpenRecord(
+          offset, OpenRecord.State.ACQUIRED, lock.deliveryCount(), 0, lock.member());
+    }
+    Attempts attempts = ledger.attemptsOf(offset);
+    OpenRecord.State state = OpenRecord.State.AVAILABLE;
+    if (attempts.isArchiving()) {
+      state = OpenRecord.State.ARCHIVING;
+    } else if (backlog.isBlocked(offset)) {
+      state = OpenRecord.State.BLOCKED;
+    } else if (dueMillis > 0) {
+      state = OpenRecord.State.DELAYED;
+    }
+    return new OpenRecord(offset, state, attempts.count(), dueMillis, "");
+  }
+}
