@@ -224,7 +224,8 @@ public final class TopicConfigs {
           WEEK_MS,
           0,
           Long.MAX_VALUE,
-          "How far in the future the header deliver-at of a record may lie.");
+          "How far in the future the header deliver-at of a record may lie. With"
+              + " share.headers.enable, records are kept this much longer than retention.ms.");
 
   private static final List<TopicConfigKey> ALL = declare();
 

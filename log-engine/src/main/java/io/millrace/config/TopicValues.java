@@ -68,7 +68,7 @@ public record TopicValues(Map<String, String> own, Map<String, String> nodeDefau
             ? get(TopicConfigs.INTERNAL_SEGMENT_BYTES)
             : get(TopicConfigs.SEGMENT_BYTES),
         get(TopicConfigs.SEGMENT_MS),
-        get(TopicConfigs.RETENTION_MS),
+        retentionMs(),
         get(TopicConfigs.RETENTION_BYTES),
         policies.contains("delete"),
         get(TopicConfigs.MAX_MESSAGE_BYTES),
@@ -84,5 +84,13 @@ public record TopicValues(Map<String, String> own, Map<String, String> nodeDefau
             get(TopicConfigs.DELETE_RETENTION_MS),
             get(TopicConfigs.MIN_COMPACTION_LAG_MS),
             get(TopicConfigs.MAX_COMPACTION_LAG_MS)));
+  }
+
+  /** Longer by the maximum delay, so that a delayed record has its full time after it is due. */
+  private long retentionMs() {
+    long retention = get(TopicConfigs.RETENTION_MS);
+    return retention < 0 || !get(TopicConfigs.SHARE_HEADERS)
+        ? retention
+        : retention + Math.min(get(TopicConfigs.SHARE_DELAY_MAX_MS), Long.MAX_VALUE - retention);
   }
 }

@@ -31,6 +31,9 @@ public final class TopicSettings implements PartitionConfigSource {
    * @param timestampBeforeMaxMs how far a record's timestamp may be behind the broker's clock
    * @param timestampAfterMaxMs how far it may be ahead
    * @param recompression how the broker compresses records; null when it stores them as sent
+   * @param shareHeaders whether queues obey the headers of records
+   * @param shareDelayMaxMs how long such a header may delay a record
+   * @param takesDeadLetters whether share groups may write their dead letters here
    */
   public record Settings(
       LogConfig log,
@@ -39,7 +42,10 @@ public final class TopicSettings implements PartitionConfigSource {
       boolean minInSyncIsSet,
       long timestampBeforeMaxMs,
       long timestampAfterMaxMs,
-      @Nullable Recompression recompression) {}
+      @Nullable Recompression recompression,
+      boolean shareHeaders,
+      long shareDelayMaxMs,
+      boolean takesDeadLetters) {}
 
   private record Cached(
       MetadataImage image,
@@ -140,7 +146,10 @@ public final class TopicSettings implements PartitionConfigSource {
         values.isSet(TopicConfigs.MIN_IN_SYNC),
         values.get(TopicConfigs.TIMESTAMP_BEFORE_MAX),
         values.get(TopicConfigs.TIMESTAMP_AFTER_MAX),
-        values.recompression());
+        values.recompression(),
+        values.get(TopicConfigs.SHARE_HEADERS),
+        values.get(TopicConfigs.SHARE_DELAY_MAX_MS),
+        values.get(TopicConfigs.DEAD_LETTERS_ENABLED));
   }
 
   /**

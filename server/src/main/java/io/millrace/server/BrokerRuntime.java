@@ -64,6 +64,7 @@ final class BrokerRuntime {
   private final PartitionRegistry registry;
   private final GroupService groups;
   private final TransactionService transactions;
+  private final ShareService shares;
   private final HangingTransactions hanging;
   private final StorageKeeper storage;
   private final SizeReporter sizes;
@@ -129,7 +130,10 @@ final class BrokerRuntime {
             coordinatorLoops,
             clock,
             () -> settings.logConfig(TransactionCoordinator.TOPIC).maxMessageBytes());
-    registry.onLeadership(LeadershipListener.all(groups.roles(), transactions.roles()));
+    this.shares =
+        new ShareService(config, metadata, registry, settings, brokers, coordinatorLoops, clock);
+    registry.onLeadership(
+        LeadershipListener.all(groups.roles(), transactions.roles(), shares.roles()));
     this.hanging =
         new HangingTransactions(
             registry::partitions,
@@ -151,6 +155,7 @@ final class BrokerRuntime {
             logs,
             settings,
             groups.coordinator(),
+            shares,
             producerIds,
             transactions.coordinator(),
             new TransactionQuestions(brokers),
@@ -274,6 +279,7 @@ final class BrokerRuntime {
   void follow() {
     metadata.addListener(registry);
     metadata.addListener(groups);
+    metadata.addListener(shares);
     groups.start();
     storage.start();
     hanging.start();
@@ -331,6 +337,7 @@ final class BrokerRuntime {
                 .orElse(0));
     metrics.gauge("transactions-without-coordinator-aborted", hanging::aborted);
     transactions.publishMetrics(metrics);
+    shares.publishMetrics(metrics);
     GroupCensus.publish(groups, clock, metrics);
   }
 
@@ -367,8 +374,10 @@ final class BrokerRuntime {
     sizes.stop();
     metadata.removeListener(registry);
     metadata.removeListener(groups);
+    metadata.removeListener(shares);
     groups.stop();
     transactions.stop();
+    shares.stop();
     return registry.close();
   }
 

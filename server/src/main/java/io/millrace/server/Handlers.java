@@ -22,6 +22,7 @@ import io.millrace.server.handler.cluster.ClusterRoutes;
 import io.millrace.server.handler.group.GroupRoutes;
 import io.millrace.server.handler.quota.QuotaRoutes;
 import io.millrace.server.handler.record.RecordRoutes;
+import io.millrace.server.handler.record.ShareRecordRoutes;
 import io.millrace.server.handler.topic.StreamsTopicCreator;
 import io.millrace.server.handler.topic.TopicRoutes;
 import io.millrace.server.handler.transaction.TransactionRoutes;
@@ -51,6 +52,7 @@ final class Handlers {
       LogManager logs,
       TopicSettings settings,
       GroupCoordinator groups,
+      ShareService shares,
       ProducerIds producerIds,
       TransactionCoordinator transactions,
       TransactionGuard guard,
@@ -70,6 +72,7 @@ final class Handlers {
             clock,
             random,
             new CoordinatorLinks(guard, groups::endTransaction)));
+    routes.addAll(ShareRecordRoutes.of(shares.partitions(), shares.coordinator(), metadata::image));
     routes.addAll(TopicRoutes.of(config, metadata, controller, registry::settled, clock));
     routes.addAll(
         GroupRoutes.of(

@@ -46,6 +46,8 @@ import io.millrace.protocol.message.ProduceRequest.PartitionProduceData;
 import io.millrace.protocol.message.ProduceRequest.TopicProduceData;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
+import io.millrace.protocol.message.ShareAcknowledgeRequest;
+import io.millrace.protocol.message.ShareFetchRequest;
 import io.millrace.protocol.message.StreamsGroupDescribeRequest;
 import io.millrace.protocol.message.StreamsGroupHeartbeatRequest;
 import io.millrace.protocol.message.StreamsGroupTopologyDescriptionUpdateRequest;
@@ -53,6 +55,7 @@ import io.millrace.protocol.message.SyncGroupRequest;
 import io.millrace.protocol.message.TxnOffsetCommitRequest;
 import io.millrace.protocol.message.TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition;
 import io.millrace.protocol.message.TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic;
+import io.millrace.protocol.message.WriteShareGroupStateRequest;
 import io.millrace.protocol.message.WriteTxnMarkersRequest;
 import io.millrace.protocol.message.WriteTxnMarkersRequest.WritableTxnMarker;
 import io.millrace.protocol.message.WriteTxnMarkersRequest.WritableTxnMarkerTopic;
@@ -61,6 +64,10 @@ import io.millrace.protocol.network.ConnectionConfig;
 import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.coordinator.StoredRecord;
+import io.millrace.server.coordinator.share.state.SharePartitionKey;
+import io.millrace.server.coordinator.share.state.StateRecord;
+import io.millrace.server.coordinator.share.state.StateRecordCodec;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -155,6 +162,8 @@ class AuthorityTest {
     toPartition.put(ApiKey.LIST_OFFSETS, listOffsetsOfUnknownKind());
     toPartition.put(ApiKey.OFFSET_FOR_LEADER_EPOCH, endOfUnknownEpoch());
     toPartition.put(ApiKey.DELETE_RECORDS, deletionBeyondTheEnd());
+    toPartition.put(ApiKey.SHARE_FETCH, shareFetch(topicId));
+    toPartition.put(ApiKey.SHARE_ACKNOWLEDGE, malformedAcknowledgement(topicId));
     toPartition.put(ApiKey.WRITE_TXN_MARKERS, markerOfUnknownProducer());
     Map<ApiKey, RequestMessage> toCoordinator = ofUnknownMember();
 
@@ -195,6 +204,42 @@ class AuthorityTest {
     return FetchRequest.builder()
         .topics(
             List.of(FetchTopic.builder().topicId(topicId).partitions(List.of(partition)).build()))
+        .build();
+  }
+
+  private static ShareFetchRequest shareFetch(Uuid topicId) {
+    var partition = ShareFetchRequest.FetchPartition.builder().build();
+    return ShareFetchRequest.builder()
+        .groupId(GROUP)
+        .memberId("nobody")
+        .maxRecords(1)
+        .topics(List.of(new ShareFetchRequest.FetchTopic(topicId, List.of(partition))))
+        .build();
+  }
+
+  /** In the session that the fetch has opened. */
+  private static ShareAcknowledgeRequest malformedAcknowledgement(Uuid topicId) {
+    var batch = new ShareAcknowledgeRequest.AcknowledgementBatch(9, 3, List.of((byte) 7));
+    var partition = new ShareAcknowledgeRequest.AcknowledgePartition(0, List.of(batch));
+    return new ShareAcknowledgeRequest(
+        GROUP,
+        "nobody",
+        1,
+        false,
+        List.of(new ShareAcknowledgeRequest.AcknowledgeTopic(topicId, List.of(partition))));
+  }
+
+  private static WriteShareGroupStateRequest updateOfUnknownState() {
+    StoredRecord update =
+        new StateRecordCodec()
+            .encode(
+                new StateRecord.Update(
+                    new SharePartitionKey(GROUP, new Uuid(4, 4), 0), 7, 7, List.of()));
+    var entry =
+        new WriteShareGroupStateRequest.StateEntry(
+            update.key(), Objects.requireNonNull(update.value()));
+    return WriteShareGroupStateRequest.builder()
+        .calls(List.of(new WriteShareGroupStateRequest.StateCall(List.of(entry))))
         .build();
   }
 
@@ -333,6 +378,7 @@ class AuthorityTest {
             .build());
     requests.put(
         ApiKey.ADD_OFFSETS_TO_TXN, new AddOffsetsToTxnRequest(TRANSACTION, 7, (short) 0, GROUP));
+    requests.put(ApiKey.WRITE_SHARE_GROUP_STATE, updateOfUnknownState());
     requests.put(ApiKey.END_TXN, new EndTxnRequest(TRANSACTION, 7, (short) 0, true));
     requests.put(
         ApiKey.DESCRIBE_TRANSACTIONS, new DescribeTransactionsRequest(List.of(TRANSACTION)));

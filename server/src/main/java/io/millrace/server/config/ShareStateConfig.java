@@ -1,23 +1,15 @@
 package io.millrace.server.config;
 
 import io.millrace.config.ConfigKey;
+import io.millrace.server.coordinator.share.state.ShareCoordinator;
 import java.util.List;
 
 /**
  * The internal topic that keeps the state of share partitions.
  *
  * @param loadChunkBytes how much of a partition is read at a time when its state is loaded
- * @param updatesPerSnapshot updates of a share partition after which its whole state is written
- * @param idleSnapshotIntervalMs time after which the state of an idle share partition is written
- *     again
- * @param pruneIntervalMs time between two deletions of records that snapshots have replaced
  */
-public record ShareStateConfig(
-    InternalTopicConfig topic,
-    int loadChunkBytes,
-    int updatesPerSnapshot,
-    int idleSnapshotIntervalMs,
-    int pruneIntervalMs) {
+public record ShareStateConfig(InternalTopicConfig topic, int loadChunkBytes) {
   private static final ConfigKey<Integer> TOPIC_PARTITIONS =
       positive(
               "state.topic.num.partitions",
@@ -49,23 +41,6 @@ public record ShareStateConfig(
               5 << 20,
               "Bytes that are read at a time when the state of queues is loaded.")
           .usable(1024, 256 << 20);
-  private static final ConfigKey<Integer> UPDATES_PER_SNAPSHOT =
-      ConfigKey.integer(
-          "share.coordinator.snapshot.update.records.per.snapshot",
-          500,
-          0,
-          Integer.MAX_VALUE,
-          "Updates of a share partition after which its whole state is written.");
-  private static final ConfigKey<Integer> IDLE_SNAPSHOT_INTERVAL =
-      positive(
-          "cold.partition.snapshot.interval.ms",
-          300_000,
-          "Time after which the state of an idle share partition is written again.");
-  private static final ConfigKey<Integer> PRUNE_INTERVAL =
-      positive(
-          "state.topic.prune.interval.ms",
-          300_000,
-          "Time between two deletions of outdated records in the internal topic of queues.");
 
   private static ConfigKey<Integer> positive(String name, int byDefault, String sentence) {
     return ConfigKey.integer(
@@ -73,29 +48,18 @@ public record ShareStateConfig(
   }
 
   static List<ConfigKey<?>> keys() {
-    return List.of(
-        TOPIC_PARTITIONS,
-        TOPIC_FACTOR,
-        TOPIC_MIN_ISR,
-        TOPIC_SEGMENT,
-        LOAD_CHUNK,
-        UPDATES_PER_SNAPSHOT,
-        IDLE_SNAPSHOT_INTERVAL,
-        PRUNE_INTERVAL);
+    return List.of(TOPIC_PARTITIONS, TOPIC_FACTOR, TOPIC_MIN_ISR, TOPIC_SEGMENT, LOAD_CHUNK);
   }
 
   static ShareStateConfig from(ConfigValues values) {
     return new ShareStateConfig(
         new InternalTopicConfig(
-            "__share_group_state",
+            ShareCoordinator.TOPIC,
             values.get(TOPIC_PARTITIONS),
             values.get(TOPIC_FACTOR),
             values.isGiven(TOPIC_FACTOR),
             values.get(TOPIC_SEGMENT),
             values.isGiven(TOPIC_MIN_ISR) ? values.get(TOPIC_MIN_ISR) : 0),
-        values.get(LOAD_CHUNK),
-        values.get(UPDATES_PER_SNAPSHOT),
-        values.get(IDLE_SNAPSHOT_INTERVAL),
-        values.get(PRUNE_INTERVAL));
+        values.get(LOAD_CHUNK));
   }
 }

@@ -1,9 +1,12 @@
 package io.millrace.server.handler;
 
+import io.millrace.config.TopicConfigs;
 import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.server.coordinator.group.GroupCoordinator;
+import io.millrace.server.coordinator.share.state.ShareCoordinator;
 import io.millrace.server.coordinator.transaction.TransactionCoordinator;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -12,9 +15,19 @@ import org.jspecify.annotations.Nullable;
  * delete or change them, which could destroy the offsets of all groups. Constants; any thread.
  */
 public final class InternalTopics {
-  /** The same three as in Kafka. The third is reserved. */
+  /** The same three as in Kafka. */
   private static final Set<String> NAMES =
-      Set.of(GroupCoordinator.TOPIC, TransactionCoordinator.TOPIC, "__share_group_state");
+      Set.of(GroupCoordinator.TOPIC, TransactionCoordinator.TOPIC, ShareCoordinator.TOPIC);
+
+  /** The state of queues is neither compacted nor expired: its shards delete what is outdated. */
+  public static final Map<String, String> SHARE_STATE_CONFIGS =
+      Map.of(
+          TopicConfigs.CLEANUP_POLICY.name(),
+          "delete",
+          TopicConfigs.RETENTION_MS.name(),
+          "-1",
+          TopicConfigs.RETENTION_BYTES.name(),
+          "-1");
 
   private InternalTopics() {}
 

@@ -7,6 +7,7 @@ import static io.millrace.server.handler.access.Split.each;
 
 import io.millrace.metadata.request.Result;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.acl.AclOperation;
 import io.millrace.protocol.message.AlterShareGroupOffsetsRequest;
 import io.millrace.protocol.message.AlterShareGroupOffsetsResponse;
 import io.millrace.protocol.message.AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponsePartition;
@@ -29,6 +30,8 @@ import io.millrace.protocol.message.ShareGroupDescribeRequest;
 import io.millrace.protocol.message.ShareGroupDescribeResponse;
 import io.millrace.protocol.message.ShareGroupHeartbeatRequest;
 import io.millrace.protocol.message.ShareGroupHeartbeatResponse;
+import io.millrace.protocol.message.WriteShareGroupStateRequest;
+import io.millrace.server.handler.record.WriteShareGroupStateHandler;
 import io.millrace.server.network.Reply;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,6 +68,10 @@ final class ShareGuards {
                 .errorCode(why.code())
                 .errorMessage(why.message())
                 .build());
+    guards.cluster(
+        WriteShareGroupStateRequest.class,
+        AclOperation.CLUSTER_ACTION,
+        WriteShareGroupStateHandler::refusal);
     guards.add(ShareGroupDescribeRequest.class, ShareGuards::shareGroupDescribe);
     guards.add(DescribeShareGroupOffsetsRequest.class, ShareGuards::describeShareGroupOffsets);
     guards.add(AlterShareGroupOffsetsRequest.class, ShareGuards::alterShareGroupOffsets);

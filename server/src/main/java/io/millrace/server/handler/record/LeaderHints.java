@@ -4,6 +4,7 @@ import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.Uuid;
 import io.millrace.server.handler.ClusterView;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,6 +46,12 @@ final class LeaderHints {
     }
     endpoints.put(state.leader(), leader);
     return new Hint(state.leader(), state.leaderEpoch());
+  }
+
+  /** Like {@link #hint}, with -1 for both if there is none. */
+  Hint hintOrUnknown(ErrorCode error, Uuid topicId, int partition) {
+    Hint hint = hint(error, view.image().topics().topic(topicId), partition);
+    return hint == null ? new Hint(-1, -1) : hint;
   }
 
   /** Creates the message type of an API, which each API has of its own. */

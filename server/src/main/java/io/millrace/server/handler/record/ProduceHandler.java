@@ -19,9 +19,11 @@ import io.millrace.protocol.record.BatchValidation;
 import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.ProduceLimits;
+import io.millrace.protocol.record.QueueHeaders;
 import io.millrace.protocol.record.Recompression;
 import io.millrace.protocol.record.RecordBatch;
 import io.millrace.protocol.record.RecordBatchValidator;
+import io.millrace.protocol.record.RecordCursor;
 import io.millrace.protocol.record.Records;
 import io.millrace.replication.BatchId;
 import io.millrace.replication.ProduceResult;
@@ -245,8 +247,27 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
     if (validation instanceof BatchValidation.Invalid invalid) {
       return ProduceResult.failed(invalid.error(), invalid.reason(), invalid.badRecords());
     }
+    ProduceResult badHeaders = topic.shareHeaders() ? checkQueueHeaders(records, topic) : null;
+    if (badHeaders != null) {
+      return badHeaders;
+    }
     if (validation instanceof BatchValidation.Valid valid && !topic.log().logAppendTime()) {
       return checkTimestamps(valid, topic);
+    }
+    return null;
+  }
+
+  private @Nullable ProduceResult checkQueueHeaders(
+      MemoryRecords records, TopicSettings.Settings topic) {
+    long now = clock.wallMillis();
+    for (RecordBatch batch : records.batches()) {
+      RecordCursor record = RecordCursor.over(batch, Compression.DEFAULT_MAX_DECOMPRESSED_BYTES);
+      while (record.next()) {
+        String problem = QueueHeaders.problem(record, now, topic.shareDelayMaxMs());
+        if (problem != null) {
+          return ProduceResult.failed(ErrorCode.INVALID_RECORD, problem, List.of(record.index()));
+        }
+      }
     }
     return null;
   }

@@ -24,15 +24,19 @@ import io.millrace.server.coordinator.group.membership.GroupConfig;
 import io.millrace.server.coordinator.group.membership.GroupSettings;
 import io.millrace.server.coordinator.group.membership.StreamsSettings;
 import io.millrace.server.coordinator.share.settings.ShareSettings;
+import io.millrace.server.coordinator.share.state.ShareCoordinator;
 import io.millrace.server.handler.ControllerCalls;
 import io.millrace.server.handler.InternalTopics;
 import io.millrace.server.identity.AuditLog;
 import io.millrace.server.network.RequestContext;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -183,6 +187,9 @@ final class ConfigChanges {
         return problem;
       }
     }
+    if (wanted.name().equals(ShareCoordinator.TOPIC)) {
+      return problemOfShareState(wanted);
+    }
     return InternalTopics.isCompacted(wanted.name()) ? problemOfCompacted(wanted) : null;
   }
 
@@ -206,6 +213,19 @@ final class ConfigChanges {
       }
     }
     return null;
+  }
+
+  private static @Nullable Result problemOfShareState(Wanted wanted) {
+    Map<String, String> required = new TreeMap<>(InternalTopics.SHARE_STATE_CONFIGS);
+    Map<String, @Nullable String> after = new HashMap<>(wanted.replaceAll() ? Map.of() : required);
+    for (Change change : wanted.changes()) {
+      after.put(change.key(), change.operation() == Operation.SET ? change.value() : null);
+    }
+    return after.entrySet().containsAll(required.entrySet())
+        ? null
+        : Result.of(
+            ErrorCode.INVALID_CONFIG,
+            wanted.name() + " must keep " + required + ", or queues would lose their state");
   }
 
   private static @Nullable Result problemOfCompacted(Wanted wanted) {

@@ -9,6 +9,7 @@ import io.millrace.protocol.message.FindCoordinatorResponse;
 import io.millrace.protocol.message.FindCoordinatorResponse.Coordinator;
 import io.millrace.server.coordinator.CoordinatorRuntime;
 import io.millrace.server.coordinator.group.GroupCoordinator;
+import io.millrace.server.coordinator.share.state.ShareCoordinator;
 import io.millrace.server.coordinator.transaction.TransactionCoordinator;
 import io.millrace.server.handler.ClusterView;
 import io.millrace.server.handler.RequestHandler;
@@ -24,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the coordinator of a group or a transactional id: the leader of its partition of the
- * internal topic. The first request creates this topic. There are no coordinators for share groups
- * yet; such requests get a permanent error.
+ * internal topic. The first request creates this topic. The key of a share partition is {@code
+ * group:topicId:partition}, of which only the group counts.
  */
 final class FindCoordinatorHandler implements RequestHandler<FindCoordinatorRequest> {
   private static final short FIRST_BATCHED = 4;
@@ -43,11 +44,15 @@ final class FindCoordinatorHandler implements RequestHandler<FindCoordinatorRequ
 
   @Override
   public CompletableFuture<Reply> handle(RequestContext context, FindCoordinatorRequest request) {
-    if (request.keyType() != GROUP && request.keyType() != TRANSACTION) {
+    if (request.keyType() < GROUP || request.keyType() > SHARE) {
       return answer(context, request, key -> refused(key, request.keyType()));
     }
     String topic =
-        request.keyType() == GROUP ? GroupCoordinator.TOPIC : TransactionCoordinator.TOPIC;
+        switch (request.keyType()) {
+          case GROUP -> GroupCoordinator.TOPIC;
+          case TRANSACTION -> TransactionCoordinator.TOPIC;
+          default -> ShareCoordinator.TOPIC;
+        };
     // A transaction can contain the offsets of a group whose coordinator nobody has looked for.
     Set<String> missing = new HashSet<>(List.of(topic, GroupCoordinator.TOPIC));
     missing.removeIf(name -> metadata.image().topics().topic(name) != null);
@@ -65,7 +70,14 @@ final class FindCoordinatorHandler implements RequestHandler<FindCoordinatorRequ
     if (topic == null) {
       return unavailable(key, "the topic " + internal + " does not exist yet");
     }
-    int index = CoordinatorRuntime.partitionFor(key, topic.partitions().size());
+    int idEnd =
+        internal.equals(ShareCoordinator.TOPIC)
+            ? key.lastIndexOf(':', key.lastIndexOf(':') - 1)
+            : key.length();
+    if (idEnd < 0) {
+      return failed(key, ErrorCode.INVALID_REQUEST, "expected a key like group:topicId:partition");
+    }
+    int index = CoordinatorRuntime.partitionFor(key.substring(0, idEnd), topic.partitions().size());
     PartitionImage partition = topic.partition(index);
     ClusterView.@Nullable Reachable leader =
         partition == null || !partition.hasLeader() ? null : view.broker(partition.leader());
@@ -85,11 +97,7 @@ final class FindCoordinatorHandler implements RequestHandler<FindCoordinatorRequ
   }
 
   private static Coordinator refused(String key, byte keyType) {
-    String message =
-        switch (keyType) {
-          case SHARE -> "share groups are not implemented yet";
-          default -> "key type " + keyType + " is not known, expected 0 to 2";
-        };
+    String message = "key type " + keyType + " is not known, expected 0 to 2";
     return failed(key, ErrorCode.INVALID_REQUEST, message);
   }
 

@@ -6,7 +6,9 @@ import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.request.CreateTopics.NewTopic;
 import io.millrace.server.config.InternalTopicConfig;
 import io.millrace.server.config.QuorumConfig;
-import io.millrace.server.coordinator.transaction.TransactionCoordinator;
+import io.millrace.server.coordinator.group.GroupCoordinator;
+import io.millrace.server.coordinator.share.state.ShareCoordinator;
+import io.millrace.server.handler.InternalTopics;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -75,8 +77,12 @@ final class NewInternalTopic {
     configs.put(
         TopicConfigs.MAX_MESSAGE_BYTES.name(), TopicConfigs.MAX_MESSAGE_BYTES.defaultText());
     configs.put(TopicConfigs.TIMESTAMP_TYPE.name(), "CreateTime");
-    if (config.name().equals(TransactionCoordinator.TOPIC)) {
-      // A lost decision would leave a transaction committed in some partitions only.
+    if (config.name().equals(ShareCoordinator.TOPIC)) {
+      configs.putAll(InternalTopics.SHARE_STATE_CONFIGS);
+    }
+    if (!config.name().equals(GroupCoordinator.TOPIC)) {
+      // A lost record would leave a transaction committed in some partitions only, or have a queue
+      // deliver an accepted record again.
       configs.put(TopicConfigs.UNCLEAN_ELECTION.name(), "false");
       configs.put(TopicConfigs.FLUSH_BEFORE_ACK.name(), "true");
     }

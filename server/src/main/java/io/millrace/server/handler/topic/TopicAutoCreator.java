@@ -1,11 +1,14 @@
 package io.millrace.server.handler.topic;
 
+import io.millrace.concurrent.Clock;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.metadata.request.CreateTopics;
 import io.millrace.metadata.request.CreateTopics.CreatedTopic;
 import io.millrace.metadata.request.CreateTopics.NewTopic;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.server.config.InternalTopicConfig;
+import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.TopicDefaults;
 import io.millrace.server.quota.Allowance;
 import java.util.HashMap;
@@ -22,28 +25,33 @@ import org.jspecify.annotations.Nullable;
  * Creates requested topics. Requests for a topic that is already being created wait for it, so that
  * many clients cause one request to the controller. Any thread.
  */
-final class TopicAutoCreator {
+public final class TopicAutoCreator {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final MetadataClient metadata;
   private final TopicDefaults defaults;
-  private final Map<String, NewInternalTopic> internal;
+  private final Map<String, NewInternalTopic> internal = new HashMap<>();
   private final Supplier<CompletableFuture<Void>> settled;
   private final Map<String, CompletableFuture<ErrorCode>> underWay = new ConcurrentHashMap<>();
 
   /**
-   * @param internal the internal topics by name
    * @param settled returns a future that completes when this node's replicas match its image
    */
-  TopicAutoCreator(
+  public TopicAutoCreator(
+      NodeConfig config,
       MetadataClient metadata,
-      TopicDefaults defaults,
-      Map<String, NewInternalTopic> internal,
-      Supplier<CompletableFuture<Void>> settled) {
+      Supplier<CompletableFuture<Void>> settled,
+      Clock clock) {
     this.metadata = metadata;
-    this.defaults = defaults;
-    this.internal = internal;
+    this.defaults = config.topics();
     this.settled = settled;
+    for (InternalTopicConfig topic :
+        List.of(
+            config.groups().topic(),
+            config.groups().shareState().topic(),
+            config.transactions().topic())) {
+      internal.put(topic.name(), new NewInternalTopic(topic, config.quorum(), clock));
+    }
   }
 
   boolean isEnabled() {
@@ -61,7 +69,7 @@ final class TopicAutoCreator {
   CompletableFuture<Map<String, ErrorCode>> create(Set<String> names, Allowance quota) {
     Map<String, CompletableFuture<ErrorCode>> outcomes = new HashMap<>();
     for (String name : names) {
-      outcomes.put(name, createOne(name, quota));
+      outcomes.put(name, createOne(name, Map.of(), quota));
     }
     return CompletableFuture.allOf(outcomes.values().toArray(CompletableFuture[]::new))
         .thenCompose(all -> settled.get())
@@ -78,13 +86,23 @@ final class TopicAutoCreator {
             });
   }
 
-  private CompletableFuture<ErrorCode> createOne(String name, Allowance quota) {
+  /**
+   * Creates a topic that the broker itself needs. The future never fails.
+   *
+   * @param configs ignored for an internal topic, which has its own
+   */
+  public CompletableFuture<ErrorCode> createOne(String name, Map<String, String> configs) {
+    return createOne(name, configs, Allowance.UNLIMITED);
+  }
+
+  private CompletableFuture<ErrorCode> createOne(
+      String name, Map<String, String> configs, Allowance quota) {
     CompletableFuture<ErrorCode> mine = new CompletableFuture<>();
     CompletableFuture<ErrorCode> others = underWay.putIfAbsent(name, mine);
     if (others != null) {
       return others;
     }
-    NewTopic topic = newTopic(name);
+    NewTopic topic = newTopic(name, configs);
     if (topic == null
         || !(internal.containsKey(name) || quota.tryMutate(name, topic.partitions()))) {
       underWay.remove(name);
@@ -105,7 +123,7 @@ final class TopicAutoCreator {
     return mine;
   }
 
-  private @Nullable NewTopic newTopic(String name) {
+  private @Nullable NewTopic newTopic(String name, Map<String, String> configs) {
     MetadataImage image = metadata.image();
     NewInternalTopic known = internal.get(name);
     return known != null
@@ -113,7 +131,9 @@ final class TopicAutoCreator {
         : new NewTopic(
             name,
             defaults.partitions(),
-            defaults.replicationFactorFor(ReplicationFactors.placeable(image)));
+            defaults.replicationFactorFor(ReplicationFactors.placeable(image)),
+            Map.of(),
+            configs);
   }
 
   private static ErrorCode errorOf(CreatedTopic created) {

@@ -13,14 +13,11 @@ import io.millrace.protocol.message.FindCoordinatorRequest;
 import io.millrace.protocol.message.IncrementalAlterConfigsRequest;
 import io.millrace.protocol.message.ListConfigResourcesRequest;
 import io.millrace.protocol.message.MetadataRequest;
-import io.millrace.server.config.InternalTopicConfig;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.handler.ControllerCalls;
 import io.millrace.server.handler.Route;
 import io.millrace.server.logging.LogLevels;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -40,12 +37,7 @@ public final class TopicRoutes {
       ControllerCalls controller,
       Supplier<CompletableFuture<Void>> settled,
       Clock clock) {
-    Map<String, NewInternalTopic> internal = new HashMap<>();
-    for (InternalTopicConfig topic :
-        List.of(config.groups().topic(), config.transactions().topic())) {
-      internal.put(topic.name(), new NewInternalTopic(topic, config.quorum(), clock));
-    }
-    TopicAutoCreator creator = new TopicAutoCreator(metadata, config.topics(), internal, settled);
+    TopicAutoCreator creator = new TopicAutoCreator(config, metadata, settled, clock);
     ConfigDescriber configs = new ConfigDescriber(config);
     BrokerLoggers loggers = new BrokerLoggers(config.quorum().nodeId(), LogLevels.ofProcess());
     ConfigChanges changes =

@@ -1,0 +1,125 @@
+package io.millrace.server;
+
+import io.millrace.config.TopicConfigs;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.message.ProduceRequest;
+import io.millrace.protocol.message.ProduceRequest.PartitionProduceData;
+import io.millrace.protocol.message.ProduceRequest.TopicProduceData;
+import io.millrace.protocol.message.ProduceResponse;
+import io.millrace.protocol.message.ProduceResponse.PartitionProduceResponse;
+import io.millrace.protocol.message.RequestMessage;
+import io.millrace.protocol.message.ResponseMessage;
+import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.replication.TopicSettings;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.coordinator.CoordinatorException;
+import io.millrace.server.coordinator.share.DeadLetterSink;
+import io.millrace.server.handler.topic.TopicAutoCreator;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Produces dead letters to the leaders of their partitions, with {@code acks=all}. Any thread. */
+final class DeadLetterRequests implements DeadLetterSink {
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
+  private static final int MAX_IN_FLIGHT = 4;
+  private static final String ENABLED = TopicConfigs.DEAD_LETTERS_ENABLED.name();
+
+  private final boolean autoCreate;
+  private final Supplier<MetadataImage> image;
+  private final TopicSettings settings;
+  private final TopicAutoCreator creator;
+  private final BrokerCalls<TopicProduceData, PartitionProduceResponse> calls;
+
+  DeadLetterRequests(
+      NodeConfig config,
+      Supplier<MetadataImage> image,
+      BrokerDialer brokers,
+      TopicSettings settings,
+      TopicAutoCreator creator) {
+    this.autoCreate = config.groups().rules().share().autoCreateDeadLetterTopics();
+    this.image = image;
+    this.settings = settings;
+    this.creator = creator;
+    this.calls =
+        new BrokerCalls<>(
+            "broker-" + config.quorum().nodeId() + "-dead-letters",
+            brokers,
+            TIMEOUT,
+            MAX_IN_FLIGHT,
+            new Wire());
+  }
+
+  @Override
+  public CompletableFuture<Void> write(String topic, int sourcePartition, MemoryRecords batch) {
+    if (autoCreate && image.get().topics().topic(topic) == null) {
+      return creator
+          .createOne(topic, Map.of(ENABLED, "true"))
+          .thenCompose(
+              error ->
+                  error == ErrorCode.NONE
+                      ? produce(topic, sourcePartition, batch)
+                      : refused(error, error.message()));
+    }
+    return produce(topic, sourcePartition, batch);
+  }
+
+  private CompletableFuture<Void> produce(String name, int sourcePartition, MemoryRecords batch) {
+    TopicImage topic = image.get().topics().topic(name);
+    if (topic == null) {
+      return refused(
+          ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+          "the topic does not exist; create it with " + ENABLED + "=true");
+    }
+    if (!settings.of(name).takesDeadLetters()) {
+      return refused(ErrorCode.INVALID_CONFIG, "the topic needs " + ENABLED + "=true");
+    }
+    int index = sourcePartition % topic.partitions().size();
+    PartitionImage partition = topic.partitions().get(index);
+    if (!partition.hasLeader()) {
+      return refused(ErrorCode.LEADER_NOT_AVAILABLE, "partition " + index + " has no leader");
+    }
+    return calls
+        .ask(
+            partition.leader(),
+            new TopicProduceData(name, topic.id(), List.of(new PartitionProduceData(index, batch))))
+        .thenCompose(
+            answer -> {
+              ErrorCode error = ErrorCode.forCode(answer.errorCode());
+              return error == ErrorCode.NONE
+                  ? CompletableFuture.completedFuture(null)
+                  : refused(
+                      error, Objects.requireNonNullElse(answer.errorMessage(), error.message()));
+            });
+  }
+
+  private static CompletableFuture<Void> refused(ErrorCode error, String reason) {
+    return CompletableFuture.failedFuture(new CoordinatorException(error, reason));
+  }
+
+  /** Our brokers answer the topics of a request in order, even if one appears twice. */
+  private static final class Wire
+      implements BrokerCalls.Form<TopicProduceData, PartitionProduceResponse> {
+    @Override
+    public RequestMessage request(List<TopicProduceData> batches) {
+      return ProduceRequest.builder()
+          .acks((short) -1)
+          .timeoutMs((int) TIMEOUT.toMillis())
+          .topicData(batches)
+          .build();
+    }
+
+    @Override
+    public List<PartitionProduceResponse> answers(
+        List<TopicProduceData> batches, ResponseMessage response) {
+      return ((ProduceResponse) response)
+          .responses().stream().map(topic -> topic.partitionResponses().get(0)).toList();
+    }
+  }
+}

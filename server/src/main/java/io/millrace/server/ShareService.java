@@ -1,0 +1,131 @@
+package io.millrace.server;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.metadata.image.ImageListener;
+import io.millrace.metadata.image.MetadataDelta;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.publish.MetadataClient;
+import io.millrace.replication.LeadershipListener;
+import io.millrace.replication.PartitionRegistry;
+import io.millrace.replication.ReplicatedPartition;
+import io.millrace.replication.RoleSnapshot;
+import io.millrace.replication.TopicSettings;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.coordinator.CoordinatorRuntime;
+import io.millrace.server.coordinator.share.ShareContext;
+import io.millrace.server.coordinator.share.SharePartitions;
+import io.millrace.server.coordinator.share.log.OpenBatches;
+import io.millrace.server.coordinator.share.log.ReplicatedSourceLog;
+import io.millrace.server.coordinator.share.log.SourceLog;
+import io.millrace.server.coordinator.share.partition.ShareMetric;
+import io.millrace.server.coordinator.share.state.ShareCoordinator;
+import io.millrace.server.coordinator.share.state.ShareStateShard;
+import io.millrace.server.coordinator.share.state.StateRecord;
+import io.millrace.server.coordinator.share.state.StateRecordCodec;
+import io.millrace.server.coordinator.storage.CoordinatorRoles;
+import io.millrace.server.coordinator.storage.ReplicatedCoordinatorLog;
+import io.millrace.server.handler.topic.TopicAutoCreator;
+import io.millrace.server.metrics.ServerMetrics;
+import org.jspecify.annotations.Nullable;
+
+/** The queues of a broker: its share partitions, and its shards of their state. Any thread. */
+final class ShareService implements ImageListener {
+  /** The part of the heap that delayed records and key order may take. */
+  private static final double BACKLOG_HEAP_RATIO = 0.4;
+
+  private final CoordinatorRuntime<ShareStateShard, StateRecord> runtime;
+  private final ShareCoordinator coordinator;
+  private final CoordinatorRoles roles;
+  private final SharePartitions partitions;
+  private final ShareMetric.Values values = new ShareMetric.Values();
+
+  ShareService(
+      NodeConfig config,
+      MetadataClient metadata,
+      PartitionRegistry registry,
+      TopicSettings settings,
+      BrokerDialer brokers,
+      CoordinatorLoops loops,
+      Clock clock) {
+    this.runtime =
+        new CoordinatorRuntime<>(
+            new CoordinatorRuntime.Setup<>(
+                ShareCoordinator.TOPIC,
+                partition -> new ShareStateShard(ShareStateShard.MIN_LOG_BYTES),
+                new StateRecordCodec(),
+                clock,
+                metadata::image,
+                loops::ofPartition));
+    this.coordinator = new ShareCoordinator(runtime, metadata::image);
+    ReplicatedCoordinatorLog.Setup logs =
+        new ReplicatedCoordinatorLog.Setup(
+            loops.reader(),
+            clock,
+            () -> settings.logConfig(ShareCoordinator.TOPIC).maxMessageBytes(),
+            config.groups().shareState().loadChunkBytes());
+    this.roles =
+        new CoordinatorRoles(
+            ShareCoordinator.TOPIC,
+            runtime,
+            (partition, leaderEpoch, epochStart) ->
+                new ReplicatedCoordinatorLog(partition, leaderEpoch, epochStart, logs));
+    TopicAutoCreator creator = new TopicAutoCreator(config, metadata, registry::settled, clock);
+    this.partitions =
+        new SharePartitions(
+            new ShareContext(
+                config.groups().rules().share(),
+                clock,
+                metadata::image,
+                key -> ledLog(registry.partition(key.topicId(), key.partition()), settings),
+                new ShareStateRequests(config, metadata::image, brokers, coordinator, creator),
+                new DeadLetterRequests(config, metadata::image, brokers, settings, creator),
+                new OpenBatches(),
+                (long) (BACKLOG_HEAP_RATIO * Runtime.getRuntime().maxMemory()),
+                values),
+            loops::ofPartition);
+  }
+
+  private static @Nullable SourceLog ledLog(
+      @Nullable ReplicatedPartition partition, TopicSettings settings) {
+    if (partition == null) {
+      return null;
+    }
+    RoleSnapshot role = partition.role();
+    return role.isLeader()
+        ? new ReplicatedSourceLog(partition, role.leaderEpoch(), settings)
+        : null;
+  }
+
+  SharePartitions partitions() {
+    return partitions;
+  }
+
+  ShareCoordinator coordinator() {
+    return coordinator;
+  }
+
+  /** Starts and stops the shards with the leadership of their partitions. */
+  LeadershipListener roles() {
+    return roles;
+  }
+
+  @Override
+  public void onImage(MetadataDelta delta, MetadataImage image) {
+    if (!delta.deletedTopics().isEmpty()) {
+      runtime.tellAll(ShareStateShard::forgetDeletedTopics);
+    }
+  }
+
+  void publishMetrics(ServerMetrics metrics) {
+    for (ShareMetric metric : ShareMetric.values()) {
+      metrics.gauge(metric.metricName(), () -> values.get(metric));
+    }
+    metrics.gauge("share-shards-active", runtime::active);
+    metrics.gauge("share-shards-loading", runtime::loading);
+  }
+
+  /** Stops all shards. The share partitions end with the roles of their partitions. */
+  void stop() {
+    runtime.stopAll("shutdown");
+  }
+}

@@ -1,0 +1,163 @@
+package io.millrace.server.coordinator.share;
+
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.protocol.record.Header;
+import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.protocol.record.Record;
+import io.millrace.protocol.record.RecordBatch;
+import io.millrace.protocol.record.RecordBatchBuilder;
+import io.millrace.server.coordinator.share.partition.ShareMetric;
+import io.millrace.server.coordinator.share.partition.SharePartition;
+import io.millrace.server.coordinator.share.state.Attempts;
+import io.millrace.server.coordinator.share.state.OffsetRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the dead letters of a share partition (KIP-1191), one batch at a time. A record is settled
+ * only after its letter is committed, so a crash can repeat a letter but not lose it. A letter that
+ * is refused is tried again for as long as it takes, and the others pass it.
+ */
+@ConfinedTo("the group's loop")
+final class DeadLetterWriter {
+  private static final String HEADER_PREFIX = "__dlq.errors.";
+  private static final int MAX_LETTERS = 256;
+  private static final int MAX_COPIED_BYTES = 256 << 10;
+  private static final long RETRY_MS = 250;
+
+  private final LocalGroup group;
+  private final PartitionHost host;
+  private final RunningPartition running;
+  private final SharePartition partition;
+  private boolean busy;
+  private long nextOffset;
+  private int batchSize = MAX_LETTERS;
+  private String problem = "";
+
+  DeadLetterWriter(
+      LocalGroup group, PartitionHost host, RunningPartition running, SharePartition partition) {
+    this.group = group;
+    this.host = host;
+    this.running = running;
+    this.partition = partition;
+  }
+
+  /** Why the last failed write failed, until no letters are owed; otherwise empty. */
+  String problem() {
+    return problem;
+  }
+
+  /** Starts the next write, unless one is in progress. */
+  void proceed() {
+    if (busy || !host.log().isLed()) {
+      return;
+    }
+    NavigableMap<Long, Attempts> owed = partition.owedDeadLetters(nextOffset, batchSize);
+    String topic = partition.rules().group().deadLetterTopic();
+    if (owed.isEmpty()) {
+      problem = "";
+    } else if (topic.isEmpty()) {
+      owed.forEach(partition::onDeadLetterWritten);
+    } else {
+      busy = true;
+      originals(owed)
+          .thenCompose(
+              originals ->
+                  group
+                      .context()
+                      .deadLetters()
+                      .write(topic, host.key().partition(), letters(owed, originals)))
+          .whenComplete((done, failure) -> group.execute(() -> onWritten(topic, owed, failure)));
+    }
+  }
+
+  /** Reads the records to copy, and removes those from the batch that do not fit. */
+  private CompletableFuture<Map<Long, Record>> originals(NavigableMap<Long, Attempts> owed) {
+    List<OffsetRange> offsets = new ArrayList<>();
+    if (partition.rules().group().copyDeadLetters()) {
+      owed.tailMap(host.log().readable(false).from())
+          .keySet()
+          .forEach(offset -> OffsetRange.append(offsets, offset, offset + 1));
+    }
+    return running
+        .reader()
+        .select(offsets, MAX_COPIED_BYTES, true)
+        .thenApply(
+            selection -> {
+              TreeMap<Long, Record> originals = new TreeMap<>();
+              for (RecordBatch batch : selection.records().batches()) {
+                batch.records().forEach(record -> originals.put(record.offset(), record));
+              }
+              if (!originals.isEmpty()) {
+                owed.tailMap(originals.lastKey(), false).clear();
+              }
+              return originals;
+            });
+  }
+
+  private MemoryRecords letters(Map<Long, Attempts> owed, Map<Long, Record> originals) {
+    RecordBatchBuilder batch = new RecordBatchBuilder(Integer.MAX_VALUE);
+    long now = group.context().clock().wallMillis();
+    owed.forEach(
+        (offset, attempts) -> {
+          Record original =
+              originals.getOrDefault(offset, new Record(offset, now, null, null, List.of()));
+          List<Header> headers = new ArrayList<>(original.headers());
+          headers.removeIf(header -> header.key().startsWith(HEADER_PREFIX));
+          headers.add(header("topic", host.log().topic()));
+          headers.add(header("topic.id", host.key().topicId()));
+          headers.add(header("partition", host.key().partition()));
+          headers.add(header("offset", offset));
+          headers.add(header("group", host.key().groupId()));
+          headers.add(header("delivery.count", attempts.count()));
+          headers.add(
+              header(
+                  "message",
+                  attempts.fate() == Attempts.Fate.REJECTED
+                      ? "rejected by the receiver"
+                      : "delivery count limit reached"));
+          batch.append(now, original.key(), original.value(), headers);
+        });
+    return batch.build();
+  }
+
+  private static Header header(String name, Object value) {
+    return Header.of(HEADER_PREFIX + name, value.toString());
+  }
+
+  private void onWritten(
+      String topic, NavigableMap<Long, Attempts> owed, @Nullable Throwable failure) {
+    if (running.isStopped()) {
+      return;
+    }
+    if (failure == null) {
+      group.context().metrics().add(ShareMetric.DEAD_LETTERS_WRITTEN, owed.size());
+      owed.forEach(partition::onDeadLetterWritten);
+      batchSize = Math.min(MAX_LETTERS, 2 * batchSize);
+      resume();
+      return;
+    }
+    group.context().metrics().add(ShareMetric.DEAD_LETTER_FAILURES, 1);
+    problem =
+        "cannot write dead letters to "
+            + topic
+            + ": "
+            + Objects.requireNonNullElse(failure.getCause(), failure).getMessage();
+    if (owed.size() == 1) {
+      nextOffset = owed.firstKey() + 1;
+    }
+    batchSize = 1;
+    group.schedule(this::resume, RETRY_MS);
+  }
+
+  private void resume() {
+    busy = false;
+    running.touch();
+  }
+}

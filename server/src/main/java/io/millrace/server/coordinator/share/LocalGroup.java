@@ -1,0 +1,164 @@
+package io.millrace.server.coordinator.share;
+
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.concurrent.EventLoop;
+import io.millrace.metadata.image.ConfigsImage;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.server.coordinator.CoordinatorException;
+import io.millrace.server.coordinator.share.log.SourceLog;
+import io.millrace.server.coordinator.share.settings.ShareSettings;
+import io.millrace.server.coordinator.share.state.SharePartitionKey;
+import io.millrace.server.coordinator.share.state.StateRecord;
+import io.millrace.server.coordinator.share.state.StateStore;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** What a share group has on this broker. It exists while it has sessions or loaded partitions. */
+@ConfinedTo("the group's loop")
+final class LocalGroup {
+  /** How often it looks for what no event reports: retention, new settings, idleness. */
+  static final long CHECK_INTERVAL_MS = 1_000;
+
+  private final String id;
+  private final ShareContext context;
+  private final EventLoop loop;
+  private final Runnable onUnused;
+  private final ShareSessions sessions;
+  private final StateWriter writer;
+  private final Map<SharePartitionKey, PartitionHost> hosts = new LinkedHashMap<>();
+  private ConfigsImage configs;
+  private ShareSettings settings;
+
+  LocalGroup(String id, ShareContext context, EventLoop loop, Runnable onUnused) {
+    this.id = id;
+    this.context = context;
+    this.loop = loop;
+    this.onUnused = onUnused;
+    this.configs = context.image().get().configs();
+    this.settings = ShareSettings.of(configs, id, context.config());
+    this.sessions = new ShareSessions(this);
+    this.writer = new StateWriter(this);
+    schedule(this::check, CHECK_INTERVAL_MS);
+  }
+
+  ShareContext context() {
+    return context;
+  }
+
+  EventLoop loop() {
+    return loop;
+  }
+
+  ShareSessions sessions() {
+    return sessions;
+  }
+
+  StateWriter writer() {
+    return writer;
+  }
+
+  /** Monotonic time. */
+  long nowMillis() {
+    return TimeUnit.NANOSECONDS.toMillis(context.clock().monotonicNanos());
+  }
+
+  /** Runs a task after those that wait on the loop, unless the node stops. Any thread. */
+  void execute(Runnable task) {
+    try {
+      loop.execute(task);
+    } catch (RejectedExecutionException stopping) {
+      // Nobody is left to answer.
+    }
+  }
+
+  /** Runs a task after a delay, unless the node stops. */
+  EventLoop.Timer schedule(Runnable task, long delayMillis) {
+    try {
+      return loop.schedule(task, TimeUnit.MILLISECONDS.toNanos(delayMillis));
+    } catch (RejectedExecutionException stopping) {
+      return () -> {};
+    }
+  }
+
+  /** Sends records to the state store, and handles the results on the loop. */
+  void store(List<StateRecord> records, Consumer<List<StateStore.Result>> handler) {
+    context.store().send(records).thenAccept(results -> execute(() -> handler.accept(results)));
+  }
+
+  @SuppressWarnings("ReferenceEquality") // changed configs are a new object
+  ShareSettings settings() {
+    ConfigsImage newest = context.image().get().configs();
+    if (newest != configs) {
+      configs = newest;
+      settings = ShareSettings.of(configs, id, context.config());
+    }
+    return settings;
+  }
+
+  /**
+   * The host of a partition, which may not be loaded yet.
+   *
+   * @throws CoordinatorException if there is no such partition, or this broker may not lead it
+   */
+  PartitionHost host(SharePartitionKey key) {
+    return host(key, topic -> true);
+  }
+
+  /** Like {@link #host(SharePartitionKey)}, for a caller who may only read some topics. */
+  PartitionHost host(SharePartitionKey key, Predicate<String> mayRead) {
+    assert loop.owns("host");
+    MetadataImage image = context.image().get();
+    TopicImage topic = image.topics().topic(key.topicId());
+    if (topic == null) {
+      throw refusal(ErrorCode.UNKNOWN_TOPIC_ID);
+    }
+    if (!mayRead.test(topic.name())) {
+      throw refusal(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+    }
+    if (topic.partition(key.partition()) == null) {
+      throw refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+    PartitionHost host = hosts.get(key);
+    if (host == null || !host.verifyOpen()) {
+      SourceLog log = context.logs().apply(key);
+      if (log == null) {
+        throw refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+      }
+      host = new PartitionHost(this, key, log, topic.partitions().size(), image.revision());
+      hosts.put(key, host);
+    }
+    if (!host.log().isLed()) {
+      throw refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+    host.markUsed();
+    return host;
+  }
+
+  static CoordinatorException refusal(ErrorCode error) {
+    return new CoordinatorException(error, error.message());
+  }
+
+  /** The partitions that deliver records now. */
+  List<RunningPartition> running() {
+    return hosts.values().stream().map(PartitionHost::running).filter(Objects::nonNull).toList();
+  }
+
+  private void check() {
+    sessions.endIf(caller -> !caller.connected().getAsBoolean());
+    List.copyOf(hosts.values()).forEach(PartitionHost::check);
+    hosts.values().removeIf(PartitionHost::isClosed);
+    if (hosts.isEmpty() && sessions.isEmpty()) {
+      onUnused.run();
+    } else {
+      schedule(this::check, CHECK_INTERVAL_MS);
+    }
+  }
+}

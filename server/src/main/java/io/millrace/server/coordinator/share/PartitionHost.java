@@ -1,0 +1,454 @@
+package io.millrace.server.coordinator.share;
+
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.server.coordinator.share.log.SourceLog;
+import io.millrace.server.coordinator.share.partition.ShareMetric;
+import io.millrace.server.coordinator.share.settings.OffsetReset;
+import io.millrace.server.coordinator.share.state.Change;
+import io.millrace.server.coordinator.share.state.Journal;
+import io.millrace.server.coordinator.share.state.ShareCoordinator;
+import io.millrace.server.coordinator.share.state.SharePartitionKey;
+import io.millrace.server.coordinator.share.state.StateRecord;
+import io.millrace.server.coordinator.share.state.StateStore;
+import io.millrace.server.coordinator.share.state.StoredState;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A share partition in one leader epoch: loads its state, keeps that written, and knows the fetches
+ * that wait for it.
+ *
+ * <pre>
+ *   IDLE --> LOADING --> STARTING <--reset--> RUNNING        each of them --> CLOSED
+ *     ^---------' no state, and nobody asked to create it
+ * </pre>
+ *
+ * <p>Nothing is handed out before the load has fenced earlier leaders and the start offset is
+ * committed. Closing is always safe: the next host continues from what is stored.
+ */
+@ConfinedTo("the group's loop")
+final class PartitionHost {
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionHost.class);
+  private static final long IDLE_MS = 600_000;
+
+  /** After this long without the state store, everything that waits for it is given up. */
+  private static final long MAX_OUTAGE_MS = 60_000;
+
+  private enum State {
+    IDLE,
+    LOADING,
+    STARTING,
+    RUNNING,
+    CLOSED
+  }
+
+  private final LocalGroup group;
+  private final SharePartitionKey key;
+  private final SourceLog log;
+  private final int partitions;
+  private final long revision;
+  private final Set<PendingCall> waiters = new LinkedHashSet<>();
+
+  /** What fails the unfinished futures when this host is closed. */
+  private final Set<Consumer<Throwable>> promises = new LinkedHashSet<>();
+
+  /** Completes when the state is IDLE or RUNNING. */
+  private CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
+
+  private State state = State.IDLE;
+  private @Nullable Journal journal;
+  private @Nullable RunningPartition running;
+  private boolean create;
+
+  /** The end of the log at the first fetch, or -1. The load can take a while. */
+  private long latest = -1;
+
+  private long usedMillis;
+  private long loadBeganMillis;
+  private @Nullable Long outageBeganMillis;
+
+  /**
+   * @param partitions how many the topic has at this revision of the metadata
+   */
+  PartitionHost(
+      LocalGroup group, SharePartitionKey key, SourceLog log, int partitions, long revision) {
+    this.group = group;
+    this.key = key;
+    this.log = log;
+    this.partitions = partitions;
+    this.revision = revision;
+    markUsed();
+  }
+
+  SharePartitionKey key() {
+    return key;
+  }
+
+  SourceLog log() {
+    return log;
+  }
+
+  /** Null unless records can be delivered. */
+  @Nullable RunningPartition running() {
+    return running;
+  }
+
+  void markUsed() {
+    usedMillis = group.nowMillis();
+  }
+
+  // ---- load
+
+  /** Begins to load the state, which is created if there is none. */
+  void start() {
+    if (!create) {
+      create = true;
+      latest = log.latest(group.settings().readCommitted());
+    }
+    load();
+  }
+
+  /** Like {@link #start}, and waits for it. */
+  CompletableFuture<RunningPartition> whenRunning() {
+    start();
+    return whenSettled(() -> CompletableFuture.completedFuture(Objects.requireNonNull(running)));
+  }
+
+  /** Runs an operation if the share partition has a state. */
+  <T> CompletableFuture<T> ifStarted(
+      T otherwise, Function<RunningPartition, CompletableFuture<T>> operation) {
+    load();
+    return whenSettled(
+        () ->
+            running == null
+                ? CompletableFuture.completedFuture(otherwise)
+                : operation.apply(running));
+  }
+
+  private <T> CompletableFuture<T> whenSettled(Supplier<CompletableFuture<T>> operation) {
+    return switch (state) {
+      case IDLE, RUNNING -> operation.get();
+      case LOADING, STARTING -> settled.thenCompose(done -> whenSettled(operation));
+      case CLOSED -> promise();
+    };
+  }
+
+  private void load() {
+    if (state == State.IDLE) {
+      state = State.LOADING;
+      settled = promise();
+      loadBeganMillis = group.nowMillis();
+      sendLoad();
+    }
+  }
+
+  private void sendLoad() {
+    if (verifyOpen()) {
+      group.store(
+          List.of(new StateRecord.Load(key, log.leaderEpoch(), create, partitions, revision)),
+          results -> onLoaded(results.get(0)));
+    }
+  }
+
+  private void onLoaded(StateStore.Result result) {
+    if (!succeeded(result)) {
+      group.schedule(this::sendLoad, StateWriter.RETRY_MS);
+      return;
+    }
+    StoredState stored =
+        result.snapshot().hasRemaining() ? StoredState.decode(result.snapshot()) : null;
+    journal = stored == null ? null : new Journal(key, stored);
+    if (stored != null && stored.ledger().isStarted()) {
+      resume(stored);
+    } else if (!create) {
+      state = State.IDLE;
+      settled.complete(null);
+    } else if (stored == null) {
+      sendLoad();
+    } else {
+      // In a partition that was added later, all records were sent after the group began.
+      chooseStart(
+          key.partition() >= stored.firstPartitions()
+              ? OffsetReset.EARLIEST
+              : group.settings().offsetReset());
+    }
+  }
+
+  private void resume(StoredState stored) {
+    long common = log.endOfEpoch(stored.logEpoch());
+    if (!verifyOpen()) {
+      return;
+    }
+    if (common < stored.ledger().end()) {
+      LOG.warn(
+          "the log has lost delivered records sharePartition={} from={} to={}",
+          key,
+          common,
+          stored.ledger().end());
+      journal().record(new Change.Truncate(common));
+    }
+    runAfterCommit();
+  }
+
+  private void chooseStart(OffsetReset reset) {
+    findStart(reset)
+        .whenComplete(
+            (offset, failure) ->
+                group.execute(
+                    () -> {
+                      if (!verifyOpen()) {
+                        return;
+                      }
+                      if (failure != null || offset < 0) {
+                        group.schedule(() -> chooseStart(reset), StateWriter.RETRY_MS);
+                      } else {
+                        journal().record(new Change.Start(offset));
+                        runAfterCommit();
+                      }
+                    }));
+  }
+
+  private CompletableFuture<Long> findStart(OffsetReset reset) {
+    boolean committed = group.settings().readCommitted();
+    long since = Math.max(0, group.context().clock().wallMillis() - reset.durationMs());
+    return switch (reset.kind()) {
+      case EARLIEST -> CompletableFuture.completedFuture(log.readable(committed).from());
+      case LATEST ->
+          CompletableFuture.completedFuture(latest >= 0 ? latest : log.latest(committed));
+      case BY_DURATION ->
+          CompletableFuture.completedFuture(since)
+              .thenApplyAsync(time -> log.offsetAt(time, committed), log.readers());
+    };
+  }
+
+  private void runAfterCommit() {
+    state = State.STARTING;
+    write();
+    journal().afterCommit(this::run);
+  }
+
+  private void run() {
+    if (isClosed()) {
+      return;
+    }
+    long millis = group.nowMillis() - loadBeganMillis;
+    group.context().metrics().add(ShareMetric.PARTITION_LOADS, 1);
+    group.context().metrics().add(ShareMetric.PARTITION_LOAD_MS, millis);
+    LOG.info(
+        "share partition is active group={} partition={}-{} leaderEpoch={} startOffset={} millis={}",
+        key.groupId(),
+        log.topic(),
+        key.partition(),
+        log.leaderEpoch(),
+        journal().ledger().start(),
+        millis);
+    state = State.RUNNING;
+    running = new RunningPartition(group, this);
+    running.touch();
+    settled.complete(null);
+  }
+
+  // ---- write
+
+  Journal journal() {
+    return Objects.requireNonNull(journal);
+  }
+
+  /** Has the journal written, if it has changes. */
+  void write() {
+    if (journal().uncommitted() > 0) {
+      group.writer().write(this);
+    }
+  }
+
+  /** Completes with a value when all changes so far are committed. */
+  <T> CompletableFuture<T> afterCommit(T value) {
+    CompletableFuture<T> committed = promise();
+    journal().afterCommit(() -> committed.complete(value));
+    write();
+    return committed;
+  }
+
+  /** A future that fails if this host is closed first. */
+  <T> CompletableFuture<T> promise() {
+    if (isClosed()) {
+      return CompletableFuture.failedFuture(LocalGroup.refusal(closedWith()));
+    }
+    CompletableFuture<T> promise = new CompletableFuture<>();
+    Consumer<Throwable> fail = promise::completeExceptionally;
+    promises.add(fail);
+    promise.thenRun(() -> promises.remove(fail));
+    return promise;
+  }
+
+  @Nullable StateRecord nextUpdate() {
+    return isClosed() ? null : journal().nextUpdate();
+  }
+
+  void onWritten(StateStore.Result result) {
+    if (succeeded(result)) {
+      journal().onCommitted();
+      if (running != null) {
+        running.touch();
+      }
+    }
+  }
+
+  private boolean succeeded(StateStore.Result result) {
+    if (result.error() == ErrorCode.NONE) {
+      outageBeganMillis = null;
+      return !isClosed();
+    }
+    if (result.isFenced()) {
+      close("its state was fenced");
+    } else if (outageBeganMillis == null) {
+      outageBeganMillis = group.nowMillis();
+    } else if (group.nowMillis() - outageBeganMillis > MAX_OUTAGE_MS) {
+      LOG.warn(
+          "{} is not available sharePartition={} error={}",
+          ShareCoordinator.TOPIC,
+          key,
+          result.error());
+      close("its state is not available");
+    }
+    return false;
+  }
+
+  // ---- administer
+
+  /** Starts a running partition again at the nearest offset in the log, and returns that. */
+  CompletableFuture<Long> reset(long wanted) {
+    boolean committed = group.settings().readCommitted();
+    long logStart = log.readable(committed).from();
+    long end = log.latest(committed);
+    if (end < 0) {
+      throw LocalGroup.refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
+    long offset = Math.max(logStart, Math.min(wanted, end));
+    stopRunning();
+    settled = promise();
+    loadBeganMillis = group.nowMillis();
+    journal().record(new Change.Start(offset));
+    runAfterCommit();
+    return afterCommit(offset);
+  }
+
+  CompletableFuture<Void> delete() {
+    load();
+    return whenSettled(
+        () -> {
+          if (journal == null) {
+            return CompletableFuture.completedFuture(null);
+          }
+          close("its state is deleted");
+          CompletableFuture<Void> done = new CompletableFuture<>();
+          group.store(
+              List.of(journal().deletion()),
+              results -> {
+                if (results.get(0).error() == ErrorCode.NONE) {
+                  done.complete(null);
+                } else {
+                  done.completeExceptionally(LocalGroup.refusal(ErrorCode.REQUEST_TIMED_OUT));
+                }
+              });
+          return done;
+        });
+  }
+
+  // ---- waiting fetches
+
+  void addWaiter(PendingCall call) {
+    waiters.add(call);
+    if (running != null) {
+      running.watchLog();
+    }
+  }
+
+  void removeWaiter(PendingCall call) {
+    waiters.remove(call);
+  }
+
+  boolean hasWaiters() {
+    return !waiters.isEmpty();
+  }
+
+  /** The longest waiting first. */
+  List<PendingCall> waiters() {
+    return List.copyOf(waiters);
+  }
+
+  int rivalsOf(PendingCall call) {
+    return waiters.size() - (waiters.contains(call) ? 1 : 0);
+  }
+
+  boolean isHolder(String member) {
+    return running != null && running.isHolder(member);
+  }
+
+  // ---- close
+
+  void check() {
+    if (hasWaiters() || (running != null && running.isBusy())) {
+      markUsed();
+    }
+    if (state == State.IDLE || group.nowMillis() - usedMillis > IDLE_MS) {
+      close("nobody uses it");
+    } else if (verifyOpen() && running != null) {
+      running.check();
+    }
+  }
+
+  /** Closes this host if its leader epoch has ended. Returns whether it is still open. */
+  boolean verifyOpen() {
+    if (!log.isCurrent()) {
+      close("its leader epoch has ended");
+    }
+    return !isClosed();
+  }
+
+  boolean isClosed() {
+    return state == State.CLOSED;
+  }
+
+  /** The error for requests that this host could not finish. */
+  ErrorCode closedWith() {
+    return group.context().image().get().topics().topic(key.topicId()) == null
+        ? ErrorCode.UNKNOWN_TOPIC_ID
+        : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+  }
+
+  private void close(String reason) {
+    if (isClosed()) {
+      return;
+    }
+    if (running != null) {
+      LOG.info(
+          "closing share partition group={} partition={}-{} because={}",
+          key.groupId(),
+          log.topic(),
+          key.partition(),
+          reason);
+    }
+    state = State.CLOSED;
+    stopRunning();
+    List.copyOf(promises).forEach(fail -> fail.accept(LocalGroup.refusal(closedWith())));
+    group.execute(() -> waiters().forEach(PendingCall::wake));
+  }
+
+  private void stopRunning() {
+    if (running != null) {
+      running.stop();
+      running = null;
+    }
+  }
+}

@@ -1,0 +1,291 @@
+package io.millrace.server.coordinator.share;
+
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.concurrent.EventLoop;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.server.coordinator.CoordinatorException;
+import io.millrace.server.coordinator.CoordinatorRuntime;
+import io.millrace.server.coordinator.share.ShareReply.Fetched;
+import io.millrace.server.coordinator.share.log.Selection;
+import io.millrace.server.coordinator.share.partition.Acknowledgement;
+import io.millrace.server.coordinator.share.partition.Reservation;
+import io.millrace.server.coordinator.share.state.SharePartitionKey;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link ShareCall} on its way to the answer.
+ *
+ * <pre>
+ *   COMMITTING --> COLLECTING <--> WAITING        each of them --> ANSWERED
+ * </pre>
+ *
+ * <p>Records are only reserved while they are collected. Their locks begin with the answer, so a
+ * slow disk uses up neither the time of a lock nor an attempt.
+ */
+@ConfinedTo("the group's loop")
+final class PendingCall {
+  /** Responses are built on the heap. A larger record travels alone. */
+  private static final int MAX_RESPONSE_BYTES = 1 << 20;
+
+  /** The longest wait for commits and reads. Clients give up on a broker after 30 s. */
+  private static final long TIMEOUT_MS = 15_000;
+
+  private static final long MIN_HOLDER_WAIT_MS = 1;
+
+  private enum State {
+    COMMITTING,
+    COLLECTING,
+    WAITING,
+    ANSWERED
+  }
+
+  /** Records of one partition. */
+  private static final class Part {
+    final PartitionHost host;
+    final RunningPartition from;
+    final Reservation reserved;
+    Selection selection = Selection.EMPTY;
+
+    Part(PartitionHost host, RunningPartition from, Reservation reserved) {
+      this.host = host;
+      this.from = from;
+      this.reserved = reserved;
+    }
+  }
+
+  private final LocalGroup group;
+  private final ShareSessions.Session session;
+  private final ShareCall call;
+  private final CompletableFuture<ShareReply> reply;
+  private final Map<SharePartitionKey, ErrorCode> acknowledged = new LinkedHashMap<>();
+  private final Map<SharePartitionKey, Fetched> fetched = new LinkedHashMap<>();
+  private final List<CompletableFuture<?>> commits = new ArrayList<>();
+  private final List<PartitionHost> hosts = new ArrayList<>();
+  private final List<Part> parts = new ArrayList<>();
+  private State state = State.COMMITTING;
+  private EventLoop.@Nullable Timer timeout;
+  private EventLoop.@Nullable Timer endOfWait;
+  private boolean mayWait;
+
+  /** Whether the partitions may have changed since this round of collecting began. */
+  private boolean lookAgain;
+
+  private int recordsLeft;
+  private int bytesLeft;
+
+  PendingCall(
+      LocalGroup group,
+      ShareSessions.Session session,
+      ShareCall call,
+      CompletableFuture<ShareReply> reply) {
+    this.group = group;
+    this.session = session;
+    this.call = call;
+    this.reply = reply;
+    this.recordsLeft = call.wish().maxRecords();
+    this.bytesLeft = Math.max(1, Math.min(call.wish().maxBytes(), MAX_RESPONSE_BYTES));
+    // The result of an acknowledgement does not wait for the next record.
+    this.mayWait = call.wish().maxWaitMs() > 0 && call.acknowledgements().isEmpty();
+  }
+
+  /** Applies the acknowledgements. */
+  void acknowledge() {
+    call.acknowledgements()
+        .forEach(
+            (key, verdicts) -> {
+              acknowledged.put(key, ErrorCode.REQUEST_TIMED_OUT);
+              commits.add(
+                  CoordinatorRuntime.orElse(acknowledge(key, verdicts), error -> error)
+                      .thenAccept(error -> acknowledged.put(key, error)));
+            });
+  }
+
+  private CompletableFuture<ErrorCode> acknowledge(
+      SharePartitionKey key, List<Acknowledgement> verdicts) {
+    try {
+      PartitionHost host = group.host(key, call.caller().mayRead());
+      RunningPartition running = host.running();
+      return running == null
+          ? CompletableFuture.completedFuture(ErrorCode.INVALID_RECORD_STATE)
+          : host.afterCommit(running.partition().acknowledge(call.memberId(), verdicts));
+    } catch (CoordinatorException refused) {
+      return CompletableFuture.completedFuture(refused.error());
+    }
+  }
+
+  /** Fetches as soon as the acknowledgements are committed. */
+  void start() {
+    if (commits.isEmpty()) {
+      fetch();
+    } else {
+      startTimeout();
+      // As a new task, so that the commit has freed all of its locks and keys.
+      CompletableFuture.allOf(commits.toArray(CompletableFuture<?>[]::new))
+          .thenRun(() -> group.execute(this::fetch));
+    }
+  }
+
+  private void startTimeout() {
+    if (timeout == null) {
+      timeout = group.schedule(this::answer, TIMEOUT_MS);
+    }
+  }
+
+  private void fetch() {
+    if (state == State.ANSWERED || recordsLeft <= 0 || session.ended) {
+      answer();
+      return;
+    }
+    for (SharePartitionKey key : List.copyOf(session.partitions)) {
+      try {
+        PartitionHost host = group.host(key, call.caller().mayRead());
+        host.start();
+        hosts.add(host);
+      } catch (CoordinatorException refused) {
+        fetched.put(key, Fetched.nothing(refused.error()));
+      }
+    }
+    state = State.WAITING;
+    wake();
+  }
+
+  /** A partition may have records now, or has been closed. */
+  void wake() {
+    lookAgain = state != State.WAITING;
+    if (state == State.WAITING) {
+      state = State.COLLECTING;
+      collect(0);
+    }
+  }
+
+  /** Answers as soon as possible. */
+  void stopWaiting() {
+    mayWait = false;
+    if (state == State.WAITING) {
+      answer();
+    }
+  }
+
+  private void collect(int firstHost) {
+    for (int i = firstHost;
+        i < hosts.size() && recordsLeft > 0 && bytesLeft > 0 && state == State.COLLECTING;
+        i++) {
+      CompletableFuture<?> read = collectFrom(hosts.get(i));
+      if (read != null && !read.isDone()) {
+        int next = i + 1;
+        startTimeout();
+        read.thenRun(() -> group.execute(() -> collect(next)));
+        return;
+      }
+    }
+    if (state != State.COLLECTING) {
+      return;
+    }
+    if (!parts.isEmpty() || !fetched.isEmpty()) {
+      answer();
+    } else if (lookAgain && !session.ended) {
+      lookAgain = false;
+      startTimeout();
+      group.execute(() -> collect(0));
+    } else if (mayWait) {
+      await();
+    } else {
+      answer();
+    }
+  }
+
+  /** Returns null if there is nothing to read. */
+  private @Nullable CompletableFuture<?> collectFrom(PartitionHost host) {
+    if (host.isClosed()) {
+      fetched.put(host.key(), Fetched.nothing(host.closedWith()));
+      return null;
+    }
+    RunningPartition running = host.running();
+    if (running == null) {
+      return null;
+    }
+    boolean alone = parts.isEmpty();
+    Reservation reserved =
+        running.reserve(call.memberId(), recordsLeft, host.rivalsOf(this), alone);
+    if (reserved == null) {
+      return null;
+    }
+    Part part = new Part(host, running, reserved);
+    parts.add(part);
+    return running
+        .read(reserved, bytesLeft, alone)
+        .thenAccept(selection -> onRead(part, selection));
+  }
+
+  private void onRead(Part part, Selection selection) {
+    if (state == State.ANSWERED) {
+      return;
+    }
+    if (selection.present().isEmpty()) {
+      parts.remove(part);
+      part.from.handOut(part.reserved, call.memberId(), List.of());
+      lookAgain = true;
+      return;
+    }
+    part.selection = selection;
+    recordsLeft = part.reserved.suspect() ? 0 : recordsLeft - selection.count();
+    bytesLeft -= selection.records().sizeInBytes();
+  }
+
+  private void await() {
+    state = State.WAITING;
+    if (endOfWait != null) {
+      return;
+    }
+    long waitMs = call.wish().maxWaitMs();
+    hosts.forEach(host -> host.addWaiter(this));
+    if (hosts.stream().anyMatch(host -> host.isHolder(call.memberId()))) {
+      // Kafka's clients fetch ahead, and cannot acknowledge until that fetch is answered.
+      long heldMs = group.nowMillis() - session.lastAcquiredMillis;
+      waitMs = Math.min(waitMs, Math.max(MIN_HOLDER_WAIT_MS, heldMs / 2));
+    }
+    endOfWait = group.schedule(this::stopWaiting, waitMs);
+  }
+
+  private void answer() {
+    if (state == State.ANSWERED) {
+      return;
+    }
+    state = State.ANSWERED;
+    if (timeout != null) {
+      timeout.cancel();
+    }
+    if (endOfWait != null) {
+      endOfWait.cancel();
+      hosts.forEach(host -> host.removeWaiter(this));
+    }
+    parts.forEach(this::handOut);
+    // The partition that came first comes last in the next fetch, so that each gets its turn.
+    if (!parts.isEmpty() && session.partitions.remove(parts.get(0).host.key())) {
+      session.partitions.add(parts.get(0).host.key());
+    }
+    reply.complete(
+        new ShareReply(
+            ErrorCode.NONE,
+            group.settings().lockDurationMs(),
+            new LinkedHashMap<>(acknowledged),
+            fetched));
+  }
+
+  private void handOut(Part part) {
+    boolean deliverable =
+        !session.ended && call.caller().connected().getAsBoolean() && part.host.log().isLed();
+    List<Reservation.Run> acquired =
+        part.from.handOut(
+            part.reserved, call.memberId(), deliverable ? part.selection.present() : List.of());
+    if (!acquired.isEmpty()) {
+      session.lastAcquiredMillis = group.nowMillis();
+      fetched.put(part.host.key(), new Fetched(ErrorCode.NONE, part.selection.records(), acquired));
+    }
+  }
+}

@@ -1,0 +1,337 @@
+package io.millrace.server.coordinator.share;
+
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.concurrent.EventLoop;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.replication.delayed.DelayedFetch;
+import io.millrace.server.coordinator.CoordinatorException;
+import io.millrace.server.coordinator.share.SharePartitionAdmin.Description;
+import io.millrace.server.coordinator.share.log.RecordReader;
+import io.millrace.server.coordinator.share.log.Selection;
+import io.millrace.server.coordinator.share.partition.DeliveryRules;
+import io.millrace.server.coordinator.share.partition.Reservation;
+import io.millrace.server.coordinator.share.partition.ShareMetric;
+import io.millrace.server.coordinator.share.partition.SharePartition;
+import io.millrace.server.coordinator.share.state.OffsetRange;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects a {@link SharePartition} with the clock, the log and the waiting fetches. After {@link
+ * #stop}, reads and writes that are still in progress have no effect.
+ */
+@ConfinedTo("the group's loop")
+final class RunningPartition {
+  private static final Logger LOG = LoggerFactory.getLogger(RunningPartition.class);
+  private static final long READ_RETRY_MS = 200;
+
+  /** How many open offsets are tried for the oldest record: the first ones may be markers. */
+  private static final int OLDEST_CANDIDATES = 1_000;
+
+  private final LocalGroup group;
+  private final PartitionHost host;
+  private final SharePartition partition;
+  private final LookAhead lookAhead;
+  private final DeadLetterWriter deadLetters;
+  private final List<CompletableFuture<SharePartition>> awaitingScan = new ArrayList<>();
+  private RecordReader reader;
+  private Map<ShareMetric, Long> published = Map.of();
+  private EventLoop.@Nullable Timer alarm;
+  private long alarmMillis;
+  private @Nullable DelayedFetch logWatch;
+  private long seenEnd;
+  private String readProblem = "";
+  private boolean hadProblem;
+  private boolean paused;
+  private boolean touched;
+  private boolean stopped;
+
+  RunningPartition(LocalGroup group, PartitionHost host) {
+    this.group = group;
+    this.host = host;
+    this.partition = new SharePartition(host.journal(), currentRules(), group.context().metrics());
+    this.reader = newReader();
+    this.lookAhead = new LookAhead(group, this, partition, host.journal());
+    this.deadLetters = new DeadLetterWriter(group, host, this, partition);
+  }
+
+  private DeliveryRules currentRules() {
+    return new DeliveryRules(group.settings(), host.log().usesHeaders());
+  }
+
+  private RecordReader newReader() {
+    return new RecordReader(
+        host.log(), partition.rules(), group.context().openBatches(), group.loop());
+  }
+
+  /** The state machine, brought up to date. */
+  SharePartition partition() {
+    DeliveryRules rules = currentRules();
+    if (!rules.equals(partition.rules())) {
+      partition.reconfigure(rules);
+      reader.close();
+      reader = newReader();
+      stopWatchingLog();
+    }
+    OffsetRange readable = host.log().readable(rules.group().readCommitted());
+    // Checked after the offsets were read: those of a follower mean something else.
+    if (!stopped && host.log().isCurrent()) {
+      seenEnd = readable.to();
+      partition.advanceTo(group.nowMillis(), group.context().clock().wallMillis(), readable);
+      host.write();
+    }
+    return partition;
+  }
+
+  RecordReader reader() {
+    return reader;
+  }
+
+  boolean isStopped() {
+    return stopped;
+  }
+
+  boolean isHolder(String member) {
+    return partition.isHolder(member);
+  }
+
+  /** Whether unloading would end locks or leave dead letters unwritten. */
+  boolean isBusy() {
+    return published.getOrDefault(ShareMetric.RECORDS_IN_FLIGHT, 0L) > 0
+        || published.getOrDefault(ShareMetric.RECORDS_ARCHIVING, 0L) > 0;
+  }
+
+  // ---- fetch
+
+  /** See {@link SharePartition#reserve}. */
+  @Nullable Reservation reserve(String member, int maxRecords, int rivals, boolean alone) {
+    catchUp();
+    return paused || lookAhead.holdsBack()
+        ? null
+        : partition.reserve(member, maxRecords, rivals, alone);
+  }
+
+  /** Reads reserved records. The selection is empty if that fails. */
+  CompletableFuture<Selection> read(Reservation reserved, int maxBytes, boolean atLeastOne) {
+    if (!reserved.lastAttempt()) {
+      return select(reserved.offsets(), maxBytes, atLeastOne);
+    }
+    return host.afterCommit(reserved.offsets())
+        .thenCompose(offsets -> select(offsets, maxBytes, atLeastOne))
+        .exceptionally(closed -> Selection.EMPTY);
+  }
+
+  private CompletableFuture<Selection> select(
+      List<OffsetRange> offsets, int maxBytes, boolean atLeastOne) {
+    RecordReader used = reader;
+    return used.select(offsets, maxBytes, atLeastOne)
+        .handle(
+            (selection, failure) -> {
+              if (!acceptRead(used, failure)) {
+                return Selection.EMPTY;
+              }
+              selection.absent().forEach(partition::skip);
+              return selection;
+            });
+  }
+
+  /** Whether the result of a read may be used. After a failure, reading pauses for a moment. */
+  boolean acceptRead(RecordReader used, @Nullable Throwable failure) {
+    if (stopped || used != reader) {
+      return false;
+    }
+    // Retention can overtake any read.
+    boolean harmless =
+        failure instanceof CoordinatorException refused
+            && refused.error() == ErrorCode.OFFSET_OUT_OF_RANGE;
+    readProblem = failure == null || harmless ? "" : "cannot read the log: " + failure.getMessage();
+    if (failure != null && !paused) {
+      paused = true;
+      group.schedule(
+          () -> {
+            paused = false;
+            touch();
+          },
+          READ_RETRY_MS);
+    }
+    return failure == null;
+  }
+
+  /** See {@link SharePartition#handOut}. */
+  List<Reservation.Run> handOut(Reservation reserved, String member, List<OffsetRange> sent) {
+    touch();
+    return stopped ? List.of() : partition().handOut(reserved, member, sent);
+  }
+
+  /** See {@link SharePartition#release}. */
+  void release(String member, boolean clean) {
+    if (isHolder(member)) {
+      partition().release(member, clean);
+      touch();
+    }
+  }
+
+  // ---- events
+
+  /** Something has changed: does what follows from it, in a task of its own. */
+  void touch() {
+    if (!touched) {
+      touched = true;
+      group.execute(this::react);
+    }
+  }
+
+  private void react() {
+    touched = false;
+    if (stopped || !host.verifyOpen()) {
+      return;
+    }
+    catchUp();
+    serve();
+    deadLetters.proceed();
+    host.write();
+    watchLog();
+  }
+
+  private void catchUp() {
+    partition();
+    if (!paused) {
+      lookAhead.proceed();
+    }
+    setAlarm();
+  }
+
+  /** Offers the available records to the waiting fetches. */
+  void serve() {
+    if (lookAhead.holdsBack()) {
+      return;
+    }
+    while (!awaitingScan.isEmpty()) {
+      awaitingScan.remove(0).complete(partition);
+    }
+    if (host.hasWaiters() && partition.hasAvailable()) {
+      for (PendingCall waiter : host.waiters()) {
+        if (!partition.hasAvailable()) {
+          break;
+        }
+        waiter.wake();
+      }
+    }
+  }
+
+  private void setAlarm() {
+    long horizon = 2 * LocalGroup.CHECK_INTERVAL_MS;
+    long delay = partition.millisUntilNextEvent(horizon);
+    if (delay < horizon && (alarm == null || group.nowMillis() + delay < alarmMillis)) {
+      if (alarm != null) {
+        alarm.cancel();
+      }
+      alarmMillis = group.nowMillis() + delay;
+      alarm =
+          group.schedule(
+              () -> {
+                alarm = null;
+                touch();
+              },
+              delay);
+    }
+  }
+
+  /** Has new records reported while fetches wait. */
+  void watchLog() {
+    if (host.hasWaiters() && (logWatch == null || logWatch.isDone())) {
+      logWatch = new DelayedFetch(1, () -> group.execute(this::react));
+      host.log().awaitData(logWatch, partition.rules().group().readCommitted(), seenEnd);
+    }
+  }
+
+  private void stopWatchingLog() {
+    if (logWatch != null) {
+      logWatch.complete();
+    }
+  }
+
+  // ---- describe
+
+  /** Completes when the scan no longer holds back records, so that their states are known. */
+  CompletableFuture<SharePartition> whenScanned() {
+    CompletableFuture<SharePartition> scanned = host.promise();
+    awaitingScan.add(scanned);
+    touch();
+    return scanned;
+  }
+
+  CompletableFuture<Description> describe() {
+    return whenScanned()
+        .thenCompose(scanned -> select(scanned.openOffsets(0, OLDEST_CANDIDATES), 1, true))
+        .thenApply(
+            oldest ->
+                new Description(
+                    partition().status(),
+                    host.log().leaderEpoch(),
+                    firstTimestamp(oldest),
+                    problem()));
+  }
+
+  private static long firstTimestamp(Selection selection) {
+    return selection.present().isEmpty()
+        ? -1
+        : selection.records().batches().iterator().next().recordList().get(0).timestamp();
+  }
+
+  private String problem() {
+    return Stream.of(readProblem, deadLetters.problem(), lookAhead.problem(), partition.problem())
+        .filter(problem -> !problem.isEmpty())
+        .collect(Collectors.joining("; "));
+  }
+
+  /** The regular check: notices what no event reports, and updates the metrics. */
+  void check() {
+    react();
+    if (stopped) {
+      return;
+    }
+    String problem = problem();
+    if (!problem.isEmpty() && !hadProblem) {
+      LOG.warn(
+          "share partition has a problem group={} partition={}-{}: {}",
+          host.key().groupId(),
+          host.log().topic(),
+          host.key().partition(),
+          problem);
+    }
+    hadProblem = !problem.isEmpty();
+    Map<ShareMetric, Long> gauges = new EnumMap<>(partition.gauges());
+    gauges.put(ShareMetric.PARTITIONS, 1L);
+    gauges.put(ShareMetric.PARTITIONS_WITH_PROBLEMS, hadProblem ? 1L : 0L);
+    publish(gauges);
+  }
+
+  private void publish(Map<ShareMetric, Long> gauges) {
+    for (ShareMetric metric : ShareMetric.values()) {
+      group
+          .context()
+          .metrics()
+          .add(metric, gauges.getOrDefault(metric, 0L) - published.getOrDefault(metric, 0L));
+    }
+    published = gauges;
+  }
+
+  void stop() {
+    stopped = true;
+    publish(Map.of());
+    lookAhead.stop();
+    reader.close();
+    stopWatchingLog();
+    awaitingScan.forEach(
+        scanned -> scanned.completeExceptionally(LocalGroup.refusal(host.closedWith())));
+  }
+}

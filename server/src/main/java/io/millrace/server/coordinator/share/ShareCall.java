@@ -1,0 +1,49 @@
+package io.millrace.server.coordinator.share;
+
+import io.millrace.server.coordinator.share.partition.Acknowledgement;
+import io.millrace.server.coordinator.share.state.SharePartitionKey;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/**
+ * A ShareFetch or a ShareAcknowledge.
+ *
+ * @param epoch of the share session: {@link #OPEN}, {@link #CLOSE}, or the next one
+ * @param added partitions to fetch from now on
+ * @param forgotten partitions to fetch no more
+ */
+public record ShareCall(
+    String groupId,
+    String memberId,
+    int epoch,
+    Caller caller,
+    List<SharePartitionKey> added,
+    List<SharePartitionKey> forgotten,
+    Map<SharePartitionKey, List<Acknowledgement>> acknowledgements,
+    Wish wish) {
+  /** Opens a session in place of the member's last one. The member keeps its locks. */
+  public static final int OPEN = 0;
+
+  /** Closes the session after the acknowledgements, and ends the member's locks. */
+  public static final int CLOSE = -1;
+
+  /**
+   * Where a call comes from. The functions are called on the group's loop.
+   *
+   * @param connection identifies the connection
+   * @param mayRead whether the caller may read a topic; asked for all topics of the session
+   */
+  public record Caller(long connection, BooleanSupplier connected, Predicate<String> mayRead) {}
+
+  /**
+   * How much to acquire from all partitions together.
+   *
+   * @param maxBytes does not apply to the first record
+   */
+  public record Wish(int maxRecords, int maxBytes, int maxWaitMs) {
+    /** Only acknowledges. */
+    public static final Wish NOTHING = new Wish(0, 0, 0);
+  }
+}

@@ -1,0 +1,30 @@
+package io.millrace.server.coordinator.share;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.server.coordinator.share.log.OpenBatches;
+import io.millrace.server.coordinator.share.log.SourceLog;
+import io.millrace.server.coordinator.share.partition.ShareMetric;
+import io.millrace.server.coordinator.share.settings.ShareConfig;
+import io.millrace.server.coordinator.share.state.SharePartitionKey;
+import io.millrace.server.coordinator.share.state.StateStore;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What share partitions need of their broker. Any thread.
+ *
+ * @param logs opens a partition; gives null unless this broker is its leader
+ * @param backlogMemoryBytes for the delayed records and the keys of all share partitions
+ */
+public record ShareContext(
+    ShareConfig config,
+    Clock clock,
+    Supplier<MetadataImage> image,
+    Function<SharePartitionKey, @Nullable SourceLog> logs,
+    StateStore store,
+    DeadLetterSink deadLetters,
+    OpenBatches openBatches,
+    long backlogMemoryBytes,
+    ShareMetric.Values metrics) {}

@@ -1,0 +1,146 @@
+package io.millrace.server.coordinator.share;
+
+import io.millrace.concurrent.EventLoop;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.server.coordinator.CoordinatorException;
+import io.millrace.server.coordinator.CoordinatorRuntime;
+import io.millrace.server.coordinator.share.partition.OpenRecord;
+import io.millrace.server.coordinator.share.partition.Redrive;
+import io.millrace.server.coordinator.share.state.SharePartitionKey;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+
+/**
+ * The share partitions and share sessions of a broker. Any thread: each call moves to the loop of
+ * its group.
+ */
+public final class SharePartitions implements SharePartitionAdmin {
+  private static final int MAX_PEEK = 10_000;
+  private static final long ADMIN_TIMEOUT_MS = 20_000;
+
+  private final ShareContext context;
+  private final IntFunction<EventLoop> loops;
+
+  /** Each entry is only used on the loop of its group. */
+  private final Map<String, LocalGroup> groups = new ConcurrentHashMap<>();
+
+  /**
+   * @param loops always gives the same loop for the same number, which is not negative
+   */
+  public SharePartitions(ShareContext context, IntFunction<EventLoop> loops) {
+    this.context = context;
+    this.loops = loops;
+  }
+
+  /**
+   * Acknowledges, waits until that is committed, and then acquires. A member's next call ends the
+   * wait for records. The future completes on the group's loop, and never fails.
+   */
+  public CompletableFuture<ShareReply> call(ShareCall call) {
+    CompletableFuture<ShareReply> reply = new CompletableFuture<>();
+    if (!submit(call.groupId(), group -> group.sessions().handle(call, reply))) {
+      reply.complete(ShareReply.failed(ErrorCode.SHARE_SESSION_LIMIT_REACHED));
+    }
+    return reply;
+  }
+
+  /** Ends the sessions of a group that were last used on a connection that broke. */
+  public void onDisconnected(String groupId, long connection) {
+    // If the loop is full, the group's regular check finds them.
+    submit(groupId, group -> group.sessions().endIf(caller -> caller.connection() == connection));
+  }
+
+  private boolean submit(String groupId, Consumer<LocalGroup> task) {
+    EventLoop loop = loops.apply(CoordinatorRuntime.partitionFor(groupId, Integer.MAX_VALUE));
+    return loop.tryExecute(
+        () ->
+            task.accept(
+                groups.computeIfAbsent(
+                    groupId, id -> new LocalGroup(id, context, loop, () -> groups.remove(id)))));
+  }
+
+  @Override
+  public CompletableFuture<Long> initialize(SharePartitionKey key) {
+    return administer(
+        key, host -> host.whenRunning().thenApply(run -> run.partition().status().startOffset()));
+  }
+
+  @Override
+  public CompletableFuture<Optional<Description>> describe(SharePartitionKey key) {
+    return administer(
+        key,
+        host ->
+            host.ifStarted(
+                Optional.<Description>empty(), run -> run.describe().thenApply(Optional::of)));
+  }
+
+  @Override
+  public CompletableFuture<List<OpenRecord>> peek(
+      SharePartitionKey key, long fromOffset, int maxRecords) {
+    int most = Math.min(maxRecords, MAX_PEEK);
+    return administer(
+        key,
+        host ->
+            host.ifStarted(
+                List.<OpenRecord>of(),
+                run -> run.whenScanned().thenApply(partition -> partition.peek(fromOffset, most))));
+  }
+
+  @Override
+  public CompletableFuture<Long> reset(SharePartitionKey key, long startOffset) {
+    return administer(key, host -> host.whenRunning().thenCompose(run -> host.reset(startOffset)));
+  }
+
+  @Override
+  public CompletableFuture<Void> delete(SharePartitionKey key) {
+    return administer(key, PartitionHost::delete);
+  }
+
+  @Override
+  public CompletableFuture<Redrive.Outcome> redrive(SharePartitionKey key, Redrive redrive) {
+    return administer(
+        key,
+        host ->
+            host.whenRunning()
+                .thenCompose(run -> host.afterCommit(run.partition().redrive(redrive))));
+  }
+
+  private <T> CompletableFuture<T> administer(
+      SharePartitionKey key, Function<PartitionHost, CompletableFuture<T>> operation) {
+    CompletableFuture<T> done = new CompletableFuture<>();
+    Runnable giveUp =
+        () ->
+            done.completeExceptionally(
+                new CoordinatorException(
+                    ErrorCode.REQUEST_TIMED_OUT,
+                    "the state of share partition " + key + " is not available"));
+    boolean submitted =
+        submit(
+            key.groupId(),
+            group -> {
+              EventLoop.Timer timeout = group.schedule(giveUp, ADMIN_TIMEOUT_MS);
+              CompletableFuture.completedFuture(key)
+                  .thenApply(group::host)
+                  .thenCompose(operation)
+                  .whenComplete(
+                      (result, failure) -> {
+                        timeout.cancel();
+                        if (failure == null) {
+                          done.complete(result);
+                        } else {
+                          done.completeExceptionally(failure);
+                        }
+                      });
+            });
+    if (!submitted) {
+      giveUp.run();
+    }
+    return done;
+  }
+}

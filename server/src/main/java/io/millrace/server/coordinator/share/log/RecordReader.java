@@ -1,0 +1,186 @@
+package io.millrace.server.coordinator.share.log;
+
+import io.millrace.concurrent.EventLoop;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.record.Compression;
+import io.millrace.protocol.record.IndexedBatch;
+import io.millrace.protocol.record.QueueHeaders;
+import io.millrace.protocol.record.RecordBatch;
+import io.millrace.protocol.record.RecordCursor;
+import io.millrace.server.coordinator.CoordinatorException;
+import io.millrace.server.coordinator.share.partition.DeliveryRules;
+import io.millrace.server.coordinator.share.partition.Scan;
+import io.millrace.server.coordinator.share.state.OffsetRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+
+/**
+ * Reads for one share partition under one set of rules. Small reads from memory are done at once,
+ * all others by the readers of the log. The futures complete on the group's loop. They fail if the
+ * records cannot be read or the leader epoch has ended.
+ */
+public final class RecordReader {
+  private static final int SCAN_BYTES = 256 << 10;
+  private static final int MAX_SCAN_RECORDS = 20_000;
+  private static final int MAX_RECORDS_TO_SCAN_AT_ONCE = 1_000;
+
+  // 64-bit FNV-1a
+  private static final long HASH_START = 0xcbf29ce484222325L;
+  private static final long HASH_PRIME = 0x100000001b3L;
+
+  private final SourceLog log;
+  private final DeliveryRules rules;
+  private final boolean committed;
+  private final OpenBatches openBatches;
+  private final EventLoop loop;
+
+  /** From the last batch seen. Only sizes reads and buffers, so races do no harm. */
+  private volatile int bytesPerRecord = 128;
+
+  public RecordReader(SourceLog log, DeliveryRules rules, OpenBatches openBatches, EventLoop loop) {
+    this.log = log;
+    this.rules = rules;
+    this.committed = rules.group().readCommitted();
+    this.openBatches = openBatches;
+    this.loop = loop;
+  }
+
+  /**
+   * Reads the records at some offsets, in order, as far as they fit.
+   *
+   * @param atLeastOne whether the first record is returned even if it is larger than the limit
+   */
+  public CompletableFuture<Selection> select(
+      List<OffsetRange> offsets, int maxBytes, boolean atLeastOne) {
+    Selector selector =
+        new Selector(
+            offsets, maxBytes, atLeastOne, estimate(OffsetRange.sizeOf(offsets), maxBytes));
+    IndexedBatch open = openBatches.get(this);
+    if (open != null
+        && open.baseOffset() <= selector.next()
+        && selector.next() < open.nextOffset()) {
+      selector.takeFrom(open);
+    }
+    return run(
+        selector.isDone() || log.isInMemory(selector.next()),
+        () -> {
+          while (!selector.isDone()) {
+            try (Chunk chunk =
+                Chunk.read(
+                    log, selector.next(), estimate(selector.runLength(), maxBytes), committed)) {
+              selectFrom(chunk, selector);
+            }
+          }
+          return selector.result();
+        });
+  }
+
+  private int estimate(long records, int maxBytes) {
+    return (int) Math.min(maxBytes, (records + 2) * bytesPerRecord);
+  }
+
+  private void selectFrom(Chunk chunk, Selector selector) {
+    for (RecordBatch batch : chunk.records().batches()) {
+      selector.absentUntil(chunk.counts(batch) ? batch.baseOffset() : batch.nextOffset());
+      if (selector.next() >= batch.nextOffset()) {
+        continue;
+      }
+      bytesPerRecord = batch.sizeInBytes() / batch.recordCount() + 1;
+      if (!selector.takeWhole(batch)) {
+        IndexedBatch indexed = IndexedBatch.of(batch);
+        selector.takeFrom(indexed);
+        if (selector.isDone() && batch.recordCount() > 1) {
+          openBatches.put(this, indexed.copy());
+        }
+      }
+    }
+  }
+
+  /** Reads the keys and headers of the next records, beginning at a readable offset. */
+  public CompletableFuture<Scan> scan(long from) {
+    boolean small = log.readable(committed).to() - from <= MAX_RECORDS_TO_SCAN_AT_ONCE;
+    return run(
+        small && log.isInMemory(from),
+        () -> {
+          try (Chunk chunk = Chunk.read(log, from, SCAN_BYTES, committed)) {
+            return scan(chunk, from);
+          }
+        });
+  }
+
+  private Scan scan(Chunk chunk, long from) {
+    List<Scan.Entry> entries = new ArrayList<>();
+    List<OffsetRange> absent = new ArrayList<>();
+    long next = from;
+    for (RecordBatch batch : chunk.records().batches()) {
+      if (chunk.counts(batch)) {
+        RecordCursor record = RecordCursor.over(batch, Compression.DEFAULT_MAX_DECOMPRESSED_BYTES);
+        while (record.next()) {
+          if (entries.size() == MAX_SCAN_RECORDS) {
+            return new Scan(entries, absent, next);
+          }
+          if (record.offset() >= next) {
+            OffsetRange.append(absent, next, record.offset());
+            entries.add(entryOf(record));
+            next = record.offset() + 1;
+          }
+        }
+      }
+      OffsetRange.append(absent, next, batch.nextOffset());
+      next = Math.max(next, batch.nextOffset());
+    }
+    return new Scan(entries, absent, next);
+  }
+
+  private Scan.Entry entryOf(RecordCursor record) {
+    return new Scan.Entry(
+        record.offset(),
+        rules.headers() ? QueueHeaders.dueMillis(record) : 0,
+        rules.headers() ? QueueHeaders.priority(record) : QueueHeaders.DEFAULT_PRIORITY,
+        rules.group().keyOrder() && record.hasKey() ? keyHash(record) : Scan.NO_KEY);
+  }
+
+  private static long keyHash(RecordCursor record) {
+    long hash = HASH_START;
+    for (int i = 0; i < record.keyLength(); i++) {
+      hash = (hash ^ (record.bytes().get(record.keyPosition() + i) & 0xff)) * HASH_PRIME;
+    }
+    return hash == Scan.NO_KEY ? HASH_START : hash;
+  }
+
+  private <T> CompletableFuture<T> run(boolean atOnce, Supplier<T> read) {
+    CompletableFuture<T> done = new CompletableFuture<>();
+    if (atOnce) {
+      attempt(read, done).run();
+      return done;
+    }
+    try {
+      // Through a future, which swallows the rejection by a loop that has stopped.
+      CompletableFuture.runAsync(() -> loop.execute(attempt(read, done)), log.readers());
+    } catch (RejectedExecutionException overloaded) {
+      done.completeExceptionally(overloaded);
+    }
+    return done;
+  }
+
+  /** Reads, and returns the step that tells the outcome. */
+  private <T> Runnable attempt(Supplier<T> read, CompletableFuture<T> done) {
+    try {
+      T result = read.get();
+      if (!log.isCurrent()) {
+        throw new CoordinatorException(ErrorCode.NOT_LEADER_OR_FOLLOWER, "the leader has changed");
+      }
+      return () -> done.complete(result);
+    } catch (RuntimeException e) {
+      return () -> done.completeExceptionally(e);
+    }
+  }
+
+  /** Frees what is kept for the next read. */
+  public void close() {
+    openBatches.remove(this);
+  }
+}

@@ -1,0 +1,90 @@
+package io.millrace.server.coordinator.share.log;
+
+import io.millrace.log.EpochEnd;
+import io.millrace.log.LogRead;
+import io.millrace.log.PartitionLog;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.replication.OffsetLookup;
+import io.millrace.replication.ReadIsolation;
+import io.millrace.replication.ReplicatedPartition;
+import io.millrace.replication.RoleSnapshot;
+import io.millrace.replication.TopicSettings;
+import io.millrace.replication.delayed.DelayedFetch;
+import io.millrace.server.coordinator.share.state.OffsetRange;
+import java.util.concurrent.Executor;
+
+/** The {@link SourceLog} of a running broker. */
+public record ReplicatedSourceLog(
+    ReplicatedPartition partition, int leaderEpoch, TopicSettings settings) implements SourceLog {
+  @Override
+  public String topic() {
+    return partition.id().topic();
+  }
+
+  @Override
+  public boolean usesHeaders() {
+    return settings.of(topic()).shareHeaders();
+  }
+
+  @Override
+  public boolean isCurrent() {
+    RoleSnapshot role = partition.role();
+    return role.isLeader() && role.leaderEpoch() == leaderEpoch;
+  }
+
+  @Override
+  public boolean isLed() {
+    return partition.leads(leaderEpoch);
+  }
+
+  @Override
+  public OffsetRange readable(boolean committed) {
+    PartitionLog log = partition.log();
+    return new OffsetRange(
+        log.logStartOffset(), committed ? log.lastStableOffset() : log.highWatermark());
+  }
+
+  @Override
+  public long latest(boolean committed) {
+    return partition
+        .lookupOffset(PartitionLog.LATEST_TIMESTAMP, isolation(committed), leaderEpoch)
+        .offset();
+  }
+
+  @Override
+  public long offsetAt(long timestamp, boolean committed) {
+    long latest = latest(committed); // first, so that no record slips in between
+    OffsetLookup found = partition.lookupOffset(timestamp, isolation(committed), leaderEpoch);
+    return found.error() == ErrorCode.NONE && found.offset() < 0 ? latest : found.offset();
+  }
+
+  @Override
+  public long endOfEpoch(int epoch) {
+    EpochEnd end = partition.log().endOffsetForEpoch(epoch);
+    return end.epoch() < 0 ? partition.log().logEndOffset() : end.endOffset();
+  }
+
+  @Override
+  public boolean isInMemory(long offset) {
+    return !partition.log().needsDisk(offset, Integer.MAX_VALUE);
+  }
+
+  @Override
+  public Executor readers() {
+    return partition.log().readers();
+  }
+
+  @Override
+  public LogRead read(long offset, int maxBytes, boolean committed) {
+    return partition.log().readAtRandom(offset, maxBytes, committed);
+  }
+
+  @Override
+  public void awaitData(DelayedFetch wait, boolean committed, long seenEnd) {
+    partition.awaitData(wait, isolation(committed), seenEnd);
+  }
+
+  private static ReadIsolation isolation(boolean committed) {
+    return committed ? ReadIsolation.COMMITTED : ReadIsolation.UNCOMMITTED;
+  }
+}
