@@ -20,6 +20,7 @@ import io.millrace.server.handler.access.AclRoutes;
 import io.millrace.server.handler.access.Guards;
 import io.millrace.server.handler.cluster.ClusterRoutes;
 import io.millrace.server.handler.group.GroupRoutes;
+import io.millrace.server.handler.login.LoginRoutes;
 import io.millrace.server.handler.quota.QuotaRoutes;
 import io.millrace.server.handler.record.RecordRoutes;
 import io.millrace.server.handler.record.ShareRecordRoutes;
@@ -79,6 +80,7 @@ final class Handlers {
             groups,
             new StreamsTopicCreator(metadata, config.topics(), clock)::create,
             metadata::image));
+    routes.addAll(LoginRoutes.of(config, metadata::image, controller, clock));
     routes.addAll(TransactionRoutes.of(producerIds, transactions, groups, guard, metadata::image));
     routes.addAll(
         ClusterRoutes.of(

@@ -31,12 +31,16 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The certificates of a node, and how its listeners and outgoing connections use them. Created on
  * the start thread; then read from any thread.
  */
 final class NodeSecurity {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeSecurity.class);
+
   private final NodeConfig config;
   private final Clock clock;
   private final @Nullable NodeTrust trust;
@@ -185,6 +189,15 @@ final class NodeSecurity {
     if (tls.transition() == Transition.ACCEPT && contexts.containsKey(listener)) {
       return ConnectionSecurity.NONE;
     }
-    return ConnectionSecurity.of(SecuritySettings.PLAINTEXT, contexts.get(listener));
+    SecuritySettings login = config.sasl().interBroker();
+    if (config.listeners().protocol(listener).usesSasl()
+        && !login.protocol().usesSasl()
+        && (config.quorum().voters().size() > 1 || !config.quorum().controller())) {
+      LOG.warn(
+          "This broker cannot log in at others on listener {}, so it cannot replicate. Give the nodes certificates ('millrace secure'), or set sasl.mechanism.inter.broker.protocol",
+          listener);
+    }
+    return load(
+        "connections between brokers", () -> ConnectionSecurity.of(login, contexts.get(listener)));
   }
 }

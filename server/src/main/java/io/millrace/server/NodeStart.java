@@ -5,11 +5,14 @@ import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.metadata.MetadataNode;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.CredentialsImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.network.VoterSearch;
+import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.metadata.quorum.KnownVoters;
 import io.millrace.metadata.quorum.RatisQuorum;
 import io.millrace.metadata.quorum.VoterAddress;
+import io.millrace.metadata.request.AddInitialUser;
 import io.millrace.metadata.request.RegisterBroker;
 import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.Uuid;
@@ -17,6 +20,7 @@ import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.tls.NodeTrust;
 import io.millrace.replication.BrokerSettings;
 import io.millrace.server.config.Endpoint;
+import io.millrace.server.config.InitialUser;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.QuorumConfig;
 import io.millrace.server.identity.AuditLog;
@@ -26,6 +30,7 @@ import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import io.millrace.server.network.RequestProcessor;
 import io.millrace.server.quota.Quotas;
+import io.millrace.server.sasl.Logins;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -40,6 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -196,8 +202,30 @@ final class NodeStart {
     directories.joinCluster(clusterId);
     ofMetadata.joinCluster(clusterId);
     metadata.joined();
+    addInitialUsers(metadata.client());
     isFirstStart = false;
     return clusterId;
+  }
+
+  /** Before the listeners open, so that the first client can log in. */
+  private void addInitialUsers(MetadataClient metadata) throws InterruptedException {
+    List<InitialUser> users = new ArrayList<>(config.sasl().initialUsers());
+    InitialUser.fromEnvironment(System.getenv()).ifPresent(users::add);
+    for (InitialUser user : users) {
+      Predicate<MetadataImage> applied =
+          image -> image.credentials().setup().initialUsers().contains(user.entryId());
+      if (!applied.test(metadata.image())) {
+        AddInitialUser request =
+            new AddInitialUser(
+                user.entryId(), user.name(), user.credentials(), CredentialsImage.Setup.random());
+        await(
+            metadata
+                .send(request, TimeUnit.DAYS.toNanos(1))
+                .thenCompose(done -> ImageWait.until(metadata, applied)),
+            "the controller to create user " + user.name());
+        LOG.info("set the password of an initial user, user={}", user.name());
+      }
+    }
   }
 
   /** The voters can have changed since the configuration was written. */
@@ -324,9 +352,18 @@ final class NodeStart {
   }
 
   private void bind(RequestProcessor processor, NodeSecurity security) {
+
+    Logins logins =
+        new Logins(
+            config.quorum().nodeId(),
+            config.sasl(),
+            () -> parts.metadata().client().image().credentials(),
+            new AuditLog(clock),
+            parts.metrics(),
+            clock);
     NettyServer server =
         new NettyServer(
-            config.quorum().nodeId(), config.network(), processor, parts.metrics(), clock);
+            config.quorum().nodeId(), config.network(), processor, logins, parts.metrics(), clock);
     parts.server(server);
     List<Endpoint> bound = new ArrayList<>();
     try {

@@ -4,14 +4,18 @@ import io.netty.handler.codec.DecoderException;
 import java.io.Serial;
 
 /**
- * The peer sent an invalid frame length, or one over the limit. The rest of the stream cannot be
- * read.
+ * The peer sent an invalid frame length, or a frame that is not allowed. The rest of the stream
+ * cannot be read.
  */
 public final class BadFrameException extends DecoderException {
 
   @Serial private static final long serialVersionUID = 1;
 
   private final boolean isTls;
+
+  public BadFrameException(String message) {
+    this(message, false);
+  }
 
   BadFrameException(String message, boolean isTls) {
     super(message);

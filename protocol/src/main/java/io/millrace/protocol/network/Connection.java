@@ -9,10 +9,13 @@ import io.millrace.protocol.message.RequestHeader;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.network.ConnectionException.Kind;
+import io.millrace.protocol.sasl.LoginFailure;
 import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,6 +86,10 @@ public final class Connection {
     return known;
   }
 
+  Executor loop() {
+    return channel.eventLoop();
+  }
+
   void versions(PeerVersions negotiated) {
     versions = negotiated;
   }
@@ -136,7 +143,7 @@ public final class Connection {
     boolean expectsAnswer = !(request instanceof ProduceRequest produce && produce.acks() == 0);
     PendingRequest pending =
         new PendingRequest(
-            request.apiKey(), version, nextCorrelationId.getAndIncrement(), expectsAnswer);
+            request.apiKey(), version, nextCorrelationId.getAndIncrement(), expectsAnswer, false);
     OutboundFrame frame;
     try {
       frame = encode(request, pending);
@@ -159,6 +166,33 @@ public final class Connection {
     }
     handler.send(pending, frame, timeout.toNanos());
     return pending.future;
+  }
+
+  CompletableFuture<ResponseMessage> sendForLogin(RequestMessage request, Duration timeout) {
+    ApiKey key = request.apiKey();
+    short version = versions().best(key, Short.MAX_VALUE);
+    if (version < 0) {
+      throw LoginFailure.refused("the broker does not support " + key.apiName());
+    }
+    PendingRequest pending =
+        new PendingRequest(key, version, nextCorrelationId.getAndIncrement(), true, true);
+    handler.send(pending, encode(request, pending), timeout.toNanos());
+    return pending.future;
+  }
+
+  /** See {@link LoginRenewal}. If the login fails, the next connection reports the reason. */
+  void renewLogin(long lifetimeMs, Supplier<CompletableFuture<Void>> login) {
+    handler.loggedIn(
+        lifetimeMs,
+        () ->
+            login
+                .get()
+                .whenComplete(
+                    (done, failure) -> {
+                      if (failure != null) {
+                        handler.close("re-authentication failed: " + failure.getMessage());
+                      }
+                    }));
   }
 
   private OutboundFrame encode(RequestMessage request, PendingRequest pending) {

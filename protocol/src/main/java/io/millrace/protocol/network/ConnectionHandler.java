@@ -43,6 +43,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
   private final Deque<PendingRequest> pending = new ArrayDeque<>();
   private final CompletableFuture<ConnectionException> closed = new CompletableFuture<>();
 
+  private final LoginRenewal renewal = new LoginRenewal();
   private @Nullable ChannelHandlerContext context;
   private @Nullable ConnectionException reason;
   private boolean flushScheduled;
@@ -71,17 +72,39 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
   void send(PendingRequest request, OutboundFrame frame, long timeoutNanos) {
     ChannelHandlerContext ctx = context();
     if (ctx.executor().inEventLoop()) {
-      sendNow(ctx, request, frame, timeoutNanos);
+      submit(ctx, request, frame, timeoutNanos);
       return;
     }
     try {
-      ctx.executor().execute(() -> sendNow(ctx, request, frame, timeoutNanos));
+      ctx.executor().execute(() -> submit(ctx, request, frame, timeoutNanos));
     } catch (RejectedExecutionException e) {
       frame.release();
       fail(
           request,
           new ConnectionException(Kind.CLOSED, "network loops are shut down, peer=" + peer, e));
     }
+  }
+
+  /** See {@link LoginRenewal#loggedIn}. Any thread. */
+  void loggedIn(long lifetimeMs, Runnable next) {
+    context().executor().execute(() -> renewal.loggedIn(lifetimeMs, next));
+  }
+
+  private void submit(
+      ChannelHandlerContext ctx, PendingRequest request, OutboundFrame frame, long timeoutNanos) {
+    if (reason != null || request.isForLogin || !renewal.isDue()) {
+      sendNow(ctx, request, frame, timeoutNanos);
+      return;
+    }
+    ScheduledFuture<?> timeout =
+        ctx.executor()
+            .schedule(
+                () -> close("re-authentication timed out"), timeoutNanos, TimeUnit.NANOSECONDS);
+    renewal.hold(
+        () -> {
+          timeout.cancel(false);
+          sendNow(ctx, request, frame, timeout.getDelay(TimeUnit.NANOSECONDS));
+        });
   }
 
   private void sendNow(
@@ -292,17 +315,24 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
           request,
           new ConnectionException(why.kind(), why.getMessage() + ", request=" + request, why));
     }
+    renewal.release(); // they fail now
     closed.complete(why);
   }
 
   private void settle(PendingRequest request) {
     request.cancelTimeout();
-    inFlight.giveBack(); // before the future: its callbacks may send again
+    givePlaceBack(request); // before the future: its callbacks may send again
   }
 
   private void fail(PendingRequest request, ConnectionException failure) {
-    inFlight.giveBack();
+    givePlaceBack(request);
     request.future.completeExceptionally(failure);
+  }
+
+  private void givePlaceBack(PendingRequest request) {
+    if (!request.isForLogin) {
+      inFlight.giveBack();
+    }
   }
 
   private ConnectionException malformed(String what, @Nullable Throwable cause) {

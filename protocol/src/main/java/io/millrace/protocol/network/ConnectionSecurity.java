@@ -1,5 +1,7 @@
 package io.millrace.protocol.network;
 
+import io.millrace.concurrent.Clock;
+import io.millrace.protocol.sasl.ClientLogin;
 import io.millrace.protocol.security.SecuritySettings;
 import io.millrace.protocol.tls.NodeTrust;
 import io.millrace.protocol.tls.SelfPass;
@@ -22,13 +24,22 @@ public final class ConnectionSecurity {
 
   private final Transport transport;
 
+  private final @Nullable SaslLogin login;
+
   private ConnectionSecurity(Transport transport) {
+    this(transport, null);
+  }
+
+  private ConnectionSecurity(Transport transport, @Nullable SaslLogin login) {
+    this.login = login;
     this.transport = transport;
   }
 
   /** Whether a client setting is one of those that {@link #of} reads. */
   public static boolean reads(String key) {
-    return key.equals(SecuritySettings.PROTOCOL) || TlsKeys.OF_CLIENTS.contains(key);
+    return key.equals(SecuritySettings.PROTOCOL)
+        || TlsKeys.OF_CLIENTS.contains(key)
+        || ClientLogin.reads(key);
   }
 
   /**
@@ -42,10 +53,11 @@ public final class ConnectionSecurity {
 
   /** The same with certificates that are already loaded; null for no TLS. */
   public static ConnectionSecurity of(SecuritySettings settings, @Nullable TlsContext tls) {
-    if (settings.protocol().usesSasl()) {
-      throw new IllegalArgumentException("SASL is not supported yet");
-    }
-    return tls == null ? NONE : new ConnectionSecurity(tls::secure);
+    SaslLogin login =
+        settings.protocol().usesSasl()
+            ? new SaslLogin(ClientLogin.of(settings, Clock.system()))
+            : null;
+    return new ConnectionSecurity(tls == null ? NONE.transport : tls::secure, login);
   }
 
   /** For the connections of a broker to other brokers. */
@@ -60,5 +72,10 @@ public final class ConnectionSecurity {
 
   void secure(Channel channel, String host, int port) {
     transport.secure(channel, host, port);
+  }
+
+  /** Null without SASL. */
+  @Nullable SaslLogin login() {
+    return login;
   }
 }

@@ -6,6 +6,8 @@ import io.millrace.protocol.message.ApiVersionsRequest;
 import io.millrace.protocol.message.ApiVersionsResponse;
 import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.network.ConnectionException.Kind;
+import io.millrace.protocol.sasl.ClientLogin;
+import io.millrace.protocol.sasl.LoginFailure;
 import io.millrace.protocol.tls.TlsFailures;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -17,6 +19,7 @@ import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -193,6 +196,41 @@ final class Connector {
       return;
     }
     connection.versions(versions);
+    SaslLogin login = config.security().login();
+    if (login != null) {
+      login
+          .logIn(connection, config.connectTimeout())
+          .whenCompleteAsync(
+              (done, failure) -> {
+                if (failure == null) {
+                  succeed(connection);
+                } else {
+                  failLogin(connection, Objects.requireNonNullElse(failure.getCause(), failure));
+                }
+              },
+              connection.loop());
+    } else if (response.supportedFeatures().stream()
+        .noneMatch(feature -> feature.name().equals(ClientLogin.REQUIRED_FEATURE))) {
+      succeed(connection);
+    } else {
+      failLogin(
+          connection,
+          LoginFailure.refused(
+              "the broker expects a login on this port. Set security.protocol to SASL_SSL (without TLS: SASL_PLAINTEXT), sasl.username and sasl.password"));
+    }
+  }
+
+  private void failLogin(Connection connection, Throwable cause) {
+    connection.close();
+    boolean isFinal = cause instanceof LoginFailure failure && !failure.isTemporary();
+    result.completeExceptionally(
+        new ConnectionException(
+            isFinal ? Kind.NOT_AUTHENTICATED : Kind.NOT_CONNECTED,
+            "cannot log in at " + peer + ": " + cause.getMessage(),
+            cause));
+  }
+
+  private void succeed(Connection connection) {
     if (!result.complete(connection)) {
       connection.close(); // the caller gave up
     }

@@ -21,6 +21,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
   private static final int LENGTH_BYTES = 4;
 
   private final int maxFrameBytes;
+  private int allowedBytes;
   private boolean failed;
   private boolean isFirst = true;
 
@@ -29,10 +30,20 @@ public final class FrameDecoder extends ByteToMessageDecoder {
    */
   public FrameDecoder(int maxFrameBytes) {
     this.maxFrameBytes = maxFrameBytes;
+    this.allowedBytes = maxFrameBytes;
   }
 
   public FrameDecoder(FrameLimits limits) {
     this(limits.maxFrameBytes());
+  }
+
+  /** Lowers the limit until {@link #liftRestriction}. */
+  public void restrictTo(int bytes) {
+    allowedBytes = Math.min(bytes, maxFrameBytes);
+  }
+
+  public void liftRestriction() {
+    allowedBytes = maxFrameBytes;
   }
 
   /** The length of a frame that has begun to arrive, 0 when none has. */
@@ -61,12 +72,12 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     // The limit of a client is so high that a TLS alert would pass for a length.
     boolean isTls = isFirst && WrongProtocol.isTls(in) && in.getByte(in.readerIndex() + 1) == 3;
     isFirst = false;
-    if (isTls || length <= 0 || length > maxFrameBytes) {
+    if (isTls || length <= 0 || length > allowedBytes) {
       failed = true;
       String message =
           (isTls
                   ? "the peer speaks TLS, but this end does not"
-                  : "frame of " + length + " bytes, allowed is 1 to " + maxFrameBytes + guess(in))
+                  : "frame of " + length + " bytes, allowed is 1 to " + allowedBytes + guess(in))
               + ", remote="
               + ctx.channel().remoteAddress();
       in.skipBytes(in.readableBytes());

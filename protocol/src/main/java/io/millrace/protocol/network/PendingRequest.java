@@ -13,11 +13,17 @@ final class PendingRequest {
   final short version;
   final int correlationId;
   final boolean expectsAnswer;
+
+  /** Requests of a login pass those that wait for it, and do not count as in flight. */
+  final boolean isForLogin;
+
   final CompletableFuture<ResponseMessage> future = new CompletableFuture<>();
   long timeoutNanos;
   private @Nullable ScheduledFuture<?> timeout;
 
-  PendingRequest(ApiKey key, short version, int correlationId, boolean expectsAnswer) {
+  PendingRequest(
+      ApiKey key, short version, int correlationId, boolean expectsAnswer, boolean isForLogin) {
+    this.isForLogin = isForLogin;
     this.key = key;
     this.version = version;
     this.correlationId = correlationId;

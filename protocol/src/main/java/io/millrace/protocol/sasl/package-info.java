@@ -1,6 +1,6 @@
 /**
- * What brokers and clients share of SASL: the keys and texts of SCRAM, and JAAS settings. Any
- * thread.
+ * SASL without sockets: the keys and texts that brokers and clients share, and the client's side of
+ * each mechanism. Any thread.
  */
 @NullMarked
 package io.millrace.protocol.sasl;

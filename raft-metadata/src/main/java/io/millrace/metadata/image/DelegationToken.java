@@ -3,6 +3,7 @@ package io.millrace.metadata.image;
 import io.millrace.protocol.acl.Principal;
 import io.millrace.protocol.sasl.ScramCredential;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A temporary credential that acts as its owner (KIP-48). Its HMAC is not stored: brokers compute
@@ -31,7 +32,12 @@ public record DelegationToken(
 
   /** Whether the principal may see, renew and expire this token without an ACL. */
   public boolean isManagedBy(Principal principal) {
-    return owner.equals(principal) || requester.equals(principal) || renewers.contains(principal);
+    return managers().anyMatch(principal::equals);
+  }
+
+  /** The owner, the requester and the renewers. */
+  public Stream<Principal> managers() {
+    return Stream.concat(Stream.of(owner, requester), renewers.stream());
   }
 
   public boolean isExpired(long nowMs) {

@@ -21,6 +21,7 @@ public record NodeConfig(
     ListenerConfig listeners,
     NetworkConfig network,
     StorageConfig storage,
+    SaslConfig sasl,
     ReplicationConfig replication,
     AclConfig acls,
     TopicDefaults topics,
@@ -43,6 +44,7 @@ public record NodeConfig(
         listeners,
         network,
         storage,
+        sasl,
         replication,
         acls,
         topics,
@@ -71,6 +73,7 @@ public record NodeConfig(
         ListenerConfig.from(values),
         NetworkConfig.from(values),
         StorageConfig.from(values),
+        SaslConfig.from(values),
         ReplicationConfig.from(values),
         AclConfig.from(values),
         TopicDefaults.from(values),
@@ -89,6 +92,7 @@ public record NodeConfig(
     keys.addAll(TlsConfig.keys());
     keys.addAll(NetworkConfig.keys());
     keys.addAll(StorageConfig.keys());
+    keys.addAll(SaslConfig.keys());
     keys.addAll(ReplicationConfig.keys());
     keys.addAll(AclConfig.keys());
     keys.addAll(TopicDefaults.keys());

@@ -139,10 +139,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     applyBackPressure(ctx);
   }
 
-  /** What a follower sends. */
+  /** What a follower sends, or a consumer on its connection for fetches. */
   private static boolean onlyReads(ApiKey key) {
     return key == ApiKey.FETCH
         || key == ApiKey.API_VERSIONS
+        || key == ApiKey.SASL_HANDSHAKE
+        || key == ApiKey.SASL_AUTHENTICATE
         || key == ApiKey.OFFSET_FOR_LEADER_EPOCH;
   }
 
@@ -223,6 +225,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     ctx.write(frame, ctx.voidPromise());
     unflushed = true;
     answered(slot, bytes);
+    if (reply.closes()) {
+      flush(ctx);
+      close(ctx);
+    }
   }
 
   /** The throttle time depends on the size, so a throttled response is encoded twice. */

@@ -10,6 +10,7 @@ import io.millrace.server.config.Endpoint;
 import io.millrace.server.config.NetworkConfig;
 import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.server.quota.Quotas;
+import io.millrace.server.sasl.Logins;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -39,6 +40,8 @@ public final class NettyServer implements AutoCloseable {
   private final NetworkConfig config;
   private final ListenerContext shared;
   private final NetworkLoops loops;
+  private final Logins logins;
+  private final PendingLogins pendingLogins;
   private final List<Channel> listeners = new ArrayList<>();
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private final AtomicInteger connectionCount = new AtomicInteger();
@@ -51,6 +54,7 @@ public final class NettyServer implements AutoCloseable {
       int nodeId,
       NetworkConfig config,
       RequestProcessor processor,
+      Logins logins,
       ServerMetrics metrics,
       Clock clock) {
     this.config = config;
@@ -64,6 +68,9 @@ public final class NettyServer implements AutoCloseable {
             metrics,
             clock);
     this.loops = new NetworkLoops("network@" + nodeId, config.networkThreads());
+    this.logins = logins;
+    this.pendingLogins = new PendingLogins(logins.config().maxUnauthenticated());
+    metrics.gauge("connections-unauthenticated", pendingLogins::size);
     metrics.gauge("request-bytes-in-memory", shared.budget()::used);
     metrics.gauges(shared.quotas()::metrics);
   }
@@ -80,9 +87,7 @@ public final class NettyServer implements AutoCloseable {
    * @throws PortTakenException if the address cannot be bound
    */
   public Endpoint bind(Endpoint endpoint, ListenerSecurity security) {
-    if (security.protocol().usesSasl()) {
-      throw new IllegalArgumentException("SASL is not implemented yet");
-    }
+
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(loops.group())
@@ -167,11 +172,13 @@ public final class NettyServer implements AutoCloseable {
 
   /** Creates the pipeline of each connection, or closes it if there are too many. */
   private final class Connections extends ChannelInitializer<Channel> {
+    private final String listener;
     private final RequestDecoder decoder;
     private final ListenerSecurity security;
 
     Connections(String listener, ListenerSecurity security) {
       this.security = security;
+      this.listener = listener;
       this.decoder =
           new RequestDecoder(
               shared.processor(),
@@ -220,8 +227,13 @@ public final class NettyServer implements AutoCloseable {
           .pipeline()
           .addLast(new IdleStateHandler(0, 0, config.idleTimeoutMs(), TimeUnit.MILLISECONDS))
           .addLast(frames)
-          .addLast(OutboundFrameWriter.INSTANCE)
-          .addLast(new ClientConnection(shared, peer, decoder, frames));
+          .addLast(OutboundFrameWriter.INSTANCE);
+      if (transport.protocol().usesSasl()) {
+        channel
+            .pipeline()
+            .addLast(new SaslGate(channel, listener, peer, frames, logins, pendingLogins));
+      }
+      channel.pipeline().addLast(new ClientConnection(shared, peer, decoder, frames));
     }
   }
 }

@@ -5,6 +5,7 @@ import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.tls.NodeRule;
 import io.millrace.server.identity.Identity;
 import io.millrace.server.quota.Allowance;
+import io.millrace.server.sasl.SaslSession;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -36,6 +37,7 @@ public final class Peer {
   private @Nullable Consumer<ApiKey> onNextRequest;
   private Identity identity;
   private String software = "";
+  private @Nullable SaslSession sasl;
   private long fetchSentAfterNanos = NEVER;
   private long fetchEndedNanos = NEVER;
   private long silentNanos;
@@ -105,6 +107,15 @@ public final class Peer {
 
   public void callsItself(String name) {
     software = name;
+  }
+
+  /** The logins of the connection; null if it needs none. */
+  public @Nullable SaslSession sasl() {
+    return sasl;
+  }
+
+  void logsInWith(SaslSession session) {
+    sasl = session;
   }
 
   /** Whether neither side has closed the connection, as far as is known here. Any thread. */

@@ -273,7 +273,7 @@ class ClientConnectionTest {
     return frame(FetchRequest.builder().replicaId(2).build(), FETCH_VERSION);
   }
 
-  private static ByteBuf frame(RequestMessage request, short version) {
+  static ByteBuf frame(RequestMessage request, short version) {
     WireWriter out = new WireWriter(Unpooled.buffer().alloc(), 64);
     ApiKey key = request.apiKey();
     RequestHeader.builder()

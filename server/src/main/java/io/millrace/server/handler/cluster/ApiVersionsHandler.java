@@ -8,6 +8,7 @@ import io.millrace.protocol.message.ApiVersionsResponse;
 import io.millrace.protocol.message.ApiVersionsResponse.ApiVersion;
 import io.millrace.protocol.message.ApiVersionsResponse.FinalizedFeatureKey;
 import io.millrace.protocol.message.ApiVersionsResponse.SupportedFeatureKey;
+import io.millrace.protocol.sasl.ClientLogin;
 import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.handler.Route;
 import io.millrace.server.network.Reply;
@@ -58,10 +59,11 @@ final class ApiVersionsHandler implements RequestHandler<ApiVersionsRequest> {
     if (context.version() >= 5 && meansAnother(request)) {
       return answer(ErrorCode.REBOOTSTRAP_REQUIRED, List.of());
     }
-    return withFeatures(context.version(), answer(ErrorCode.NONE, versions()));
+    return withFeatures(context, answer(ErrorCode.NONE, versions()));
   }
 
-  private ApiVersionsResponse withFeatures(short version, ApiVersionsResponse answer) {
+  private ApiVersionsResponse withFeatures(RequestContext context, ApiVersionsResponse answer) {
+    short version = context.version();
     MetadataImage now = image.get();
     List<SupportedFeatureKey> supported = new ArrayList<>();
     List<FinalizedFeatureKey> finalized = new ArrayList<>();
@@ -76,6 +78,9 @@ final class ApiVersionsHandler implements RequestHandler<ApiVersionsRequest> {
       if (level > 0) {
         finalized.add(new FinalizedFeatureKey(feature.key(), level, level));
       }
+    }
+    if (context.peer().sasl() != null && context.peer().software().equals("millrace")) {
+      supported.add(new SupportedFeatureKey(ClientLogin.REQUIRED_FEATURE, (short) 1, (short) 1));
     }
     return ApiVersionsResponse.builder()
         .errorCode(answer.errorCode())

@@ -1,0 +1,96 @@
+package io.millrace.server.config;
+
+import io.millrace.config.ConfigException;
+import io.millrace.config.ConfigKey;
+import java.net.MalformedURLException;
+import java.net.URI;
+import java.net.URL;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Which JSON Web Tokens a listener accepts (KIP-768).
+ *
+ * @param keySet where the issuer publishes its keys
+ * @param audiences a token must name one of them
+ * @param subjectClaim the claim that becomes the principal's name
+ */
+public record OAuthConfig(
+    URL keySet,
+    long refreshMs,
+    String issuer,
+    List<String> audiences,
+    String subjectClaim,
+    int clockSkewSeconds) {
+  private static final ConfigKey<String> KEY_SET =
+      ConfigKey.text(
+          "sasl.oauthbearer.jwks.endpoint.url",
+          "",
+          "an https:, http: or file: URL",
+          "The keys that sign the tokens for OAUTHBEARER.");
+  private static final ConfigKey<Long> REFRESH =
+      ConfigKey.bigInteger(
+              "sasl.oauthbearer.jwks.endpoint.refresh.ms",
+              TimeUnit.HOURS.toMillis(1),
+              0,
+              Long.MAX_VALUE,
+              "How long these keys are cached. A token with an unknown key reloads them earlier.")
+          .usable(30_000L, TimeUnit.DAYS.toMillis(1));
+  private static final ConfigKey<String> ISSUER =
+      ConfigKey.text(
+          "sasl.oauthbearer.expected.issuer",
+          "",
+          "any text",
+          "The iss claim that a token must have.");
+  private static final ConfigKey<List<String>> AUDIENCE =
+      ConfigKey.list(
+          "sasl.oauthbearer.expected.audience",
+          "",
+          "a comma-separated list",
+          "The aud claim of a token must contain one of these.");
+  private static final ConfigKey<String> SUBJECT =
+      ConfigKey.text(
+          "sasl.oauthbearer.sub.claim.name",
+          "sub",
+          "the name of a claim",
+          "The claim that names the user.");
+  private static final ConfigKey<Integer> SKEW =
+      ConfigKey.integer(
+          "sasl.oauthbearer.clock.skew.seconds",
+          30,
+          0,
+          Integer.MAX_VALUE,
+          "How far the clocks of the issuer and this node may differ.");
+
+  static List<ConfigKey<?>> keys() {
+    return List.of(KEY_SET, REFRESH, ISSUER, AUDIENCE, SUBJECT, SKEW);
+  }
+
+  static OAuthConfig from(ConfigValues values, String listener) {
+    if (values.get(KEY_SET).isEmpty()
+        || values.get(ISSUER).isEmpty()
+        || values.get(AUDIENCE).isEmpty()) {
+      throw new ConfigException(
+          "listener %s has OAUTHBEARER, which needs %s, %s and %s. Without them, tokens of strangers would be accepted"
+              .formatted(listener, KEY_SET.name(), ISSUER.name(), AUDIENCE.name()));
+    }
+    return new OAuthConfig(
+        url(values.get(KEY_SET)),
+        values.get(REFRESH),
+        values.get(ISSUER),
+        values.get(AUDIENCE),
+        values.get(SUBJECT),
+        values.get(SKEW));
+  }
+
+  private static URL url(String text) {
+    try {
+      if (!text.matches("(https?|file):.+")) {
+        throw new MalformedURLException();
+      }
+      return URI.create(text).toURL();
+    } catch (MalformedURLException | IllegalArgumentException e) {
+      throw ConfigValues.bad(KEY_SET, text, KEY_SET.allowed());
+    }
+  }
+}

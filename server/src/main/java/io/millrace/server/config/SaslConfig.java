@@ -1,0 +1,283 @@
+package io.millrace.server.config;
+
+import io.millrace.config.ConfigException;
+import io.millrace.config.ConfigKey;
+import io.millrace.protocol.sasl.ClientLogin;
+import io.millrace.protocol.sasl.JaasText;
+import io.millrace.protocol.sasl.SaslMechanism;
+import io.millrace.protocol.security.SecurityProtocol;
+import io.millrace.protocol.security.SecuritySettings;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How clients log in.
+ *
+ * @param listeners those that use SASL, by name
+ * @param maxUnauthenticated connections that may be in the middle of their first login
+ * @param failureDelayMs the pause before a refusal
+ * @param interBroker how this broker logs in at others if nodes have no certificates
+ */
+public record SaslConfig(
+    Map<String, Listener> listeners,
+    int maxUnauthenticated,
+    int failureDelayMs,
+    List<InitialUser> initialUsers,
+    Tokens tokens,
+    SecuritySettings interBroker) {
+  private static final ConfigKey<List<String>> MECHANISMS =
+      ConfigKey.list(
+          "sasl.enabled.mechanisms",
+          "",
+          "a comma-separated list of " + SaslMechanism.names(),
+          "How clients may log in. Empty for both SCRAM mechanisms, and PLAIN where there is TLS.");
+  private static final ConfigKey<String> JAAS =
+      ConfigKey.password(
+          "sasl.jaas.config",
+          "Further users for PLAIN, as options user_NAME=\"PASSWORD\" of a login module.");
+  private static final ConfigKey<String> INTER_BROKER =
+      ConfigKey.text(
+          "sasl.mechanism.inter.broker.protocol",
+          "",
+          "SCRAM-SHA-256, SCRAM-SHA-512 or PLAIN",
+          "How a broker without a node certificate logs in at others, with the username and password in sasl.jaas.config.");
+  private static final ConfigKey<String> INITIAL_USERS =
+      ConfigKey.password(
+          "sasl.initial.users",
+          "Users to create, comma-separated, as printed by 'millrace users initial'. Each entry is applied once per cluster.");
+  private static final ConfigKey<Integer> MAX_RECEIVE =
+      ConfigKey.integer(
+          "sasl.server.max.receive.size",
+          64 << 10,
+          1,
+          Integer.MAX_VALUE,
+          "Largest request before the login; a larger one closes its connection.");
+  private static final ConfigKey<Integer> TIMEOUT =
+      ConfigKey.integer(
+          "sasl.server.timeout.ms",
+          30_000,
+          1,
+          Integer.MAX_VALUE,
+          "A connection that has not logged in after this time is closed.");
+  private static final ConfigKey<Integer> MAX_UNAUTHENTICATED =
+      ConfigKey.integer(
+          "max.unauthenticated.connections",
+          2_000,
+          1,
+          Integer.MAX_VALUE,
+          "Connections that have not logged in yet; one more closes the oldest.");
+  private static final ConfigKey<Integer> FAILURE_DELAY =
+      ConfigKey.integer(
+          "connection.failed.authentication.delay.ms",
+          100,
+          0,
+          Integer.MAX_VALUE,
+          "Pause before a login is refused.");
+  private static final ConfigKey<Long> MAX_REAUTH =
+      ConfigKey.bigInteger(
+          "connections.max.reauth.ms",
+          0,
+          0,
+          Long.MAX_VALUE,
+          "Clients must log in again on their connection after this time; 0 for no limit.");
+  private static final ConfigKey<String> TOKEN_SECRET =
+      ConfigKey.password(
+          "delegation.token.secret.key",
+          "Turns delegation tokens on. The same on all brokers; a new value ends all tokens.");
+  private static final ConfigKey<Long> TOKEN_EXPIRY =
+      ConfigKey.bigInteger(
+          "delegation.token.expiry.time.ms",
+          TimeUnit.DAYS.toMillis(1),
+          1,
+          Long.MAX_VALUE,
+          "How long a delegation token is valid unless it is renewed.");
+  private static final ConfigKey<Long> TOKEN_LIFETIME =
+      ConfigKey.bigInteger(
+          "delegation.token.max.lifetime.ms",
+          TimeUnit.DAYS.toMillis(7),
+          1,
+          Long.MAX_VALUE,
+          "How long a delegation token can be renewed.");
+
+  /**
+   * The settings of one listener.
+   *
+   * @param mechanisms the enabled ones, each with its longest session in milliseconds, or 0
+   * @param plainUsers passwords by user
+   * @param oauth null unless OAUTHBEARER is enabled
+   */
+  public record Listener(
+      Map<SaslMechanism, Long> mechanisms,
+      Map<String, String> plainUsers,
+      @Nullable OAuthConfig oauth,
+      int maxRequestBytes,
+      int timeoutMs) {
+    @Override
+    public String toString() {
+      return "Listener" + mechanisms.keySet();
+    }
+  }
+
+  /**
+   * The settings of delegation tokens.
+   *
+   * @param secret empty if they are off
+   */
+  public record Tokens(String secret, long expiryMs, long maxLifetimeMs) {
+    @Override
+    public String toString() {
+      return "Tokens(expiryMs=" + expiryMs + ", maxLifetimeMs=" + maxLifetimeMs + ")";
+    }
+  }
+
+  static List<ConfigKey<?>> keys() {
+    List<ConfigKey<?>> keys =
+        new ArrayList<>(
+            List.of(
+                MECHANISMS,
+                JAAS,
+                INTER_BROKER,
+                INITIAL_USERS,
+                MAX_RECEIVE,
+                TIMEOUT,
+                MAX_UNAUTHENTICATED,
+                FAILURE_DELAY,
+                MAX_REAUTH,
+                TOKEN_SECRET,
+                TOKEN_EXPIRY,
+                TOKEN_LIFETIME));
+    keys.addAll(OAuthConfig.keys());
+    return keys;
+  }
+
+  static SaslConfig from(ConfigValues values) {
+    ListenerConfig all = ListenerConfig.from(values);
+    Map<String, Listener> listeners = new HashMap<>();
+    for (Endpoint endpoint : all.client()) {
+      SecurityProtocol protocol = all.protocol(endpoint.listener());
+      if (protocol.usesSasl()) {
+        listeners.put(endpoint.listener(), listener(values, endpoint.listener(), protocol));
+      }
+    }
+    return new SaslConfig(
+        Map.copyOf(listeners),
+        values.get(MAX_UNAUTHENTICATED),
+        values.get(FAILURE_DELAY),
+        initialUsers(values.get(INITIAL_USERS)),
+        new Tokens(values.get(TOKEN_SECRET), values.get(TOKEN_EXPIRY), values.get(TOKEN_LIFETIME)),
+        interBroker(values, all));
+  }
+
+  private static SecuritySettings interBroker(ConfigValues values, ListenerConfig listeners) {
+    String mechanism = values.get(INTER_BROKER);
+    SecurityProtocol protocol = listeners.protocol(listeners.interBroker());
+    if (mechanism.isEmpty() || !protocol.usesSasl() || listeners.tls().nodes() != null) {
+      return SecuritySettings.PLAINTEXT;
+    }
+    SaslMechanism known = SaslMechanism.find(mechanism);
+    if (known == null || known == SaslMechanism.OAUTHBEARER) {
+      throw ConfigValues.bad(INTER_BROKER, mechanism, INTER_BROKER.allowed());
+    }
+    String jaas = values.ofListener(listeners.interBroker(), mechanism).get(JAAS);
+    if (!options(jaas, listeners.interBroker())
+        .keySet()
+        .containsAll(List.of("username", "password"))) {
+      throw new ConfigException(
+          INTER_BROKER.name()
+              + " needs a username and a password in "
+              + (ListenerKeys.PREFIX
+                      + listeners.interBroker()
+                      + "."
+                      + mechanism
+                      + "."
+                      + JAAS.name())
+                  .toLowerCase(Locale.ROOT));
+    }
+    return new SecuritySettings(
+        Map.of(
+            SecuritySettings.PROTOCOL,
+            protocol.name(),
+            ClientLogin.MECHANISM,
+            mechanism,
+            ClientLogin.JAAS,
+            jaas));
+  }
+
+  private static Listener listener(ConfigValues values, String name, SecurityProtocol protocol) {
+    ConfigValues own = values.ofListener(name);
+    Map<SaslMechanism, Long> mechanisms = new EnumMap<>(SaslMechanism.class);
+    Map<String, String> plainUsers = Map.of();
+    OAuthConfig oauth = null;
+    for (SaslMechanism mechanism : enabled(own, protocol)) {
+      ConfigValues ofMechanism = values.ofListener(name, mechanism.saslName());
+      mechanisms.put(mechanism, ofMechanism.get(MAX_REAUTH));
+      if (mechanism == SaslMechanism.PLAIN) {
+        plainUsers = plainUsers(ofMechanism.get(JAAS), name);
+      } else if (mechanism == SaslMechanism.OAUTHBEARER) {
+        oauth = OAuthConfig.from(ofMechanism, name);
+      }
+    }
+    return new Listener(
+        Collections.unmodifiableMap(mechanisms),
+        plainUsers,
+        oauth,
+        own.get(MAX_RECEIVE),
+        own.get(TIMEOUT));
+  }
+
+  private static List<SaslMechanism> enabled(ConfigValues values, SecurityProtocol protocol) {
+    List<SaslMechanism> enabled = new ArrayList<>();
+    for (String name : values.get(MECHANISMS)) {
+      SaslMechanism mechanism = SaslMechanism.find(name);
+      if (mechanism == null) {
+        throw ConfigValues.bad(MECHANISMS, name, MECHANISMS.allowed());
+      }
+      enabled.add(mechanism);
+    }
+    if (enabled.isEmpty()) {
+      enabled.addAll(List.of(SaslMechanism.SCRAM_SHA_256, SaslMechanism.SCRAM_SHA_512));
+      if (protocol.usesTls()) {
+        enabled.add(SaslMechanism.PLAIN);
+      }
+    }
+    return enabled;
+  }
+
+  private static Map<String, String> plainUsers(String jaas, String listener) {
+    String prefix = "user_";
+    return options(jaas, listener).entrySet().stream()
+        .filter(option -> option.getKey().startsWith(prefix))
+        .collect(
+            Collectors.toUnmodifiableMap(
+                option -> option.getKey().substring(prefix.length()), Map.Entry::getValue));
+  }
+
+  private static Map<String, String> options(String jaas, String listener) {
+    try {
+      return jaas.isEmpty() ? Map.of() : JaasText.options(jaas);
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException("listener " + listener + ": " + e.getMessage());
+    }
+  }
+
+  private static List<InitialUser> initialUsers(String text) {
+    try {
+      return text.isEmpty()
+          ? List.of()
+          : Arrays.stream(text.split(",")).map(InitialUser::parse).toList();
+    } catch (IllegalArgumentException malformed) {
+      throw new ConfigException(
+          INITIAL_USERS.name()
+              + " is malformed. It holds keys, not passwords. To create an entry: millrace users initial NAME");
+    }
+  }
+}

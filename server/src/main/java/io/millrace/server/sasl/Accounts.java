@@ -1,0 +1,84 @@
+package io.millrace.server.sasl;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.metadata.image.CredentialsImage;
+import io.millrace.metadata.image.DelegationToken;
+import io.millrace.protocol.acl.Principal;
+import io.millrace.protocol.sasl.ScramCredential;
+import io.millrace.protocol.sasl.ScramMechanism;
+import io.millrace.protocol.sasl.ScramText;
+import io.millrace.server.sasl.Exchange.Login;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds users and delegation tokens in the newest metadata. An unknown name gets a decoy, so that
+ * its login looks like one with a wrong password and does not reveal which names exist. Any thread.
+ */
+final class Accounts {
+  private final Supplier<CredentialsImage> credentials;
+  private final TokenSecret tokenSecret;
+  private final Clock clock;
+
+  /**
+   * The keys to check a client against.
+   *
+   * @param login what the right password proves; null for a decoy
+   */
+  record Account(ScramCredential keys, @Nullable Login login) {}
+
+  Accounts(Supplier<CredentialsImage> credentials, TokenSecret tokenSecret, Clock clock) {
+    this.credentials = credentials;
+    this.tokenSecret = tokenSecret;
+    this.clock = clock;
+  }
+
+  Account user(String name, ScramMechanism mechanism) {
+    Login login =
+        new Login(
+            Principal.user(name),
+            false,
+            Login.NEVER,
+            () -> credentials.get().users().containsKey(name));
+    return choose(credentials.get().of(name), login, decoy("user " + name, mechanism));
+  }
+
+  Account token(String id, ScramMechanism mechanism) {
+    // Unlike a user's decoy. Otherwise equal salts would show that no such user exists.
+    Account decoy = decoy("token " + id, mechanism);
+    DelegationToken token = unexpired(id);
+    if (token == null || !tokenSecret.issued(token)) {
+      return decoy;
+    }
+    return choose(
+        token.keys(),
+        new Login(token.owner(), true, token.expiryMs(), () -> unexpired(id) != null),
+        decoy);
+  }
+
+  private @Nullable DelegationToken unexpired(String id) {
+    DelegationToken token = credentials.get().tokens().get(id);
+    return token == null || token.isExpired(clock.wallMillis()) ? null : token;
+  }
+
+  private static Account choose(List<ScramCredential> stored, Login login, Account decoy) {
+    for (ScramCredential keys : stored) {
+      if (keys.mechanism() == decoy.keys().mechanism()) {
+        return new Account(keys, login);
+      }
+    }
+    return decoy;
+  }
+
+  private Account decoy(String name, ScramMechanism mechanism) {
+    byte[] hash =
+        mechanism.hmac(("decoy " + credentials.get().setup().decoySecret()).getBytes(UTF_8), name);
+    String salt = ScramText.encode(ScramText.likeRandom(hash).getBytes(UTF_8));
+    String key = ScramText.encode(hash);
+    return new Account(
+        new ScramCredential(mechanism, ScramMechanism.MIN_ITERATIONS, salt, key, key), null);
+  }
+}

@@ -1,0 +1,54 @@
+package io.millrace.server.sasl;
+
+import io.millrace.protocol.acl.Principal;
+import io.millrace.protocol.sasl.LoginFailure;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The broker's side of one login with one mechanism. Used by one thread at a time. */
+interface Exchange {
+  /**
+   * Handles the client's next message.
+   *
+   * @throws LoginFailure with the reason for the audit log
+   */
+  Step respond(String message);
+
+  /** The name that the client has claimed so far, for the audit log. */
+  @Nullable String claimedUser();
+
+  /** What the mechanism sends, and the client acknowledges, before a refusal; null for nothing. */
+  default @Nullable String refusalNotice() {
+    return null;
+  }
+
+  /** Refuses a client that asks to act as somebody else (CVE-2017-12610). */
+  static void requireSameUser(@Nullable String authorizationId, String user) {
+    if (authorizationId != null && !authorizationId.isEmpty() && !authorizationId.equals(user)) {
+      throw LoginFailure.refused("the authorization id is not the user");
+    }
+  }
+
+  /**
+   * The answer to a message.
+   *
+   * @param login null while the client has more to prove
+   */
+  record Step(String answer, @Nullable Login login) {}
+
+  /**
+   * What a client has proven.
+   *
+   * @param byToken whether the credential is a delegation token
+   * @param expiryMs when the credential ends, in milliseconds since the epoch, or {@link #NEVER}
+   * @param exists whether the user or token has not been removed; asked for each request
+   */
+  record Login(Principal principal, boolean byToken, long expiryMs, BooleanSupplier exists) {
+    static final long NEVER = Long.MAX_VALUE;
+
+    /** A user that is not in the metadata. */
+    static Login external(String user, long expiryMs) {
+      return new Login(Principal.user(user), false, expiryMs, () -> true);
+    }
+  }
+}

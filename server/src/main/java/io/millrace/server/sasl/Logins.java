@@ -1,0 +1,161 @@
+package io.millrace.server.sasl;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.IdleThreadExecutor;
+import io.millrace.metadata.image.CredentialsImage;
+import io.millrace.protocol.sasl.SaslMechanism;
+import io.millrace.protocol.sasl.ScramMechanism;
+import io.millrace.protocol.sasl.ScramText;
+import io.millrace.server.config.SaslConfig;
+import io.millrace.server.identity.AuditLog;
+import io.millrace.server.identity.Identity;
+import io.millrace.server.metrics.ServerMetrics;
+import java.net.InetAddress;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the logins of one node share: mechanisms, threads, the audit log and metrics. Any thread.
+ */
+public final class Logins {
+  private static final int PASSWORD_THREADS =
+      Math.max(1, Runtime.getRuntime().availableProcessors() / 4);
+  private static final int OAUTH_THREADS = 2;
+  private static final int MAX_WAITING_CHECKS = 1_000;
+
+  private final SaslConfig config;
+  private final Accounts accounts;
+  private final AuditLog audit;
+  private final Clock clock;
+  private final Executor passwordThreads;
+  private final Executor oauthThreads; // separate, so that a slow issuer delays no other mechanism
+  private final Map<String, Map<String, Offer>> offers = new HashMap<>();
+  private final Map<Event, LongAdder> counts = new EnumMap<>(Event.class);
+
+  /** What is counted, with Kafka's names for the metrics. */
+  private enum Event {
+    SUCCESSFUL_AUTHENTICATION_TOTAL,
+    FAILED_AUTHENTICATION_TOTAL,
+    SUCCESSFUL_REAUTHENTICATION_TOTAL,
+    FAILED_REAUTHENTICATION_TOTAL,
+    EXPIRED_CONNECTIONS_KILLED_COUNT
+  }
+
+  /**
+   * A mechanism of a listener.
+   *
+   * @param maxSessionMs 0 for no limit
+   * @param executor runs the steps of an exchange
+   */
+  record Offer(
+      String mechanism, long maxSessionMs, Executor executor, Supplier<Exchange> exchanges) {}
+
+  /**
+   * @param nodeId part of the thread names
+   */
+  public Logins(
+      int nodeId,
+      SaslConfig config,
+      Supplier<CredentialsImage> credentials,
+      AuditLog audit,
+      ServerMetrics metrics,
+      Clock clock) {
+    this.config = config;
+    this.accounts = new Accounts(credentials, new TokenSecret(config.tokens()), clock);
+    this.audit = audit;
+    this.clock = clock;
+    this.passwordThreads =
+        new IdleThreadExecutor("login-password@" + nodeId, PASSWORD_THREADS, MAX_WAITING_CHECKS);
+    this.oauthThreads =
+        new IdleThreadExecutor("login-oauth@" + nodeId, OAUTH_THREADS, MAX_WAITING_CHECKS);
+    config
+        .listeners()
+        .forEach(
+            (name, listener) -> {
+              Map<String, Offer> byName = new LinkedHashMap<>();
+              listener
+                  .mechanisms()
+                  .forEach(
+                      (mechanism, sessionMs) ->
+                          byName.put(mechanism.saslName(), offer(listener, mechanism, sessionMs)));
+              offers.put(name, byName);
+            });
+    for (Event event : Event.values()) {
+      LongAdder count = new LongAdder();
+      counts.put(event, count);
+      metrics.gauge(event.name().toLowerCase(Locale.ROOT).replace('_', '-'), count::sum);
+    }
+  }
+
+  private Offer offer(SaslConfig.Listener listener, SaslMechanism mechanism, long sessionMs) {
+    String name = mechanism.saslName();
+    return switch (mechanism) {
+      case SCRAM_SHA_256, SCRAM_SHA_512 -> {
+        ScramMechanism scram = Objects.requireNonNull(ScramMechanism.forName(name));
+        yield new Offer(
+            name,
+            sessionMs,
+            Runnable::run,
+            () -> new ScramExchange(scram, accounts, ScramText.random()));
+      }
+      case PLAIN ->
+          new Offer(
+              name,
+              sessionMs,
+              passwordThreads,
+              () -> new PlainExchange(listener.plainUsers(), accounts));
+      case OAUTHBEARER -> {
+        Exchange shared = new OAuthExchange(Objects.requireNonNull(listener.oauth()), clock);
+        yield new Offer(name, sessionMs, oauthThreads, () -> shared);
+      }
+    };
+  }
+
+  public SaslConfig config() {
+    return config;
+  }
+
+  /**
+   * Starts the session of a new connection to a listener with SASL.
+   *
+   * @param loop the connection's event loop
+   * @param onLogin called on that loop after each login, before its answer is sent
+   */
+  public SaslSession newSession(
+      String listener,
+      InetAddress address,
+      ScheduledExecutorService loop,
+      Consumer<Identity> onLogin) {
+    return new SaslSession(
+        this, Objects.requireNonNull(offers.get(listener)), address, loop, clock, onLogin);
+  }
+
+  void succeeded(Identity who, String mechanism, boolean again) {
+    count(again ? Event.SUCCESSFUL_REAUTHENTICATION_TOTAL : Event.SUCCESSFUL_AUTHENTICATION_TOTAL);
+    audit.loggedIn(who, mechanism);
+  }
+
+  void failed(
+      InetAddress address, String mechanism, @Nullable String user, String reason, boolean again) {
+    count(again ? Event.FAILED_REAUTHENTICATION_TOTAL : Event.FAILED_AUTHENTICATION_TOTAL);
+    audit.loginFailed(address, mechanism, user, reason);
+  }
+
+  void expired() {
+    count(Event.EXPIRED_CONNECTIONS_KILLED_COUNT);
+  }
+
+  private void count(Event event) {
+    Objects.requireNonNull(counts.get(event)).increment();
+  }
+}

@@ -1,0 +1,313 @@
+package io.millrace.server.sasl;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.protocol.ApiKey;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.acl.Principal;
+import io.millrace.protocol.message.SaslAuthenticateResponse;
+import io.millrace.protocol.message.SaslHandshakeResponse;
+import io.millrace.protocol.sasl.LoginFailure;
+import io.millrace.server.identity.Identity;
+import io.millrace.server.sasl.Exchange.Login;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The logins of one connection (KIP-43, KIP-152, KIP-368).
+ *
+ * <pre>
+ * IDLE -handshake-> WAITING -message-> CHECKING -proven-> IDLE, with a login
+ *                      ^---challenge------'  '-notice-> REFUSING -message-> FAILED
+ * </pre>
+ *
+ * Anything else leads to FAILED, and the connection is closed after the answer.
+ *
+ * <p>Invariant: apart from the requests of a login, {@link #objectionTo} admits requests only while
+ * a login is valid, and all logins of a connection prove the same identity.
+ */
+@ConfinedTo("the connection's event loop")
+public final class SaslSession {
+  /** A client asks again if it began with a version that is too new. */
+  private static final int MAX_EARLY_API_VERSIONS = 3;
+
+  private static final long MIN_RENEWAL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Clients compute in nanoseconds, which a token that is valid for centuries would overflow. */
+  private static final long MAX_LIFETIME_MS = TimeUnit.DAYS.toMillis(365);
+
+  private enum State {
+    IDLE,
+    WAITING,
+    CHECKING,
+    REFUSING,
+    FAILED
+  }
+
+  private final Logins logins;
+  private final Map<String, Logins.Offer> offers;
+  private final InetAddress address;
+  private final ScheduledExecutorService loop;
+  private final Clock clock;
+  private final Consumer<Identity> onLogin;
+
+  private State state = State.IDLE;
+  private String mechanism = "none";
+  private @Nullable Exchange exchange;
+  private boolean bare;
+  private int earlyApiVersions;
+  private long nextRenewalNanos;
+
+  private @Nullable Login login;
+  private long loginNanos;
+  private long lifetimeMs; // 0 for no limit
+
+  SaslSession(
+      Logins logins,
+      Map<String, Logins.Offer> offers,
+      InetAddress address,
+      ScheduledExecutorService loop,
+      Clock clock,
+      Consumer<Identity> onLogin) {
+    this.logins = logins;
+    this.offers = offers;
+    this.address = address;
+    this.loop = loop;
+    this.clock = clock;
+    this.onLogin = onLogin;
+    this.nextRenewalNanos = clock.monotonicNanos();
+  }
+
+  /** The mechanisms of the listener. */
+  public List<String> mechanisms() {
+    return List.copyOf(offers.keySet());
+  }
+
+  /** Whether the connection is about to be closed. */
+  public boolean hasFailed() {
+    return state == State.FAILED;
+  }
+
+  /** After a handshake of version 0, the messages of the login travel without headers. */
+  public boolean expectsBareMessage() {
+    return bare && state != State.IDLE;
+  }
+
+  /**
+   * Decides on a request before it is parsed.
+   *
+   * @return null if it may be handled, otherwise why the connection must be closed
+   */
+  public @Nullable String objectionTo(@Nullable ApiKey api) {
+    if (api == ApiKey.SASL_HANDSHAKE || api == ApiKey.SASL_AUTHENTICATE) {
+      return null;
+    }
+    if (login == null) {
+      if (api == ApiKey.API_VERSIONS
+          && state == State.IDLE
+          && ++earlyApiVersions <= MAX_EARLY_API_VERSIONS) {
+        return null;
+      }
+      String reason = (api == null ? "unknown request" : api.apiName()) + " before the login";
+      fail(reason);
+      return reason + " (the client needs a security.protocol with SASL)";
+    }
+    boolean expired =
+        lifetimeMs > 0
+            && TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - loginNanos) >= lifetimeMs;
+    if (!expired && login.exists().getAsBoolean()) {
+      return null;
+    }
+    state = State.FAILED;
+    logins.expired();
+    return expired
+        ? "the client did not log in again within " + lifetimeMs + " ms"
+        : "its user or delegation token was removed";
+  }
+
+  /** Begins a login. After an error, the connection must be closed. */
+  public SaslHandshakeResponse handshake(short version, String wanted) {
+    return new SaslHandshakeResponse(begin(version, wanted).code(), mechanisms());
+  }
+
+  private ErrorCode begin(short version, String wanted) {
+    String problem =
+        state != State.IDLE
+            ? "handshake during a login"
+            : login == null ? null : checkRenewal(version, wanted);
+    if (problem != null) {
+      fail(problem);
+      return ErrorCode.ILLEGAL_SASL_STATE;
+    }
+    mechanism = wanted;
+    if (!offers.containsKey(wanted)) {
+      fail("the mechanism is not in sasl.enabled.mechanisms");
+      return ErrorCode.UNSUPPORTED_SASL_MECHANISM;
+    }
+    exchange = offer().exchanges().get();
+    bare = version == 0;
+    state = State.WAITING;
+    return ErrorCode.NONE;
+  }
+
+  private @Nullable String checkRenewal(short version, String wanted) {
+    if (version == 0) {
+      return "re-authentication with handshake version 0";
+    }
+    if (!wanted.equals(mechanism)) {
+      return "re-authentication with another mechanism";
+    }
+    long now = clock.monotonicNanos();
+    if (now - nextRenewalNanos < 0) {
+      return "more than one re-authentication per second";
+    }
+    nextRenewalNanos = now + MIN_RENEWAL_INTERVAL_NANOS;
+    return null;
+  }
+
+  /**
+   * Handles a message of the mechanism. The answer completes on the loop. After an error, the
+   * connection must be closed.
+   */
+  public CompletableFuture<SaslAuthenticateResponse> authenticate(byte[] message) {
+    if (state == State.REFUSING) {
+      state = State.FAILED;
+      return refusal();
+    }
+    if (state != State.WAITING) {
+      fail("SaslAuthenticate out of order");
+      return outOfOrder();
+    }
+    state = State.CHECKING;
+    Exchange current = Objects.requireNonNull(exchange);
+    try {
+      return CompletableFuture.supplyAsync(
+              () -> current.respond(new String(message, UTF_8)), offer().executor())
+          .handleAsync(this::checked, loop)
+          .thenCompose(Function.identity());
+    } catch (RejectedExecutionException full) {
+      return refuse(LoginFailure.temporary("too many logins are waiting"));
+    }
+  }
+
+  private CompletableFuture<SaslAuthenticateResponse> checked(
+      Exchange.@Nullable Step step, @Nullable Throwable failure) {
+    if (state != State.CHECKING) {
+      return outOfOrder();
+    }
+    if (step == null) {
+      Throwable cause = Objects.requireNonNull(Objects.requireNonNull(failure).getCause());
+      // The text of any other exception could quote the client's message.
+      return refuse(
+          cause instanceof LoginFailure known
+              ? known
+              : LoginFailure.refused(cause.getClass().getName()));
+    }
+    Login proven = step.login();
+    if (proven == null) {
+      state = State.WAITING;
+      return answer(step.answer(), 0);
+    }
+    if (proven.principal().equals(Principal.ANONYMOUS)) {
+      return refuse(LoginFailure.refused("the user name is reserved"));
+    }
+    if (login != null && !identity(login).equals(identity(proven))) {
+      return refuse(
+          LoginFailure.refused("re-authentication as another user than " + login.principal()));
+    }
+    accept(proven);
+    return answer(step.answer(), lifetimeMs);
+  }
+
+  private void accept(Login proven) {
+    logins.succeeded(identity(proven), mechanism, login != null);
+    long limitMs = offer().maxSessionMs();
+    if (proven.expiryMs() != Login.NEVER) {
+      long leftMs = Math.max(1, proven.expiryMs() - clock.wallMillis());
+      limitMs = limitMs == 0 ? leftMs : Math.min(limitMs, leftMs);
+    }
+    lifetimeMs = Math.min(limitMs, MAX_LIFETIME_MS);
+    login = proven;
+    loginNanos = clock.monotonicNanos();
+    exchange = null;
+    state = State.IDLE;
+    onLogin.accept(identity(proven));
+  }
+
+  private Identity identity(Login proven) {
+    Identity client = Identity.anonymous(address);
+    return proven.byToken() ? client.asTokenOf(proven.principal()) : client.as(proven.principal());
+  }
+
+  private CompletableFuture<SaslAuthenticateResponse> refuse(LoginFailure failure) {
+    fail(failure.reason());
+    if (failure.isTemporary()) { // clients give up after SASL_AUTHENTICATION_FAILED
+      return delayedError(
+          ErrorCode.BROKER_NOT_AVAILABLE,
+          "The broker cannot check the login now. Its audit log has the reason");
+    }
+    String notice = Objects.requireNonNull(exchange).refusalNotice();
+    if (notice == null) {
+      return refusal();
+    }
+    state = State.REFUSING;
+    return answer(notice, 0);
+  }
+
+  private void fail(String reason) {
+    state = State.FAILED;
+    logins.failed(
+        address,
+        mechanism,
+        exchange == null ? null : exchange.claimedUser(),
+        reason,
+        login != null);
+  }
+
+  private Logins.Offer offer() {
+    return Objects.requireNonNull(offers.get(mechanism));
+  }
+
+  /** One text for all causes. Only the audit log tells them apart. */
+  private CompletableFuture<SaslAuthenticateResponse> refusal() {
+    return delayedError(
+        ErrorCode.SASL_AUTHENTICATION_FAILED,
+        "Authentication failed: invalid credentials for " + mechanism);
+  }
+
+  private CompletableFuture<SaslAuthenticateResponse> outOfOrder() {
+    return delayedError(
+        ErrorCode.ILLEGAL_SASL_STATE,
+        "A login begins with SaslHandshake, and each message waits for the answer to the last");
+  }
+
+  private CompletableFuture<SaslAuthenticateResponse> delayedError(ErrorCode error, String text) {
+    CompletableFuture<SaslAuthenticateResponse> answer = new CompletableFuture<>();
+    loop.schedule(
+        () ->
+            answer.complete(
+                new SaslAuthenticateResponse(error.code(), text, ByteBuffer.allocate(0), 0)),
+        logins.config().failureDelayMs(),
+        TimeUnit.MILLISECONDS);
+    return answer;
+  }
+
+  private static CompletableFuture<SaslAuthenticateResponse> answer(
+      String message, long lifetimeMs) {
+    return CompletableFuture.completedFuture(
+        new SaslAuthenticateResponse(
+            ErrorCode.NONE.code(), null, UTF_8.encode(message), lifetimeMs));
+  }
+}
