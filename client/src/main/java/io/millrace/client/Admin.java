@@ -4,6 +4,7 @@ import io.millrace.protocol.Uuid;
 import io.millrace.protocol.quota.QuotaEntity;
 import io.millrace.protocol.quota.QuotaType;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -169,6 +170,50 @@ public interface Admin extends AutoCloseable {
    * @param directoryId see {@link QuorumDescription.Replica#directoryId}
    */
   CompletableFuture<Void> removeVoter(int nodeId, Uuid directoryId);
+
+  /** Lists the users with SCRAM credentials, sorted by name (KIP-554). */
+  CompletableFuture<List<UserDescription>> listUsers();
+
+  /**
+   * Creates a user or changes the password, for both SCRAM mechanisms. The password is salted on
+   * the calling thread, which takes some milliseconds. Open connections of the user stay. Fails
+   * with {@code UNACCEPTABLE_CREDENTIAL} for an empty password or an invalid name.
+   */
+  CompletableFuture<Void> setPassword(String user, String password);
+
+  /**
+   * Removes a user's credentials, but not the ACLs. Millrace also ends the user's connections and
+   * delegation tokens. Fails with {@code RESOURCE_NOT_FOUND}.
+   */
+  CompletableFuture<Void> removeUser(String user);
+
+  /**
+   * Creates a delegation token for this client's user (KIP-48). All calls for tokens fail with
+   * {@code DELEGATION_TOKEN_AUTH_DISABLED} if the brokers have no {@code
+   * delegation.token.secret.key}, and with {@code DELEGATION_TOKEN_REQUEST_NOT_ALLOWED} if this
+   * client is anonymous or logged in with a token.
+   *
+   * @param renewers names of other users who may renew and expire it
+   * @param maxLifetime limited by the broker's {@code delegation.token.max.lifetime.ms}
+   */
+  CompletableFuture<TokenDescription> createDelegationToken(
+      List<String> renewers, Duration maxLifetime);
+
+  /** Lists the delegation tokens that this client's user may see. */
+  CompletableFuture<List<TokenDescription>> listDelegationTokens();
+
+  /**
+   * Extends a token by the broker's {@code delegation.token.expiry.time.ms} from now, and returns
+   * its new expiry. Fails with {@code DELEGATION_TOKEN_EXPIRED}, or like {@link
+   * #expireDelegationToken}.
+   */
+  CompletableFuture<Instant> renewDelegationToken(String hmac);
+
+  /**
+   * Ends a token at once. Fails with {@code DELEGATION_TOKEN_NOT_FOUND}, or with {@code
+   * DELEGATION_TOKEN_OWNER_MISMATCH} unless this client's user is its owner or a renewer.
+   */
+  CompletableFuture<Void> expireDelegationToken(String hmac);
 
   /**
    * Looks up one offset per partition. The offset is -1 if no record has the timestamp or a later

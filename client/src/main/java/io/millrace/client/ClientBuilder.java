@@ -1,6 +1,8 @@
 package io.millrace.client;
 
 import io.millrace.client.network.NettyLinks;
+import io.millrace.protocol.sasl.ClientLogin;
+import io.millrace.protocol.security.SecurityProtocol;
 import io.millrace.protocol.security.SecuritySettings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,6 +59,19 @@ public abstract sealed class ClientBuilder<B extends ClientBuilder<B>>
           .forEach(parsed::add);
     }
     bootstrapServers = parsed;
+    return self();
+  }
+
+  /**
+   * Logs in with a password. This sets {@code security.protocol} to SASL_SSL, unless it is
+   * SASL_PLAINTEXT. The default of {@code sasl.mechanism} is SCRAM-SHA-256. If a broker refuses the
+   * login, calls fail with {@code SASL_AUTHENTICATION_FAILED}.
+   */
+  public B login(String user, String password) {
+    security = security.with(ClientLogin.USERNAME, user).with(ClientLogin.PASSWORD, password);
+    if (!security.protocol().usesSasl()) {
+      security = security.with(SecuritySettings.PROTOCOL, SecurityProtocol.SASL_SSL.name());
+    }
     return self();
   }
 

@@ -17,6 +17,7 @@ import io.millrace.tools.records.ConsumeCommand;
 import io.millrace.tools.records.ProduceCommand;
 import io.millrace.tools.topics.TopicsCommand;
 import io.millrace.tools.transactions.TransactionsCommand;
+import io.millrace.tools.users.UsersCommand;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine.Command;
@@ -44,6 +45,7 @@ import picocli.CommandLine.Spec;
       ReassignCommand.class,
       ConfigsCommand.class,
       QuotasCommand.class,
+      UsersCommand.class,
       LeadersCommand.class,
       MetadataCommand.class,
       LogCommand.class,

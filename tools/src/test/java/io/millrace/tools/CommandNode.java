@@ -51,6 +51,10 @@ public final class CommandNode implements AutoCloseable {
     return "localhost:" + controllerPort;
   }
 
+  public Node node() {
+    return node;
+  }
+
   public Admin admin() {
     return admin;
   }

@@ -24,11 +24,13 @@ import io.millrace.client.OffsetSpec;
 import io.millrace.client.PartitionProducer;
 import io.millrace.client.PartitionReassignment;
 import io.millrace.client.QuorumDescription;
+import io.millrace.client.TokenDescription;
 import io.millrace.client.TopicDescription;
 import io.millrace.client.TopicListing;
 import io.millrace.client.TopicPartition;
 import io.millrace.client.TransactionDescription;
 import io.millrace.client.TransactionListings;
+import io.millrace.client.UserDescription;
 import io.millrace.client.cluster.Attempts;
 import io.millrace.client.cluster.ClientRuntime;
 import io.millrace.client.cluster.ClusterClient;
@@ -48,6 +50,7 @@ import io.millrace.protocol.message.UnregisterBrokerResponse;
 import io.millrace.protocol.quota.QuotaEntity;
 import io.millrace.protocol.quota.QuotaType;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -74,6 +77,7 @@ public final class ClusterAdmin implements Admin {
   private final VoterOperations voters;
   private final ConfigOperations configs;
   private final QuotaOperations quotas;
+  private final CredentialOperations credentials;
   private final GroupOperations groups;
   private final GroupOffsets groupOffsets;
   private final GroupLister groupLister;
@@ -91,6 +95,7 @@ public final class ClusterAdmin implements Admin {
     this.voters = new VoterOperations(cluster, timeoutNanos);
     this.configs = new ConfigOperations(cluster, timeoutNanos);
     this.quotas = new QuotaOperations(cluster, timeoutNanos);
+    this.credentials = new CredentialOperations(cluster, timeoutNanos);
     this.groups = new GroupOperations(cluster, timeoutNanos);
     this.groupOffsets = new GroupOffsets(cluster, timeoutNanos);
     this.groupLister = new GroupLister(cluster, timeoutNanos);
@@ -288,6 +293,42 @@ public final class ClusterAdmin implements Admin {
   @Override
   public CompletableFuture<Void> removeVoter(int nodeId, Uuid directoryId) {
     return counted(voters.remove(nodeId, directoryId));
+  }
+
+  @Override
+  public CompletableFuture<List<UserDescription>> listUsers() {
+    return counted(credentials.listUsers());
+  }
+
+  @Override
+  public CompletableFuture<Void> setPassword(String user, String password) {
+    return counted(credentials.setPassword(user, password));
+  }
+
+  @Override
+  public CompletableFuture<Void> removeUser(String user) {
+    return counted(credentials.removeUser(user));
+  }
+
+  @Override
+  public CompletableFuture<TokenDescription> createDelegationToken(
+      List<String> renewers, Duration maxLifetime) {
+    return counted(credentials.createDelegationToken(renewers, maxLifetime));
+  }
+
+  @Override
+  public CompletableFuture<List<TokenDescription>> listDelegationTokens() {
+    return counted(credentials.listDelegationTokens());
+  }
+
+  @Override
+  public CompletableFuture<Instant> renewDelegationToken(String hmac) {
+    return counted(credentials.renewDelegationToken(hmac));
+  }
+
+  @Override
+  public CompletableFuture<Void> expireDelegationToken(String hmac) {
+    return counted(credentials.expireDelegationToken(hmac));
   }
 
   private static QuorumDescription quorumOf(DescribeQuorumResponse answer) {

@@ -59,6 +59,7 @@ public final class ClusterClient {
   private final Set<CompletableFuture<?>> unfinished = new LinkedHashSet<>();
   private volatile ClusterView view = ClusterView.UNKNOWN;
 
+  private Consumer<MillraceException> onRefusal = reason -> {};
   private boolean asking;
   private boolean askAgain;
   private int failures;
@@ -142,6 +143,15 @@ public final class ClusterClient {
   public void addListener(Consumer<ClusterView> listener) {
     assert loop.owns("addListener");
     listeners.add(listener);
+  }
+
+  /**
+   * Calls an action on the loop whenever no metadata arrives because TLS or the login was refused.
+   * Waiting does not help then, so the application must learn of it.
+   */
+  public void whenRefused(Consumer<MillraceException> action) {
+    assert loop.owns("whenRefused");
+    onRefusal = onRefusal.andThen(action);
   }
 
   /** Keeps the metadata of this topic up to date from now on. */
@@ -290,6 +300,9 @@ public final class ClusterClient {
       publish(view.with(MetadataCodec.view(metadata)));
     } else {
       failures++;
+      if (failure != null && Failures.of(failure).error() == ErrorCode.SASL_AUTHENTICATION_FAILED) {
+        onRefusal.accept(Failures.of(failure));
+      }
       if (failures == 1 || failures % 20 == 0) {
         LOG.warn(
             "cannot get metadata, retrying attempts={} reason={}",

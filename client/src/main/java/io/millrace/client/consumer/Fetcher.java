@@ -76,6 +76,12 @@ final class Fetcher {
   /** Begins to listen for changes of the cluster. */
   void start() {
     cluster.addListener(view -> turn());
+    cluster.whenRefused(
+        reason ->
+            targets.values().stream()
+                .filter(
+                    target -> target.state == State.FETCHING || target.state == State.LOOKING_UP)
+                .forEach(target -> fail(target, reason)));
   }
 
   /** Fetches exactly these partitions. Targets of the same generation do not change. */

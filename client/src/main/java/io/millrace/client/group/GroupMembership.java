@@ -240,6 +240,9 @@ final class GroupMembership {
       MillraceException reason = failure == null ? Failures.closed() : Failures.of(failure);
       if (reason.error() == ErrorCode.UNSUPPORTED_VERSION) {
         fail(unsupported(reason));
+      } else if (reason.error() == ErrorCode.SASL_AUTHENTICATION_FAILED
+          || reason.error() == ErrorCode.GROUP_AUTHORIZATION_FAILED) {
+        fail(reason);
       } else {
         again(reason.error(), reason.getMessage());
       }

@@ -91,6 +91,8 @@ final class RecordSender {
   /** Begins to listen for changes of the cluster. */
   void start() {
     cluster.addListener(view -> viewChanged());
+    cluster.whenRefused(
+        reason -> List.copyOf(routers.values()).forEach(router -> router.failAll(routed, reason)));
     if (transactions != null) {
       transactions.start();
     }

@@ -1,0 +1,100 @@
+package io.millrace.tools.users;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.millrace.protocol.sasl.ScramText;
+import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.Console;
+import io.millrace.tools.cli.ExitCode;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * Where a new password comes from. It is never an argument, because arguments appear in the shell's
+ * history and in the list of processes.
+ */
+final class PasswordOptions {
+  @Option(names = "--ask", description = "Type the password instead of generating one.")
+  private boolean ask;
+
+  @Option(
+      names = "--password-file",
+      paramLabel = "FILE",
+      description = "Take the password from the first line of a file; - for standard input.")
+  private @Nullable String file;
+
+  private @Nullable String generated;
+
+  /** Reads or generates the password. Call it once. */
+  String read() {
+    if (ask && file != null) {
+      throw usage("use either --ask or --password-file");
+    }
+    if (!ask && file == null) {
+      generated = ScramText.random();
+      return generated;
+    }
+    String password = file == null ? typed() : firstLine(file);
+    if (password.isEmpty()) {
+      throw usage("the password is empty");
+    }
+    return password;
+  }
+
+  /** Prints a result, followed by the password if the user does not know it yet. */
+  void report(Console console, String text, Map<String, String> json) {
+    if (console.json()) {
+      Map<String, String> all = new TreeMap<>(json);
+      if (generated != null) {
+        all.put("password", generated);
+      }
+      console.printJson(all);
+    }
+    console.say(text);
+    if (generated != null) {
+      console.say("Password (shown only now): " + generated);
+    }
+  }
+
+  private static String firstLine(String file) {
+    try (BufferedReader reader =
+        file.equals("-")
+            ? new BufferedReader(new InputStreamReader(System.in, UTF_8))
+            : Files.newBufferedReader(Path.of(file))) {
+      return Objects.requireNonNullElse(reader.readLine(), "");
+    } catch (IOException e) {
+      throw usage(
+          "cannot read --password-file "
+              + file
+              + ": "
+              + (e instanceof NoSuchFileException ? "no such file" : e));
+    }
+  }
+
+  @SuppressWarnings("SystemConsoleNull") // JDK 17 has no other test for a terminal
+  private static String typed() {
+    java.io.Console terminal = System.console();
+    if (terminal == null) {
+      throw usage("--ask needs a terminal; to read from a pipe, use --password-file -");
+    }
+    char[] first = terminal.readPassword("Password: ");
+    if (first == null || !Arrays.equals(first, terminal.readPassword("Repeat it: "))) {
+      throw usage("the passwords differ");
+    }
+    return new String(first);
+  }
+
+  private static CommandFailure usage(String message) {
+    return new CommandFailure(ExitCode.USAGE, message, null);
+  }
+}

@@ -1,0 +1,56 @@
+package io.millrace.tools.users;
+
+import io.millrace.client.Admin;
+import io.millrace.protocol.sasl.ClientLogin;
+import io.millrace.protocol.sasl.JaasText;
+import io.millrace.tools.cli.ClusterOptions;
+import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.CommandGroup;
+import io.millrace.tools.cli.ExitCode;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+
+/** {@code millrace users}: manages the users who log in with a password. */
+@Command(
+    name = "users",
+    aliases = "user",
+    description = "Manages users and their passwords.",
+    mixinStandardHelpOptions = true,
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      UsersListCommand.class,
+      UsersAddCommand.class,
+      UsersPasswordCommand.class,
+      UsersRemoveCommand.class,
+      UsersInitialCommand.class
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  millrace users add alice",
+      "  millrace users list",
+      "  millrace users password alice --ask",
+      "  millrace users remove alice"
+    })
+public final class UsersCommand extends CommandGroup {
+  static boolean exists(ClusterOptions cluster, Admin admin, String name) {
+    return cluster.await(admin.listUsers()).stream().anyMatch(user -> user.name().equals(name));
+  }
+
+  static void requireExisting(ClusterOptions cluster, Admin admin, String name) {
+    if (!exists(cluster, admin, name)) {
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          "user " + name + " does not exist",
+          "To see all users: millrace users list");
+    }
+  }
+
+  /** The user that commands log in as; null if there is none. */
+  static @Nullable String ownUser(ClusterOptions cluster) {
+    Properties settings = cluster.properties();
+    String jaas = settings.getProperty(ClientLogin.JAAS, "");
+    return settings.getProperty(
+        ClientLogin.USERNAME, jaas.isBlank() ? null : JaasText.options(jaas).get("username"));
+  }
+}

@@ -1,0 +1,46 @@
+package io.millrace.tools.users;
+
+import io.millrace.client.Admin;
+import io.millrace.tools.cli.ClusterOptions;
+import io.millrace.tools.cli.Console;
+import io.millrace.tools.cli.ExitCode;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code millrace users password}. */
+@Command(
+    name = "password",
+    aliases = {"change", "alter"},
+    description = {
+      "Changes a user's password, by default to a random one.",
+      "",
+      "Open connections stay until they have to log in again."
+    },
+    mixinStandardHelpOptions = true,
+    footerHeading = "%nExamples:%n",
+    footer = {"  millrace users password alice", "  millrace users password alice --ask"})
+final class UsersPasswordCommand implements Callable<Integer> {
+  @Mixin private ClusterOptions cluster;
+  @Mixin private Console console;
+  @Mixin private PasswordOptions password;
+
+  @Parameters(paramLabel = "NAME", description = "The user's name.")
+  private String name = "";
+
+  @Override
+  public Integer call() {
+    try (Admin admin = cluster.admin()) {
+      UsersCommand.requireExisting(cluster, admin, name);
+      cluster.await(admin.setPassword(name, password.read()));
+      password.report(console, "Changed the password of " + name + ".", Map.of("user", name));
+      if (name.equals(UsersCommand.ownUser(cluster))) {
+        console.say(
+            "This command logs in as " + name + ". Put the new password in its client settings.");
+      }
+      return ExitCode.OK;
+    }
+  }
+}
