@@ -36,7 +36,11 @@ public record AuditLine(String text) {
     for (int i = 0; i < Math.min(value.length(), MAX_VALUE_LENGTH); i++) {
       char c = value.charAt(i);
       boolean escaped = c == '"' || c == '\\';
-      boolean invisible = c != ' ' && (Character.isISOControl(c) || Character.isWhitespace(c));
+      boolean invisible =
+          c != ' '
+              && (Character.isISOControl(c)
+                  || Character.getType(c) == Character.FORMAT
+                  || Character.isWhitespace(c));
       quoted |= escaped || invisible || c == ' ' || c == '=';
       if (invisible) {
         text.append(String.format("\\u%04x", (int) c));

@@ -13,6 +13,7 @@ import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.util.FileSize;
+import io.millrace.protocol.acl.AuditLine;
 
 /**
  * Configures logback in code, which is faster than XML. Logback finds this class through {@code
@@ -38,34 +39,53 @@ public final class LogbackSetup extends ContextAwareBase implements Configurator
           + UNPRINTABLE_IN_TRACE
           + "','?'}";
 
+  private static final String AUDIT_PATTERN = "time=%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %msg%n";
+
   private static final int FILES_KEPT = 10;
   private static final String FILE_SIZE_MAX = "64MB";
 
   @Override
   public ExecutionStatus configure(LoggerContext context) {
-    PatternLayoutEncoder encoder = new PatternLayoutEncoder();
-    encoder.setContext(context);
-    encoder.setPattern(PATTERN);
-    encoder.start();
 
     String file = System.getProperty(LogSettings.FILE_PROPERTY);
     OutputStreamAppender<ILoggingEvent> appender =
-        file == null ? console() : rollingFile(context, file);
-    appender.setContext(context);
-    appender.setEncoder(encoder);
-    appender.start();
+        start(context, file == null ? console() : rollingFile(context, file), PATTERN);
 
     Level level = Level.toLevel(System.getProperty(LogSettings.LEVEL_PROPERTY), Level.INFO);
     Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
     root.setLevel(level.isGreaterOrEqual(Level.WARN) ? level : Level.WARN);
     root.addAppender(appender);
     context.getLogger("io.millrace").setLevel(level);
+    context.getLogger(AuditLine.LOGGER).setLevel(level); // so that no request can turn it off
+    if (file != null) {
+      auditTo(context, file.replaceFirst("\\.log$", "") + "-audit.log");
+    }
     // Ratis logs a stack trace many times a second while a peer is down. Our quorum package logs
     // what an operator needs. -Dmillrace.log.ratis=WARN turns the logs of Ratis on.
     context
         .getLogger("org.apache.ratis")
         .setLevel(Level.toLevel(System.getProperty("millrace.log.ratis"), Level.OFF));
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+  }
+
+  /** A file of its own, whatever the level of the node's log is. */
+  private static void auditTo(LoggerContext context, String file) {
+    Logger audit = context.getLogger(AuditLine.LOGGER);
+    audit.setLevel(Level.INFO);
+    audit.setAdditive(false);
+    audit.addAppender(start(context, rollingFile(context, file), AUDIT_PATTERN));
+  }
+
+  private static OutputStreamAppender<ILoggingEvent> start(
+      LoggerContext context, OutputStreamAppender<ILoggingEvent> appender, String pattern) {
+    PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+    encoder.setContext(context);
+    encoder.setPattern(pattern);
+    encoder.start();
+    appender.setContext(context);
+    appender.setEncoder(encoder);
+    appender.start();
+    return appender;
   }
 
   private static OutputStreamAppender<ILoggingEvent> console() {

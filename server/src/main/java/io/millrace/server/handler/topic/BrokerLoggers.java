@@ -4,6 +4,7 @@ import io.millrace.metadata.request.AlterConfigs.Change;
 import io.millrace.metadata.request.AlterConfigs.Operation;
 import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.acl.AuditLine;
 import io.millrace.protocol.message.DescribeConfigsResponse.DescribeConfigsResourceResult;
 import io.millrace.server.logging.LogLevels;
 import java.util.ArrayList;
@@ -92,6 +93,9 @@ final class BrokerLoggers {
       return Result.of(
           ErrorCode.INVALID_REQUEST,
           "the level of logger " + logger + " can only be set or deleted");
+    }
+    if (logger.equals(AuditLine.LOGGER)) {
+      return Result.of(ErrorCode.INVALID_CONFIG, "the level of the audit log cannot be changed");
     }
     if (!present.containsKey(logger)) {
       return Result.of(ErrorCode.INVALID_CONFIG, "logger " + logger + " does not exist");

@@ -1,0 +1,48 @@
+package io.millrace.server.identity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.concurrent.ManualClock;
+import io.millrace.protocol.acl.Principal;
+import java.net.InetAddress;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class AuditLogTest {
+  private static final Identity ALICE =
+      Identity.anonymous(InetAddress.getLoopbackAddress()).as(Principal.user("alice"));
+
+  private final ManualClock clock = new ManualClock(0);
+  private final AuditLog audit = new AuditLog(clock);
+
+  @Test
+  void textOfAClient_forgesNoFieldAndNoLine() {
+    try (AuditLines lines = new AuditLines()) {
+      audit.refused(ALICE, "JoinGroup", "Read", "Group:a\" principal=User:bob\nb");
+
+      assertThat(lines.all())
+          .containsExactly(
+              "event=refused principal=User:alice address=127.0.0.1 request=JoinGroup operation=Read"
+                  + " resource=\"Group:a\\\" principal=User:bob\\u000ab\"");
+    }
+  }
+
+  @Test
+  void floodOfRefusals_isLimitedAndCounted_andHidesNoOtherEvent() {
+    try (AuditLines lines = new AuditLines()) {
+      audit.refused(ALICE, "Fetch", "Read", "Topic:0");
+      for (int i = 0; i < AuditLog.MAX_LINES_PER_MINUTE + 5; i++) {
+        audit.refused(ALICE, "Fetch", "Read", "Topic:" + i);
+      }
+      audit.loggedIn(ALICE, "PLAIN");
+      clock.advanceNanos(TimeUnit.MINUTES.toNanos(1));
+      audit.refused(ALICE, "Fetch", "Read", "Topic:0");
+
+      assertThat(lines.all())
+          .hasSize(AuditLog.MAX_LINES_PER_MINUTE + 2)
+          .last()
+          .asString()
+          .endsWith("resource=Topic:0 dropped-before=5");
+    }
+  }
+}
