@@ -1,6 +1,8 @@
 package io.millrace.client;
 
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.acl.Acl;
+import io.millrace.protocol.acl.AclFilter;
 import io.millrace.protocol.quota.QuotaEntity;
 import io.millrace.protocol.quota.QuotaType;
 import java.time.Duration;
@@ -152,6 +154,27 @@ public interface Admin extends AutoCloseable {
   /** Describes the log directories of brokers, by broker id. */
   Map<Integer, CompletableFuture<List<LogDirectory>>> describeLogDirectories(
       Collection<Integer> brokers);
+
+  /**
+   * Lists the ACLs that a filter selects (KIP-140). Needs Describe on the cluster. Fails with
+   * {@code SECURITY_DISABLED} if the broker does not enforce ACLs.
+   */
+  CompletableFuture<List<Acl>> describeAcls(AclFilter filter);
+
+  /**
+   * Adds up to 10,000 ACLs. One that exists already is no error. Completes when all live brokers
+   * enforce them. Needs Alter on the cluster.
+   *
+   * @throws IllegalArgumentException if an ACL is not valid; nothing is sent then
+   */
+  CompletableFuture<Void> createAcls(Collection<Acl> acls);
+
+  /**
+   * Deletes the ACLs that any of the filters selects, up to 10,000, and returns them. If the
+   * request had to be repeated, the result may lack ACLs that the first attempt deleted. Needs
+   * Alter on the cluster.
+   */
+  CompletableFuture<List<Acl>> deleteAcls(Collection<AclFilter> filters);
 
   /** Describes the metadata quorum. */
   CompletableFuture<QuorumDescription> describeQuorum();

@@ -18,8 +18,24 @@ public class MillraceException extends RuntimeException {
   }
 
   public MillraceException(ErrorCode error, String message, @Nullable Throwable cause) {
-    super(message, cause);
+    super(withPermissions(error, message), cause);
     this.error = error;
+  }
+
+  /** Many responses have no text for a refusal, so the message must say what the client needs. */
+  private static String withPermissions(ErrorCode error, String message) {
+    String needed =
+        switch (error) {
+          case TOPIC_AUTHORIZATION_FAILED ->
+              "the topic: Read to consume, Write to produce, Create if it does not exist yet";
+          case GROUP_AUTHORIZATION_FAILED -> "the group: Read to consume, Describe to see it";
+          case TRANSACTIONAL_ID_AUTHORIZATION_FAILED -> "the transactional id: Write to use it";
+          case CLUSTER_AUTHORIZATION_FAILED -> "the cluster";
+          default -> null;
+        };
+    return needed == null || message.contains(" permission ")
+        ? message
+        : message + ". This user needs a permission on " + needed;
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.millrace.tools;
 
+import io.millrace.tools.acls.AclsCommand;
 import io.millrace.tools.broker.BrokerCommand;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cluster.ClusterCommand;
@@ -46,6 +47,7 @@ import picocli.CommandLine.Spec;
       ConfigsCommand.class,
       QuotasCommand.class,
       UsersCommand.class,
+      AclsCommand.class,
       LeadersCommand.class,
       MetadataCommand.class,
       LogCommand.class,

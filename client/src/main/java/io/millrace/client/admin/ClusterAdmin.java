@@ -39,6 +39,8 @@ import io.millrace.client.cluster.TopicDescriber;
 import io.millrace.client.network.Failures;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.acl.Acl;
+import io.millrace.protocol.acl.AclFilter;
 import io.millrace.protocol.message.DescribeClusterRequest;
 import io.millrace.protocol.message.DescribeClusterResponse;
 import io.millrace.protocol.message.DescribeClusterResponse.DescribeClusterBroker;
@@ -72,6 +74,7 @@ public final class ClusterAdmin implements Admin {
 
   private final ClientRuntime runtime;
   private final ClusterClient cluster;
+  private final AclOperations acls;
   private final TopicOperations topics;
   private final ReassignmentOperations reassignments;
   private final VoterOperations voters;
@@ -90,6 +93,7 @@ public final class ClusterAdmin implements Admin {
     this.runtime = runtime;
     this.cluster = runtime.cluster();
     this.timeoutNanos = config.apiTimeout().toNanos();
+    this.acls = new AclOperations(cluster, timeoutNanos);
     this.topics = new TopicOperations(cluster, timeoutNanos);
     this.reassignments = new ReassignmentOperations(cluster, timeoutNanos);
     this.voters = new VoterOperations(cluster, timeoutNanos);
@@ -257,6 +261,21 @@ public final class ClusterAdmin implements Admin {
   public Map<Integer, CompletableFuture<List<LogDirectory>>> describeLogDirectories(
       Collection<Integer> brokers) {
     return counted(LogDirectoryLookup.describe(cluster, brokers, timeoutNanos));
+  }
+
+  @Override
+  public CompletableFuture<List<Acl>> describeAcls(AclFilter filter) {
+    return counted(acls.describe(filter));
+  }
+
+  @Override
+  public CompletableFuture<Void> createAcls(Collection<Acl> added) {
+    return counted(acls.create(added));
+  }
+
+  @Override
+  public CompletableFuture<List<Acl>> deleteAcls(Collection<AclFilter> filters) {
+    return counted(acls.delete(filters));
   }
 
   @Override

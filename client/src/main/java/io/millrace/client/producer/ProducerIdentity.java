@@ -83,7 +83,14 @@ final class ProducerIdentity implements IdentitySource {
         changed.run();
         return;
       }
-      reason = new MillraceException(error, "no producer id: " + error);
+      reason =
+          new MillraceException(
+              error,
+              "no producer id: "
+                  + error
+                  + (error == ErrorCode.CLUSTER_AUTHORIZATION_FAILED
+                      ? ": this user has no Write permission on any topic"
+                      : ""));
     } else {
       reason = failure == null ? Failures.closed() : Failures.of(failure);
     }

@@ -45,6 +45,10 @@ public final class FailureReporter implements IExecutionExceptionHandler {
       err.println("millrace: " + explanation(failure));
       if (failure.error() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
         err.println("  To see all topics: millrace topics list");
+      } else if (failure.error().name().endsWith("_AUTHORIZATION_FAILED")) {
+        err.println(
+            "  An administrator can see why with 'millrace acls explain', and allow it with"
+                + " 'millrace acls add'.");
       }
       return ExitCode.FAILED;
     }

@@ -1,0 +1,105 @@
+package io.millrace.tools.acls;
+
+import io.millrace.client.Admin;
+import io.millrace.protocol.acl.Acl;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.AclPermission;
+import io.millrace.protocol.acl.Hosts;
+import io.millrace.protocol.acl.PatternType;
+import io.millrace.protocol.acl.Principal;
+import io.millrace.protocol.acl.Resource;
+import io.millrace.protocol.acl.ResourcePattern;
+import io.millrace.protocol.acl.ResourceType;
+import io.millrace.tools.cli.ClusterOptions;
+import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.Console;
+import io.millrace.tools.cli.ExitCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code millrace acls add}. */
+@Command(
+    name = "add",
+    description = "Allows or denies operations. Connected clients are affected at once.",
+    mixinStandardHelpOptions = true,
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  millrace acls add --user shop --topic orders --producer",
+      "  millrace acls add --user billing --topic orders --group billing --consumer",
+      "  millrace acls add --user team --topic team- --group team- --prefixed --operation All",
+      "  millrace acls add --user monitor --cluster --operation Describe --host 10.0.0.0/8",
+      "  millrace acls add --user '*' --topic orders --operation Delete --deny"
+    })
+final class AclsAddCommand implements Callable<Integer> {
+  @Mixin private ClusterOptions cluster;
+  @Mixin private Console console;
+  @Mixin private SubjectOptions subjects;
+  @Mixin private OperationOptions operations;
+  @Mixin private RuleOptions rule;
+
+  @Override
+  public Integer call() {
+    subjects.requireUserAndResource();
+    if (operations.hasShortcut() && rule.permission() == AclPermission.DENY) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "--producer and --consumer cannot be used with --deny",
+          "Deny the operation itself: --operation Write, or --operation Read.");
+    }
+    List<Acl> acls = acls();
+    try (Admin admin = cluster.admin()) {
+      cluster.await(admin.createAcls(acls));
+    }
+    console.say("Added:");
+    AclText.print(console, acls);
+    if (operations.isConsumer()
+        && acls.stream().noneMatch(acl -> acl.pattern().type() == ResourceType.GROUP)) {
+      console.hint("A consumer in a group also needs a permission on the group: add --group.");
+    }
+    return ExitCode.OK;
+  }
+
+  private List<Acl> acls() {
+    List<Acl> acls = new ArrayList<>();
+    for (Resource resource : subjects.resources()) {
+      for (Principal user : subjects.users()) {
+        for (String host : hosts()) {
+          for (AclOperation operation : operations.required(resource)) {
+            acls.add(
+                new Acl(pattern(resource), user, host, operation, rule.permission()).validate());
+          }
+        }
+      }
+    }
+    return acls;
+  }
+
+  private ResourcePattern pattern(Resource resource) {
+    ResourcePattern pattern = rule.pattern(resource);
+    boolean everyName =
+        pattern.patternType() == PatternType.LITERAL
+            && pattern.name().equals(ResourcePattern.EVERY_NAME);
+    if (!everyName && pattern.name().endsWith("*")) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "the * in '" + pattern.name() + "' is not a wildcard",
+          "Use --prefixed with the beginning of the names, or '*' alone for all names.");
+    }
+    return pattern;
+  }
+
+  private List<String> hosts() {
+    for (String host : rule.hosts()) {
+      if (!Hosts.isValid(host)) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            "--host is '" + host + "', expected an IP address or a range like 10.0.0.0/8",
+            "Brokers do not resolve host names.");
+      }
+    }
+    return rule.hosts().isEmpty() ? List.of(Hosts.EVERY_HOST) : rule.hosts();
+  }
+}

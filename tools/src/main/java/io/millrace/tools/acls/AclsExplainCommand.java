@@ -1,0 +1,160 @@
+package io.millrace.tools.acls;
+
+import io.millrace.client.Admin;
+import io.millrace.client.ConfigEntry;
+import io.millrace.client.ConfigResource;
+import io.millrace.metadata.image.AclsImage;
+import io.millrace.protocol.acl.Acl;
+import io.millrace.protocol.acl.AclFilter;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Hosts;
+import io.millrace.protocol.acl.Principal;
+import io.millrace.protocol.acl.Resource;
+import io.millrace.server.acl.Authorizer;
+import io.millrace.server.config.AclConfig;
+import io.millrace.server.identity.Identity;
+import io.millrace.tools.cli.ClusterOptions;
+import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.Console;
+import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.output.Table;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code millrace acls explain}. */
+@Command(
+    name = "explain",
+    description = "Shows whether a user may do something, and which rule decides.",
+    mixinStandardHelpOptions = true,
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  millrace acls explain --user shop --topic orders --operation Write",
+      "  millrace acls explain --user billing --topic orders --group billing --consumer",
+      "  millrace acls explain --user shop --topic orders --host 10.0.0.7     every operation",
+      "",
+      "The exit code is 1 if an operation that you named is denied."
+    })
+final class AclsExplainCommand implements Callable<Integer> {
+  @Mixin private ClusterOptions cluster;
+  @Mixin private Console console;
+  @Mixin private SubjectOptions subjects;
+  @Mixin private OperationOptions operations;
+
+  @Option(
+      names = "--host",
+      paramLabel = "ADDRESS",
+      description = "Where the user connects from. Needed only if a rule depends on it.")
+  private @Nullable InetAddress host;
+
+  private record Answer(
+      Principal user, Resource resource, AclOperation operation, Authorizer.Decision decision) {}
+
+  @Override
+  public Integer call() {
+    subjects.requireUserAndResource();
+    List<Answer> answers = new ArrayList<>();
+    try (Admin admin = cluster.admin()) {
+      Authorizer authorizer = authorizer(admin);
+      for (Resource resource : subjects.resources()) {
+        List<Acl> acls = cluster.await(admin.describeAcls(AclFilter.applyingTo(resource)));
+        AclsImage image = AclsImage.of(acls);
+        for (Principal user : subjects.users()) {
+          Identity who = Identity.anonymous(address(user, acls)).as(user);
+          for (AclOperation operation : operationsOn(resource)) {
+            answers.add(
+                new Answer(
+                    user, resource, operation, authorizer.decide(image, who, operation, resource)));
+          }
+        }
+      }
+    }
+    print(answers);
+    return operations.isEmpty() || answers.stream().allMatch(one -> one.decision.allowed())
+        ? ExitCode.OK
+        : ExitCode.FAILED;
+  }
+
+  /** The same rules as in the brokers, with the settings of one of them. */
+  private Authorizer authorizer(Admin admin) {
+    ConfigResource broker =
+        ConfigResource.broker(cluster.await(admin.describeCluster()).controllerId());
+    Map<String, String> settings = new HashMap<>();
+    for (ConfigEntry entry : cluster.await(admin.describeConfigs(List.of(broker)).get(broker))) {
+      if (entry.value() != null) {
+        settings.put(entry.name(), entry.value());
+      }
+    }
+    return AclConfig.authorizerOf(settings);
+  }
+
+  private Collection<AclOperation> operationsOn(Resource resource) {
+    return operations.isEmpty() || operations.required(resource).contains(AclOperation.ALL)
+        ? resource.type().operations()
+        : operations.required(resource);
+  }
+
+  private InetAddress address(Principal user, List<Acl> acls) {
+    if (host != null) {
+      return host;
+    }
+    for (Acl acl : acls) {
+      if (!acl.host().equals(Hosts.EVERY_HOST)
+          && (acl.principal().equals(user) || acl.principal().equals(Principal.EVERYONE))) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            "a rule depends on the client's address: " + acl,
+            "Give the address with --host.");
+      }
+    }
+    return InetAddress.getLoopbackAddress();
+  }
+
+  private void print(List<Answer> answers) {
+    if (console.json()) {
+      answers.forEach(answer -> console.printJson(json(answer)));
+      return;
+    }
+    Table table = new Table("PRINCIPAL", "OPERATION", "RESOURCE", "RESULT", "REASON");
+    for (Answer answer : answers) {
+      table.row(
+          answer.user,
+          answer.operation.title(),
+          answer.resource,
+          answer.decision.allowed() ? "allowed" : "denied",
+          reason(answer.decision));
+    }
+    console.print(table);
+  }
+
+  private static Map<String, Object> json(Answer answer) {
+    Acl acl = answer.decision.acl();
+    Map<String, Object> line = new LinkedHashMap<>();
+    line.put("principal", answer.user.toString());
+    line.put("operation", answer.operation.title());
+    line.put("resourceType", answer.resource.type().title());
+    line.put("name", answer.resource.name());
+    line.put("allowed", answer.decision.allowed());
+    line.put("reason", reason(answer.decision));
+    line.put("acl", acl == null ? null : AclText.json(acl));
+    return line;
+  }
+
+  private static String reason(Authorizer.Decision decision) {
+    return switch (decision.reason()) {
+      case SUPER_USER -> "a super user";
+      case ALLOWED_BY_ACL, DENIED_BY_ACL -> String.valueOf(decision.acl());
+      case OPEN_WITHOUT_ACLS -> "no ACL applies, and allow.everyone.if.no.acl.found=true";
+      case NO_ACL_ALLOWS -> "no ACL allows it";
+    };
+  }
+}

@@ -1,0 +1,77 @@
+package io.millrace.tools.acls;
+
+import io.millrace.client.Admin;
+import io.millrace.protocol.acl.Acl;
+import io.millrace.protocol.acl.AclFilter;
+import io.millrace.tools.cli.ClusterOptions;
+import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.Console;
+import io.millrace.tools.cli.ExitCode;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code millrace acls remove}. */
+@Command(
+    name = "remove",
+    aliases = {"rm", "delete"},
+    description = "Removes the ACLs that have all of the given values.",
+    mixinStandardHelpOptions = true,
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  millrace acls remove --user shop --topic orders --producer",
+      "  millrace acls remove --user shop                  everything that shop was allowed",
+      "  millrace acls remove --topic team- --prefixed --dry-run",
+      "",
+      "Rules that deny are removed only with --deny."
+    })
+final class AclsRemoveCommand implements Callable<Integer> {
+  @Mixin private ClusterOptions cluster;
+  @Mixin private Console console;
+  @Mixin private SubjectOptions subjects;
+  @Mixin private OperationOptions operations;
+  @Mixin private RuleOptions rule;
+
+  @Option(names = "--dry-run", description = "Only show what would be removed.")
+  private boolean dryRun;
+
+  @Override
+  public Integer call() {
+    if (subjects.users().isEmpty() && subjects.resources().isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "no user and no resource is given",
+          "Choose the ACLs with --user, --topic, --group, --transactional-id or --cluster.");
+    }
+    try (Admin admin = cluster.admin()) {
+      List<Acl> chosen =
+          cluster.await(admin.describeAcls(AclFilter.ALL)).stream().filter(this::isChosen).toList();
+      if (chosen.isEmpty()) {
+        throw new CommandFailure(
+            ExitCode.FAILED,
+            "no ACL has these values, so nothing was removed",
+            "Prefixes need --prefixed, and denials --deny. To see all ACLs: millrace acls list");
+      }
+      if (!dryRun) {
+        cluster.await(admin.deleteAcls(chosen.stream().map(AclFilter::of).toList()));
+      }
+      console.say(dryRun ? "Would remove:" : "Removed:");
+      AclText.print(console, chosen);
+      return ExitCode.OK;
+    }
+  }
+
+  private boolean isChosen(Acl acl) {
+    return (operations.isEmpty() || operations.on(acl.pattern().type()).contains(acl.operation()))
+        && acl.permission() == rule.permission()
+        && selects(subjects.users(), acl.principal())
+        && selects(subjects.resources().stream().map(rule::pattern).toList(), acl.pattern())
+        && selects(rule.hosts(), acl.host());
+  }
+
+  private static <T> boolean selects(List<T> given, T value) {
+    return given.isEmpty() || given.contains(value);
+  }
+}

@@ -1,0 +1,38 @@
+package io.millrace.tools.acls;
+
+import io.millrace.protocol.acl.AclPermission;
+import io.millrace.protocol.acl.Resource;
+import io.millrace.protocol.acl.ResourcePattern;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Option;
+
+/** The parts of an ACL besides user, resource and operation. */
+final class RuleOptions {
+  @Option(names = "--prefixed", description = "The names of the resources are prefixes.")
+  private boolean prefixed;
+
+  @Option(names = "--deny", description = "Rules that deny, instead of rules that allow.")
+  private boolean deny;
+
+  @Option(
+      names = "--host",
+      paramLabel = "ADDRESS",
+      description =
+          "The client's IP address, or a range like 10.0.0.0/8. Repeatable. Default: any.")
+  private List<String> hosts = new ArrayList<>();
+
+  ResourcePattern pattern(Resource resource) {
+    return prefixed && !resource.equals(Resource.CLUSTER)
+        ? resource.prefixed()
+        : resource.literal();
+  }
+
+  AclPermission permission() {
+    return deny ? AclPermission.DENY : AclPermission.ALLOW;
+  }
+
+  List<String> hosts() {
+    return hosts;
+  }
+}

@@ -1,0 +1,92 @@
+package io.millrace.tools.acls;
+
+import io.millrace.protocol.acl.Principal;
+import io.millrace.protocol.acl.Resource;
+import io.millrace.protocol.acl.ResourcePattern;
+import io.millrace.protocol.acl.ResourceType;
+import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.ExitCode;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Option;
+
+/** The users and resources that a command is about. */
+final class SubjectOptions {
+  @Option(
+      names = {"--user", "--principal"},
+      paramLabel = "NAME",
+      description = "A user, with or without User: in front. '*' is everyone. Repeatable.")
+  private List<String> users = new ArrayList<>();
+
+  @Option(
+      names = "--topic",
+      paramLabel = "NAME",
+      description = "A topic. '*' is every topic. Repeatable.")
+  private List<String> topics = new ArrayList<>();
+
+  @Option(
+      names = "--group",
+      paramLabel = "ID",
+      description = "A group, also that of a queue. Repeatable.")
+  private List<String> groups = new ArrayList<>();
+
+  @Option(
+      names = "--transactional-id",
+      paramLabel = "ID",
+      description = "A transactional id. Repeatable.")
+  private List<String> transactionalIds = new ArrayList<>();
+
+  @Option(names = "--cluster", description = "The cluster itself.")
+  private boolean cluster;
+
+  @Option(
+      names = "--delegation-token",
+      paramLabel = "ID",
+      description = "A delegation token. Repeatable.")
+  private List<String> tokens = new ArrayList<>();
+
+  @Option(
+      names = "--token-owner",
+      paramLabel = "NAME",
+      description = "The delegation tokens of a user. Repeatable.")
+  private List<String> owners = new ArrayList<>();
+
+  List<Principal> users() {
+    return users.stream().map(SubjectOptions::user).toList();
+  }
+
+  List<Resource> resources() {
+    List<Resource> resources = new ArrayList<>();
+    topics.forEach(name -> resources.add(Resource.topic(name)));
+    groups.forEach(id -> resources.add(Resource.group(id)));
+    transactionalIds.forEach(id -> resources.add(Resource.transactionalId(id)));
+    tokens.forEach(id -> resources.add(new Resource(ResourceType.DELEGATION_TOKEN, id)));
+    owners.forEach(
+        name ->
+            resources.add(
+                new Resource(
+                    ResourceType.USER,
+                    name.equals(ResourcePattern.EVERY_NAME) ? name : user(name).toString())));
+    if (cluster) {
+      resources.add(Resource.CLUSTER);
+    }
+    return resources;
+  }
+
+  void requireUserAndResource() {
+    if (users.isEmpty()) {
+      throw new CommandFailure(ExitCode.USAGE, "no user is given", "Name one with --user.");
+    }
+    if (resources().isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "no resource is given",
+          "Name one with --topic, --group, --transactional-id or --cluster.");
+    }
+  }
+
+  private static Principal user(String name) {
+    String type = Principal.USER_TYPE + ":";
+    return Principal.parse(name.startsWith(type) ? name : type + name);
+  }
+}
