@@ -405,11 +405,6 @@ final class NodeStart {
 
   private void register(MetadataNode metadata, Uuid directoryId, BrokerSettings settings)
       throws InterruptedException {
-    if (openLater != null) {
-      Quotas quotas = openLater.quotas();
-      metadata.client().addListener((delta, image) -> quotas.update(image.configs()));
-      openLater.open(() -> settings.get(DynamicBrokerConfigs.MAX_CONNECTIONS));
-    }
     RegisterBroker registration =
         new RegisterBroker(
             config.quorum().nodeId(),
@@ -420,6 +415,15 @@ final class NodeStart {
     long epoch =
         await(metadata.client().register(registration), "the controller to register this broker");
     parts.registered();
+    // An image from before the registration may be old, with ACLs and users that are gone.
+    await(
+        ImageWait.until(metadata.client(), image -> image.revision() >= epoch),
+        "the newest metadata");
+    if (openLater != null) {
+      Quotas quotas = openLater.quotas();
+      metadata.client().addListener((delta, image) -> quotas.update(image.configs()));
+      openLater.open(() -> settings.get(DynamicBrokerConfigs.MAX_CONNECTIONS));
+    }
     await(
         ImageWait.until(metadata.client(), image -> isActive(image.cluster(), epoch)),
         "the controller to unfence this broker");
