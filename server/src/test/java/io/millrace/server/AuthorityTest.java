@@ -45,7 +45,6 @@ import io.millrace.protocol.message.ProduceRequest;
 import io.millrace.protocol.message.ProduceRequest.PartitionProduceData;
 import io.millrace.protocol.message.ProduceRequest.TopicProduceData;
 import io.millrace.protocol.message.RequestMessage;
-import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.message.ShareAcknowledgeRequest;
 import io.millrace.protocol.message.ShareFetchRequest;
 import io.millrace.protocol.message.StreamsGroupDescribeRequest;
@@ -68,7 +67,6 @@ import io.millrace.server.coordinator.StoredRecord;
 import io.millrace.server.coordinator.share.state.SharePartitionKey;
 import io.millrace.server.coordinator.share.state.StateRecord;
 import io.millrace.server.coordinator.share.state.StateRecordCodec;
-import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -129,9 +127,6 @@ class AuthorityTest {
           ApiKey.LIST_TRANSACTIONS,
           ApiKey.DESCRIBE_PRODUCERS);
 
-  /** The names of error codes in responses. */
-  private static final Set<String> ERRORS = Set.of("errorCode", "partitionErrorCode");
-
   @TempDir static Path directory;
   private static final List<Node> nodes = new ArrayList<>();
   private static final NetworkLoops loops = new NetworkLoops("test", 1);
@@ -178,7 +173,7 @@ class AuthorityTest {
               key + " is new: add an invalid request, or add it to NEED_NO_AUTHORITY");
       Connection wrong = toPartition.containsKey(key) ? follower : noCoordinator;
       List<ErrorCode> errors =
-          errorsOf(TestNodes.await(wrong.send(request, Duration.ofSeconds(9))));
+          Messages.errorsOf(TestNodes.await(wrong.send(request, Duration.ofSeconds(9))));
       assertThat(errors).as("errors of %s", key).isNotEmpty().allMatch(ErrorCode::isRetriable);
     }
   }
@@ -383,35 +378,6 @@ class AuthorityTest {
     requests.put(
         ApiKey.DESCRIBE_TRANSACTIONS, new DescribeTransactionsRequest(List.of(TRANSACTION)));
     return requests;
-  }
-
-  // ---- answers
-
-  /** All error codes of an answer, however deep. */
-  private static List<ErrorCode> errorsOf(ResponseMessage response) {
-    List<ErrorCode> errors = new ArrayList<>();
-    collect(response, errors);
-    return errors;
-  }
-
-  private static void collect(Object part, List<ErrorCode> errors) {
-    if (part instanceof List<?> list) {
-      list.forEach(each -> collect(each, errors));
-    } else if (part instanceof Record) {
-      for (RecordComponent component : part.getClass().getRecordComponents()) {
-        Object value;
-        try {
-          value = component.getAccessor().invoke(part);
-        } catch (ReflectiveOperationException e) {
-          throw new LinkageError(e.getMessage(), e);
-        }
-        if (ERRORS.contains(component.getName()) && !value.equals((short) 0)) {
-          errors.add(ErrorCode.forCode((short) value));
-        } else if (value != null) {
-          collect(value, errors);
-        }
-      }
-    }
   }
 
   // ---- nodes

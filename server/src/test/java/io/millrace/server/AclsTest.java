@@ -1,0 +1,408 @@
+package io.millrace.server;
+
+import static io.millrace.protocol.acl.AclOperation.ALL;
+import static io.millrace.protocol.acl.AclOperation.ALTER;
+import static io.millrace.protocol.acl.AclOperation.ALTER_CONFIGS;
+import static io.millrace.protocol.acl.AclOperation.CREATE;
+import static io.millrace.protocol.acl.AclOperation.DESCRIBE;
+import static io.millrace.protocol.acl.AclOperation.READ;
+import static io.millrace.protocol.acl.AclOperation.WRITE;
+import static io.millrace.server.GuardedNode.EVERYTHING;
+import static io.millrace.server.GuardedNode.GROUP;
+import static io.millrace.server.GuardedNode.TOPIC;
+import static io.millrace.server.GuardedNode.TRANSACTION;
+import static io.millrace.server.GuardedNode.allow;
+import static io.millrace.server.GuardedNode.cluster;
+import static io.millrace.server.GuardedNode.group;
+import static io.millrace.server.GuardedNode.topic;
+import static io.millrace.server.GuardedNode.transaction;
+import static io.millrace.server.Messages.NULL;
+import static io.millrace.server.Messages.errorsOf;
+import static io.millrace.server.Messages.valuesOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.protocol.ApiKey;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.acl.Acl;
+import io.millrace.protocol.acl.AclFilter;
+import io.millrace.protocol.acl.AclMessages;
+import io.millrace.protocol.acl.Principal;
+import io.millrace.protocol.acl.Resource;
+import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
+import io.millrace.protocol.message.ConsumerGroupHeartbeatResponse;
+import io.millrace.protocol.message.DescribeAclsResponse;
+import io.millrace.protocol.message.FetchRequest;
+import io.millrace.protocol.message.FetchResponse;
+import io.millrace.protocol.message.InitProducerIdResponse;
+import io.millrace.protocol.message.ListTransactionsRequest;
+import io.millrace.protocol.message.ResponseMessage;
+import io.millrace.protocol.network.Connection;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.handler.record.HangingTransactions;
+import io.millrace.server.identity.AuditLines;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a client can learn without permission, and what happens when ACLs change. */
+class AclsTest {
+  private static final String HIDDEN = "order_secrets";
+  private static final ErrorCode REFUSED = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+
+  private static GuardedNode broker;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) {
+    broker = new GuardedNode(directory);
+    broker.create(HIDDEN);
+  }
+
+  @AfterAll
+  static void stop() {
+    broker.close();
+  }
+
+  @BeforeEach
+  void allowEverything() {
+    broker.grant(EVERYTHING);
+  }
+
+  @Test
+  void topicByName_getsTheSameAnswerWhetherItExistsOrNot() {
+    broker.grant(group(ALL), transaction(ALL));
+    Map<ApiKey, Integer> byName =
+        Map.of(
+            ApiKey.METADATA,
+            12,
+            ApiKey.PRODUCE,
+            12,
+            ApiKey.FETCH,
+            12,
+            ApiKey.DESCRIBE_TOPIC_PARTITIONS,
+            0,
+            ApiKey.CREATE_TOPICS,
+            7,
+            ApiKey.DELETE_TOPICS,
+            6,
+            ApiKey.CREATE_PARTITIONS,
+            3,
+            ApiKey.OFFSET_COMMIT,
+            9,
+            ApiKey.OFFSET_FETCH,
+            9);
+
+    byName.forEach(
+        (api, version) -> {
+          Function<String, String> answer =
+              name ->
+                  broker
+                      .send(
+                          api,
+                          version,
+                          Map.of(
+                              "name", name, "topic", name, "topicName", name, "topicId", Uuid.ZERO))
+                      .toString()
+                      .replace(name, "NAME");
+          assertThat(answer.apply(HIDDEN))
+              .contains("errorCode=29")
+              .isEqualTo(answer.apply("absent"));
+        });
+  }
+
+  @Test
+  void topicById_isRefusedWithoutItsName() {
+    broker.grant(group(ALL), transaction(ALL));
+
+    for (ApiKey api : List.of(ApiKey.METADATA, ApiKey.PRODUCE, ApiKey.DELETE_TOPICS)) {
+      ResponseMessage answer = broker.send(api, Map.of("name", NULL, "topicId", broker.id(HIDDEN)));
+
+      assertThat(errorsOf(answer)).containsOnly(REFUSED);
+      assertThat(answer.toString()).doesNotContain(HIDDEN);
+    }
+  }
+
+  @Test
+  void listsOfTopics_leaveOutHiddenOnes_andShowTheRealOperations() {
+    broker.grant(topic(READ));
+
+    for (ResponseMessage answer :
+        List.of(
+            broker.send(
+                ApiKey.METADATA, Map.of("topics", NULL, "includeTopicAuthorizedOperations", true)),
+            broker.send(
+                ApiKey.DESCRIBE_TOPIC_PARTITIONS,
+                Map.of("topics", List.of(), "cursor", NULL, "responsePartitionLimit", 1)))) {
+      assertThat(valuesOf(answer, "name", "topicName")).containsExactly(TOPIC);
+      assertThat(valuesOf(answer, "topicAuthorizedOperations"))
+          .containsExactly((1 << 3) | (1 << 8));
+    }
+  }
+
+  @Test
+  void listsOfGroupsAndOffsets_leaveOutHiddenOnes() {
+    broker.send(ApiKey.OFFSET_COMMIT, Map.of());
+    broker.send(ApiKey.OFFSET_COMMIT, Map.of("topicId", broker.id(HIDDEN)));
+    broker.send(ApiKey.OFFSET_COMMIT, Map.of("groupId", "other"));
+    assertThat(valuesOf(broker.send(ApiKey.OFFSET_FETCH, 7, Map.of("topics", NULL)), "name"))
+        .contains(HIDDEN);
+
+    broker.grant(topic(DESCRIBE), group(DESCRIBE));
+
+    assertThat(valuesOf(broker.send(ApiKey.OFFSET_FETCH, 7, Map.of("topics", NULL)), "name"))
+        .containsExactly(TOPIC);
+    assertThat(valuesOf(broker.send(ApiKey.OFFSET_FETCH, Map.of("topics", NULL)), "topicId"))
+        .containsExactly(broker.id(TOPIC));
+    assertThat(valuesOf(broker.send(ApiKey.LIST_GROUPS, Map.of()), "groupId"))
+        .containsExactly(GROUP);
+    broker.grant(cluster(DESCRIBE));
+    assertThat(valuesOf(broker.send(ApiKey.LIST_GROUPS, Map.of()), "groupId"))
+        .contains(GROUP, "other");
+  }
+
+  @Test
+  void transactions_hideIdsAndTopics_butABrokerNeverGetsAPartialList() {
+    assertThat(
+            errorsOf(
+                broker.send(
+                    ApiKey.INIT_PRODUCER_ID,
+                    4,
+                    Map.of("transactionalId", "other", "transactionTimeoutMs", 600_000))))
+        .isEmpty();
+    var producer =
+        (InitProducerIdResponse)
+            broker.send(ApiKey.INIT_PRODUCER_ID, 4, Map.of("transactionTimeoutMs", 600_000));
+    for (String name : List.of(TOPIC, HIDDEN)) {
+      assertThat(
+              errorsOf(
+                  broker.send(
+                      ApiKey.ADD_PARTITIONS_TO_TXN,
+                      3,
+                      Map.of("v3AndBelowProducerId", producer.producerId(), "name", name))))
+          .isEmpty();
+    }
+    ListTransactionsRequest list = ListTransactionsRequest.builder().build();
+
+    broker.grant(topic(DESCRIBE), transaction(DESCRIBE));
+
+    assertThat(valuesOf(broker.send(list), "transactionalId")).containsExactly(TRANSACTION);
+    assertThat(valuesOf(broker.send(ApiKey.DESCRIBE_TRANSACTIONS, Map.of()), "topic"))
+        .containsExactly(TOPIC);
+    Connection peer = broker.connect("broker-2" + HangingTransactions.CLIENT_ID_SUFFIX);
+    assertThat(errorsOf(TestNodes.await(peer.send(list, Duration.ofMinutes(1)))))
+        .containsExactly(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+  }
+
+  @Test
+  void collidingTopic_isNamedOnlyToThoseWhoMaySeeIt() {
+    assertThat(broker.create("order.secrets").toString()).contains(HIDDEN);
+
+    broker.grant(cluster(CREATE));
+
+    assertThat(broker.create("order.secrets").toString())
+        .contains("collides")
+        .doesNotContain(HIDDEN);
+  }
+
+  @Test
+  void automaticCreation_needsCreate() {
+    Resource fresh = Resource.topic("fresh");
+    Map<String, Object> request = Map.of("name", fresh.name(), "topicId", Uuid.ZERO);
+
+    broker.grant(allow(WRITE, fresh));
+    assertThat(errorsOf(broker.send(ApiKey.METADATA, request))).containsExactly(REFUSED);
+    assertThat(broker.node.image().topics().topic(fresh.name())).isNull();
+
+    broker.grant(allow(WRITE, fresh), allow(CREATE, fresh));
+    assertThat(errorsOf(broker.send(ApiKey.METADATA, request))).isEmpty();
+  }
+
+  @Test
+  void internalTopicOfAStreamsGroup_needsCreate() {
+    broker.grant(allow(READ, Resource.group("streams")), allow(DESCRIBE, Resource.topic("*")));
+    Map<String, Object> join =
+        new HashMap<>(
+            Map.of(
+                "groupId",
+                "streams",
+                "memberId",
+                "m",
+                "processId",
+                "p",
+                "rebalanceTimeoutMs",
+                60_000,
+                "subtopologyId",
+                "0",
+                "name",
+                "changelog",
+                "userEndpoint",
+                NULL,
+                "taskOffsets",
+                NULL,
+                "taskEndOffsets",
+                NULL));
+    Stream.of(
+            "activeTasks",
+            "standbyTasks",
+            "warmupTasks",
+            "clientTags",
+            "topicConfigs",
+            "repartitionSourceTopics",
+            "copartitionGroups")
+        .forEach(field -> join.put(field, List.of()));
+
+    assertThat(broker.send(ApiKey.STREAMS_GROUP_HEARTBEAT, join).toString())
+        .contains("no Create permission on Topic:changelog");
+
+    broker.grant(allow(READ, Resource.group("streams")), topic(DESCRIBE));
+    assertThat(broker.send(ApiKey.STREAMS_GROUP_DESCRIBE, Map.of("groupIds", "streams")).toString())
+        .contains("errorCode=29")
+        .doesNotContain("changelog");
+  }
+
+  @Test
+  void fetchSession_followsTheAcls() {
+    int session =
+        ((FetchResponse) broker.send(ApiKey.FETCH, Map.of("sessionEpoch", 0))).sessionId();
+
+    broker.grant(topic(DESCRIBE));
+    assertThat(
+            errorsOf(
+                broker.send(FetchRequest.builder().sessionId(session).sessionEpoch(1).build())))
+        .containsExactly(REFUSED);
+
+    broker.grant(topic(READ));
+    assertThat(
+            errorsOf(
+                broker.send(FetchRequest.builder().sessionId(session).sessionEpoch(2).build())))
+        .isEmpty();
+  }
+
+  @Test
+  void regexSubscription_followsTheAcls() {
+    Acl member = allow(READ, Resource.group("regex"));
+    var beat = ConsumerGroupHeartbeatRequest.builder().groupId("regex").memberId("m");
+    broker.grant(member, topic(READ));
+    var answer =
+        (ConsumerGroupHeartbeatResponse)
+            broker.send(
+                beat.build().toBuilder()
+                    .subscribedTopicRegex("order.*")
+                    .rebalanceTimeoutMs(60_000)
+                    .topicPartitions(List.of())
+                    .build());
+    assertThat(valuesOf(answer, "topicId")).containsExactly(broker.id(TOPIC));
+
+    broker.grant(EVERYTHING);
+    answer =
+        (ConsumerGroupHeartbeatResponse)
+            broker.send(beat.memberEpoch(answer.memberEpoch()).build());
+    assertThat(valuesOf(answer, "topicId")).containsOnly(broker.id(TOPIC), broker.id(HIDDEN));
+
+    broker.grant(member, topic(READ));
+    assertThat(broker.send(ApiKey.CONSUMER_GROUP_DESCRIBE, Map.of("groupIds", "regex")).toString())
+        .contains("errorCode=29")
+        .doesNotContain(HIDDEN);
+    assertThat(valuesOf(broker.send(beat.memberEpoch(answer.memberEpoch()).build()), "topicId"))
+        .containsExactly(broker.id(TOPIC));
+  }
+
+  @Test
+  void invalidAcl_doesNotAffectTheOthers_andAnyNameSurvivesTheStore() {
+    Acl odd =
+        Acl.deny(Principal.user("CN=a/b, O=%3A+ü"), READ, Resource.group("/ /").prefixed())
+            .from("::1/64");
+
+    ResponseMessage answer =
+        broker.send(AclMessages.createRequest(List.of(odd.from("::1/129"), odd, odd)));
+
+    assertThat(valuesOf(answer, "errorCode"))
+        .containsExactly(ErrorCode.INVALID_REQUEST.code(), (short) 0, (short) 0);
+    assertThat(
+            AclMessages.acls(
+                (DescribeAclsResponse)
+                    broker.send(AclMessages.describeRequest(AclFilter.of(odd.principal())))))
+        .containsExactly(odd);
+  }
+
+  @Test
+  void refusalsAndChanges_areAudited() {
+    broker.grant(cluster(ALTER), topic(ALTER_CONFIGS));
+    Connection forger = broker.connect("x) as User:bob");
+    try (AuditLines lines = new AuditLines()) {
+      broker.send(ApiKey.DELETE_RECORDS, Map.of());
+      TestNodes.await(
+          forger.send(AclMessages.createRequest(List.of(topic(READ))), Duration.ofMinutes(1)));
+      broker.send(
+          ApiKey.INCREMENTAL_ALTER_CONFIGS,
+          Map.of(
+              "resourceType",
+              (byte) 2,
+              "resourceName",
+              TOPIC,
+              "name",
+              "retention.ms",
+              "value",
+              "86400000"));
+
+      assertThat(lines.all())
+          .filteredOn(line -> line.contains(" principal=User:ANONYMOUS address=127.0.0.1"))
+          .satisfiesExactly(
+              line ->
+                  assertThat(line)
+                      .contains(
+                          "event=refused",
+                          "request=DeleteRecords operation=Delete resource=Topic:orders"),
+              line ->
+                  assertThat(line)
+                      .contains(
+                          "event=changed",
+                          "request=CreateAcls",
+                          "Allow User:ANONYMOUS Read on Topic:orders"),
+              line ->
+                  assertThat(line)
+                      .contains(
+                          "event=changed", "key=/configs/topics/orders/retention.ms", "86400000"));
+    }
+  }
+
+  @Test
+  void restartedBroker_enforcesItsAclsFromTheFirstRequest(@TempDir Path directory) {
+    Properties properties = TestNodes.cluster(directory, 1).get(0);
+    properties.setProperty("authorizer.class.name", "standard");
+    properties.setProperty("allow.everyone.if.no.acl.found", "true");
+    int port;
+    try (Node node = TestNodes.start(properties)) {
+      port = node.port();
+      GroupCalls.send(node, AclMessages.createRequest(List.of(cluster(CREATE))));
+    }
+
+    CompletableFuture<Node> starting = Node.start(NodeConfig.from(properties));
+    CompletableFuture<ResponseMessage> first = new CompletableFuture<>();
+    TestNodes.awaitTrue(
+        () ->
+            broker
+                .connect(port, "early")
+                .thenCompose(
+                    early ->
+                        early.send(
+                            AclMessages.describeRequest(AclFilter.ALL), Duration.ofMinutes(1)))
+                .thenAccept(first::complete)
+                .handle((done, failure) -> failure == null)
+                .join());
+    TestNodes.await(starting).close();
+
+    assertThat(errorsOf(first.join())).containsExactly(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+  }
+}

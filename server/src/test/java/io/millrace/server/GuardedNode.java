@@ -1,0 +1,177 @@
+package io.millrace.server;
+
+import static io.millrace.protocol.acl.AclOperation.ALL;
+
+import io.millrace.metadata.image.AclsImage;
+import io.millrace.metadata.request.CreateAcls;
+import io.millrace.metadata.request.DeleteAcls;
+import io.millrace.protocol.ApiKey;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.acl.Acl;
+import io.millrace.protocol.acl.AclFilter;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Principal;
+import io.millrace.protocol.acl.Resource;
+import io.millrace.protocol.acl.ResourceType;
+import io.millrace.protocol.message.RequestMessage;
+import io.millrace.protocol.message.ResponseMessage;
+import io.millrace.protocol.network.Connection;
+import io.millrace.protocol.network.ConnectionConfig;
+import io.millrace.protocol.network.NetworkLoops;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * A node with ACLs and one topic, and a connection of the user ANONYMOUS. The test changes the ACLs
+ * directly at the controller.
+ */
+final class GuardedNode implements AutoCloseable {
+  static final String TOPIC = "orders";
+  static final String GROUP = "billing";
+  static final String TRANSACTION = "payments";
+  static final List<Acl> EVERYTHING =
+      Arrays.stream(ResourceType.values())
+          .map(type -> allow(ALL, new Resource(type, "*")))
+          .toList();
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(TestNodes.START_SECONDS);
+
+  final Node node;
+  Connection connection;
+  private final NetworkLoops loops = new NetworkLoops("test", 1);
+
+  GuardedNode(Path directory) {
+    Properties properties = TestNodes.single(directory);
+    properties.setProperty("authorizer.class.name", "standard");
+    properties.setProperty("offsets.topic.num.partitions", "1");
+    properties.setProperty("transaction.state.log.num.partitions", "1");
+    properties.setProperty("share.coordinator.state.topic.num.partitions", "1");
+    node = TestNodes.start(properties);
+    connection = connect("test");
+    grant(EVERYTHING);
+    create(TOPIC);
+    GroupCalls.awaitCoordinator(List.of(node), GROUP);
+    GroupCalls.findCoordinators(node, (byte) 1, TRANSACTION);
+    TestNodes.awaitTrue(
+        () ->
+            Messages.errorsOf(send(ApiKey.DESCRIBE_TRANSACTIONS, Map.of()))
+                .contains(ErrorCode.TRANSACTIONAL_ID_NOT_FOUND));
+    connection = connect("test"); // coordinators distrust connections that are older than they are
+  }
+
+  static Acl allow(AclOperation operation, Resource resource) {
+    return Acl.allow(Principal.ANONYMOUS, operation, resource.literal());
+  }
+
+  static Acl topic(AclOperation operation) {
+    return allow(operation, Resource.topic(TOPIC));
+  }
+
+  static Acl group(AclOperation operation) {
+    return allow(operation, Resource.group(GROUP));
+  }
+
+  static Acl transaction(AclOperation operation) {
+    return allow(operation, Resource.transactionalId(TRANSACTION));
+  }
+
+  static Acl cluster(AclOperation operation) {
+    return allow(operation, Resource.CLUSTER);
+  }
+
+  Connection connect(String clientId) {
+    return TestNodes.await(connect(node.port(), clientId));
+  }
+
+  CompletableFuture<Connection> connect(int port, String clientId) {
+    return Connection.connect(loops, "localhost", port, ConnectionConfig.withClientId(clientId));
+  }
+
+  void grant(Acl... acls) {
+    grant(List.of(acls));
+  }
+
+  /** Replaces all ACLs. */
+  void grant(List<Acl> acls) {
+    var controller = node.metadata().client();
+    List<AclFilter> others =
+        node.image().acls().find(AclFilter.ALL).stream()
+            .filter(acl -> !acls.contains(acl))
+            .map(AclFilter::of)
+            .toList();
+    TestNodes.await(
+        CompletableFuture.allOf(
+            controller.send(new DeleteAcls(others), TIMEOUT.toNanos()),
+            controller.send(new CreateAcls(acls), TIMEOUT.toNanos())));
+    TestNodes.awaitTrue(() -> node.image().acls().equals(AclsImage.of(acls)));
+  }
+
+  ResponseMessage create(String topic) {
+    return send(
+        ApiKey.CREATE_TOPICS,
+        Map.of(
+            "name",
+            topic,
+            "numPartitions",
+            1,
+            "replicationFactor",
+            (short) 1,
+            "assignments",
+            List.of(),
+            "configs",
+            List.of()));
+  }
+
+  Uuid id(String topic) {
+    return Objects.requireNonNull(node.image().topics().topic(topic)).id();
+  }
+
+  /**
+   * A request about the topic, the group and the transactional id, unless other values are given.
+   */
+  RequestMessage request(ApiKey api, short version, Map<String, Object> given) {
+    Map<String, Object> values =
+        new HashMap<>(
+            Map.of("topicId", id(), "replicaId", -1, "acks", (short) 1, "timeoutMs", 30_000));
+    Stream.of("name", "topic", "topicName", "subscribedTopicNames", "sourceTopics")
+        .forEach(field -> values.put(field, TOPIC));
+    Stream.of("groupId", "groupIds", "groups", "groupsNames")
+        .forEach(field -> values.put(field, GROUP));
+    Stream.of("transactionalId", "transactionalIds", "v3AndBelowTransactionalId")
+        .forEach(field -> values.put(field, TRANSACTION));
+    values.putAll(given);
+    return Messages.request(api, version, values);
+  }
+
+  private Uuid id() {
+    return node.image().topics().topic(TOPIC) == null ? Uuid.ZERO : id(TOPIC);
+  }
+
+  ResponseMessage send(ApiKey api, Map<String, Object> values) {
+    return send(api, api.highestVersion(), values);
+  }
+
+  ResponseMessage send(ApiKey api, int version, Map<String, Object> values) {
+    return TestNodes.await(
+        connection.send(request(api, (short) version, values), (short) version, TIMEOUT));
+  }
+
+  ResponseMessage send(RequestMessage request) {
+    return TestNodes.await(connection.send(request, TIMEOUT));
+  }
+
+  @Override
+  public void close() {
+    loops.close();
+    node.close();
+  }
+}
