@@ -290,6 +290,43 @@ class AclsTest {
   }
 
   @Test
+  void shareSession_followsTheAcls() {
+    Map<String, Object> values =
+        new HashMap<>(
+            Map.of(
+                "groupId",
+                "queue",
+                "memberId",
+                "m",
+                "maxRecords",
+                1,
+                "acknowledgementBatches",
+                List.of(),
+                "forgottenTopicsData",
+                List.of()));
+    assertThat(errorsOf(broker.send(ApiKey.SHARE_FETCH, values))).doesNotContain(REFUSED);
+
+    broker.grant(allow(READ, Resource.group("queue")));
+
+    values.putAll(Map.of("shareSessionEpoch", 1, "topics", List.of()));
+    assertThat(errorsOf(broker.send(ApiKey.SHARE_FETCH, values))).containsExactly(REFUSED);
+    assertThat(
+            errorsOf(
+                broker.send(
+                    ApiKey.SHARE_ACKNOWLEDGE,
+                    Map.of(
+                        "groupId",
+                        "queue",
+                        "memberId",
+                        "m",
+                        "shareSessionEpoch",
+                        2,
+                        "acknowledgeTypes",
+                        (byte) 1))))
+        .containsExactly(REFUSED);
+  }
+
+  @Test
   void regexSubscription_followsTheAcls() {
     Acl member = allow(READ, Resource.group("regex"));
     var beat = ConsumerGroupHeartbeatRequest.builder().groupId("regex").memberId("m");

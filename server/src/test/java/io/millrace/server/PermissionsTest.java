@@ -128,6 +128,16 @@ class PermissionsTest {
                 ApiKey.STREAMS_GROUP_DESCRIBE,
                 ApiKey.SHARE_GROUP_DESCRIBE)
             .needs(group(DESCRIBE)),
+        new Row(ApiKey.SHARE_FETCH)
+            .needs(group(READ), topic(READ))
+            .with("memberId", "m")
+            .with("maxRecords", 1)
+            .with("maxBytes", 1)
+            .with("acknowledgementBatches", List.of())
+            .with("forgottenTopicsData", List.of()),
+        // Its topics need a session: see AclsTest.
+        new Row(ApiKey.SHARE_ACKNOWLEDGE).needs(group(READ)),
+        new Row(ApiKey.WRITE_SHARE_GROUP_STATE).needs(cluster(CLUSTER_ACTION)),
         new Row(ApiKey.OFFSET_COMMIT).needs(group(READ), topic(READ)),
         new Row(ApiKey.OFFSET_FETCH).needs(group(DESCRIBE), topic(DESCRIBE)),
         new Row(ApiKey.OFFSET_DELETE).needs(group(DELETE), topic(READ)),
