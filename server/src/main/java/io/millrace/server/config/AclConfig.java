@@ -2,7 +2,9 @@ package io.millrace.server.config;
 
 import io.millrace.config.ConfigKey;
 import io.millrace.protocol.acl.Principal;
+import io.millrace.protocol.security.SecurityProtocol;
 import io.millrace.server.acl.Authorizer;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +54,32 @@ public record AclConfig(boolean enabled, Authorizer authorizer) {
     return new AclConfig(
         name.equals(AUTO) ? listeners.authenticatesClients() : !name.equals(NONE),
         authorizerOf(values.given()));
+  }
+
+  /** Settings that lock out the operator or the other brokers. */
+  static List<String> warnings(ConfigValues values) {
+    AclConfig config = from(values);
+    List<String> warnings = new ArrayList<>();
+    if (!config.enabled || config.authorizer.openWithoutAcls()) {
+      return warnings;
+    }
+    if (config.authorizer.superUsers().isEmpty()) {
+      warnings.add(
+          "ACLs are on and super.users is empty, so in a new cluster every client is refused. Set"
+              + " super.users=User:NAME, or turn ACLs off with authorizer.class.name=none.");
+    }
+    QuorumConfig quorum = QuorumConfig.from(values);
+    boolean hasPeers = quorum.voters().size() != 1 || !quorum.controller();
+    ListenerConfig listeners = ListenerConfig.from(values);
+    if (hasPeers
+        && listeners.protocol(listeners.interBroker()) == SecurityProtocol.PLAINTEXT
+        && !config.authorizer.superUsers().contains(Principal.ANONYMOUS)) {
+      warnings.add(
+          "ACLs are on, and brokers reach one another as User:ANONYMOUS on listener "
+              + listeners.interBroker()
+              + ". Replication works only if super.users or an ACL allows it.");
+    }
+    return warnings;
   }
 
   /** The authorizer of a broker with these settings, by their names. */

@@ -106,6 +106,7 @@ public record NodeConfig(
 
   private static List<String> warnings(ConfigValues values, List<String> ofFile) {
     List<String> warnings = new ArrayList<>(ofFile);
+    warnings.addAll(AclConfig.warnings(values));
     ConfigKey<?> unclean = TopicConfigs.nodeKey(TopicConfigs.UNCLEAN_ELECTION);
     if (values.isGiven(unclean) && !values.get(QuorumConfig.ROLES).contains("controller")) {
       warnings.add(
