@@ -27,17 +27,24 @@ import io.millrace.protocol.Uuid;
 import io.millrace.protocol.acl.Acl;
 import io.millrace.protocol.acl.AclFilter;
 import io.millrace.protocol.acl.AclMessages;
+import io.millrace.protocol.acl.AclOperation;
 import io.millrace.protocol.acl.Principal;
 import io.millrace.protocol.acl.Resource;
+import io.millrace.protocol.acl.ResourceType;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatResponse;
+import io.millrace.protocol.message.CreateDelegationTokenRequest;
+import io.millrace.protocol.message.CreateDelegationTokenResponse;
 import io.millrace.protocol.message.DescribeAclsResponse;
+import io.millrace.protocol.message.DescribeDelegationTokenRequest;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.message.InitProducerIdResponse;
 import io.millrace.protocol.message.ListTransactionsRequest;
+import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.network.Connection;
+import io.millrace.protocol.network.ConnectionConfig;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.handler.record.HangingTransactions;
 import io.millrace.server.identity.AuditLines;
@@ -49,6 +56,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -199,7 +207,7 @@ class AclsTest {
     assertThat(valuesOf(broker.send(list), "transactionalId")).containsExactly(TRANSACTION);
     assertThat(valuesOf(broker.send(ApiKey.DESCRIBE_TRANSACTIONS, Map.of()), "topic"))
         .containsExactly(TOPIC);
-    Connection peer = broker.connect("broker-2" + HangingTransactions.CLIENT_ID_SUFFIX);
+    Connection peer = broker.connect("alice", "broker-2" + HangingTransactions.CLIENT_ID_SUFFIX);
     assertThat(errorsOf(TestNodes.await(peer.send(list, Duration.ofMinutes(1)))))
         .containsExactly(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
   }
@@ -290,6 +298,42 @@ class AclsTest {
   }
 
   @Test
+  void fetchSession_isOnlyForItsPrincipal() {
+    RequestMessage open =
+        broker.request(ApiKey.FETCH, ApiKey.FETCH.highestVersion(), Map.of("sessionEpoch", 0));
+    int session = ((FetchResponse) GroupCalls.send(broker.node, open)).sessionId();
+    FetchRequest next = FetchRequest.builder().sessionId(session).sessionEpoch(1).build();
+
+    assertThat(errorsOf(broker.send(next))).containsExactly(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
+    broker.send(next.toBuilder().sessionEpoch(-1).build());
+
+    assertThat(errorsOf(GroupCalls.send(broker.node, next))).isEmpty();
+  }
+
+  @Test
+  void tokenOfAnotherUser_isListedOnlyWithPermission() {
+    Connection bob = broker.connect("bob", "test");
+    var token =
+        TestNodes.await(
+            bob.send(
+                CreateDelegationTokenRequest.builder().build(),
+                CreateDelegationTokenResponse.class,
+                Duration.ofMinutes(1)));
+    Predicate<Acl> showsIt =
+        acl -> {
+          broker.grant(acl);
+          return valuesOf(broker.send(new DescribeDelegationTokenRequest(null)), "tokenId")
+              .contains(token.tokenId());
+        };
+
+    assertThat(showsIt)
+        .rejects(cluster(ALL))
+        .accepts(
+            allow(DESCRIBE, new Resource(ResourceType.DELEGATION_TOKEN, token.tokenId())),
+            allow(AclOperation.DESCRIBE_TOKENS, new Resource(ResourceType.USER, "User:bob")));
+  }
+
+  @Test
   void shareSession_followsTheAcls() {
     Map<String, Object> values =
         new HashMap<>(
@@ -376,7 +420,7 @@ class AclsTest {
   @Test
   void refusalsAndChanges_areAudited() {
     broker.grant(cluster(ALTER), topic(ALTER_CONFIGS));
-    Connection forger = broker.connect("x) as User:bob");
+    Connection forger = broker.connect("alice", "x) as User:bob");
     try (AuditLines lines = new AuditLines()) {
       broker.send(ApiKey.DELETE_RECORDS, Map.of());
       TestNodes.await(
@@ -394,7 +438,7 @@ class AclsTest {
               "86400000"));
 
       assertThat(lines.all())
-          .filteredOn(line -> line.contains(" principal=User:ANONYMOUS address=127.0.0.1"))
+          .filteredOn(line -> line.contains(" principal=User:alice address=127.0.0.1"))
           .satisfiesExactly(
               line ->
                   assertThat(line)
@@ -406,7 +450,7 @@ class AclsTest {
                       .contains(
                           "event=changed",
                           "request=CreateAcls",
-                          "Allow User:ANONYMOUS Read on Topic:orders"),
+                          "Allow User:alice Read on Topic:orders"),
               line ->
                   assertThat(line)
                       .contains(
@@ -430,7 +474,7 @@ class AclsTest {
     TestNodes.awaitTrue(
         () ->
             broker
-                .connect(port, "early")
+                .connect(port, ConnectionConfig.withClientId("early"))
                 .thenCompose(
                     early ->
                         early.send(

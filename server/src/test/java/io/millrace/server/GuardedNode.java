@@ -19,6 +19,8 @@ import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.network.Connection;
 import io.millrace.protocol.network.ConnectionConfig;
 import io.millrace.protocol.network.NetworkLoops;
+import io.millrace.protocol.security.SecuritySettings;
+import io.millrace.server.config.InitialUser;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -31,8 +33,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * A node with ACLs and one topic, and a connection of the user ANONYMOUS. The test changes the ACLs
- * directly at the controller.
+ * A node with ACLs and one topic, and a connection of the user alice. Clients of its first listener
+ * are super users.
  */
 final class GuardedNode implements AutoCloseable {
   static final String TOPIC = "orders";
@@ -43,6 +45,7 @@ final class GuardedNode implements AutoCloseable {
           .map(type -> allow(ALL, new Resource(type, "*")))
           .toList();
 
+  private static final String PASSWORD = "test-secret";
   private static final Duration TIMEOUT = Duration.ofSeconds(TestNodes.START_SECONDS);
 
   final Node node;
@@ -51,12 +54,21 @@ final class GuardedNode implements AutoCloseable {
 
   GuardedNode(Path directory) {
     Properties properties = TestNodes.single(directory);
-    properties.setProperty("authorizer.class.name", "standard");
+    properties.setProperty(
+        "listeners", properties.getProperty("listeners") + ",SASL_PLAINTEXT://localhost:0");
+    properties.setProperty("super.users", "User:ANONYMOUS");
+    properties.setProperty(
+        "sasl.initial.users",
+        InitialUser.withPassword("alice", PASSWORD).text()
+            + ","
+            + InitialUser.withPassword("bob", PASSWORD).text());
+    properties.setProperty(
+        "delegation.token.secret.key", "the secret key of the tokens in this test");
     properties.setProperty("offsets.topic.num.partitions", "1");
     properties.setProperty("transaction.state.log.num.partitions", "1");
     properties.setProperty("share.coordinator.state.topic.num.partitions", "1");
     node = TestNodes.start(properties);
-    connection = connect("test");
+    connection = connect("alice", "test");
     grant(EVERYTHING);
     create(TOPIC);
     GroupCalls.awaitCoordinator(List.of(node), GROUP);
@@ -65,11 +77,12 @@ final class GuardedNode implements AutoCloseable {
         () ->
             Messages.errorsOf(send(ApiKey.DESCRIBE_TRANSACTIONS, Map.of()))
                 .contains(ErrorCode.TRANSACTIONAL_ID_NOT_FOUND));
-    connection = connect("test"); // coordinators distrust connections that are older than they are
+    connection =
+        connect("alice", "test"); // coordinators distrust connections that are older than they are
   }
 
   static Acl allow(AclOperation operation, Resource resource) {
-    return Acl.allow(Principal.ANONYMOUS, operation, resource.literal());
+    return Acl.allow(Principal.user("alice"), operation, resource.literal());
   }
 
   static Acl topic(AclOperation operation) {
@@ -88,12 +101,29 @@ final class GuardedNode implements AutoCloseable {
     return allow(operation, Resource.CLUSTER);
   }
 
-  Connection connect(String clientId) {
-    return TestNodes.await(connect(node.port(), clientId));
+  Connection connect(String user, String clientId) {
+    SecuritySettings login =
+        new SecuritySettings(
+            Map.of(
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "SCRAM-SHA-256",
+                "sasl.jaas.config",
+                "org.apache.kafka.common.security.scram.ScramLoginModule required"
+                    + " username=\""
+                    + user
+                    + "\" password=\""
+                    + PASSWORD
+                    + "\";"));
+    return TestNodes.await(
+        connect(
+            node.listeners().get(1).port(),
+            ConnectionConfig.withClientId(clientId).withSecurity(login)));
   }
 
-  CompletableFuture<Connection> connect(int port, String clientId) {
-    return Connection.connect(loops, "localhost", port, ConnectionConfig.withClientId(clientId));
+  CompletableFuture<Connection> connect(int port, ConnectionConfig config) {
+    return Connection.connect(loops, "localhost", port, config);
   }
 
   void grant(Acl... acls) {
