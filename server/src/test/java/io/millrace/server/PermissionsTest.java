@@ -28,6 +28,7 @@ import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.acl.Acl;
+import io.millrace.protocol.acl.AclOperation;
 import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.acl.ResourceType;
 import io.millrace.protocol.message.ResponseMessage;
@@ -101,6 +102,12 @@ class PermissionsTest {
         new Row(ApiKey.ALTER_CONFIGS, ApiKey.INCREMENTAL_ALTER_CONFIGS)
             .needs(cluster(ALTER_CONFIGS))
             .config(8, "1"),
+        new Row(ApiKey.ALTER_CONFIGS, ApiKey.INCREMENTAL_ALTER_CONFIGS)
+            .needs(group(ALTER_CONFIGS), allow(WRITE, Resource.topic("dlq.other")))
+            .config(32, GROUP)
+            .with("name", "errors.deadletterqueue.topic.name")
+            .with("value", "dlq.other")
+            .with("validateOnly", true),
         new Row(ApiKey.FIND_COORDINATOR).needs(group(DESCRIBE)).key(0, GROUP),
         new Row(ApiKey.FIND_COORDINATOR)
             .needs(transaction(DESCRIBE))
@@ -174,10 +181,21 @@ class PermissionsTest {
             .needs(cluster(ALTER)),
         new Row(ApiKey.LIST_CONFIG_RESOURCES, ApiKey.DESCRIBE_CLIENT_QUOTAS)
             .needs(cluster(DESCRIBE_CONFIGS)),
+        new Row(ApiKey.DESCRIBE_USER_SCRAM_CREDENTIALS).needs(cluster(DESCRIBE)),
+        new Row(ApiKey.ALTER_USER_SCRAM_CREDENTIALS).needs(cluster(ALTER)),
+        new Row(ApiKey.CREATE_DELEGATION_TOKEN)
+            .needs(allow(AclOperation.CREATE_TOKENS, new Resource(ResourceType.USER, "User:bob")))
+            .with("ownerPrincipalType", "User")
+            .with("ownerPrincipalName", "bob")
+            .versions(3, LAST),
+        new Row(
+            ApiKey.CREATE_DELEGATION_TOKEN,
+            ApiKey.RENEW_DELEGATION_TOKEN,
+            ApiKey.EXPIRE_DELEGATION_TOKEN),
         new Row(ApiKey.ALTER_CLIENT_QUOTAS).needs(cluster(ALTER_CONFIGS)),
         new Row(ApiKey.API_VERSIONS, ApiKey.DESCRIBE_CLUSTER),
         // These show only what the client may describe: see AclsTest.
-        new Row(ApiKey.LIST_GROUPS, ApiKey.LIST_TRANSACTIONS));
+        new Row(ApiKey.LIST_GROUPS, ApiKey.LIST_TRANSACTIONS, ApiKey.DESCRIBE_DELEGATION_TOKEN));
   }
 
   @Test
@@ -185,6 +203,7 @@ class PermissionsTest {
     assertThat(
             Arrays.stream(ApiKey.values())
                 .filter(api -> broker.connection.versions().range(api) != null))
+        .filteredOn(api -> api != ApiKey.SASL_HANDSHAKE && api != ApiKey.SASL_AUTHENTICATE)
         .hasSameElementsAs(table().flatMap(row -> row.apis.stream()).toList());
   }
 

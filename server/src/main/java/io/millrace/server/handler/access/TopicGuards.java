@@ -7,6 +7,7 @@ import static io.millrace.protocol.acl.AclOperation.DELETE;
 import static io.millrace.protocol.acl.AclOperation.DESCRIBE;
 import static io.millrace.protocol.acl.AclOperation.DESCRIBE_CONFIGS;
 import static io.millrace.protocol.acl.AclOperation.READ;
+import static io.millrace.protocol.acl.AclOperation.WRITE;
 import static io.millrace.server.handler.access.Split.each;
 
 import io.millrace.metadata.image.ConfigResource;
@@ -47,6 +48,7 @@ import io.millrace.protocol.message.OffsetForLeaderEpochResponse;
 import io.millrace.protocol.message.OffsetForLeaderEpochResponse.OffsetForLeaderTopicResult;
 import io.millrace.protocol.message.ProduceRequest;
 import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.server.coordinator.share.settings.ShareSettings;
 import io.millrace.server.network.Reply;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -204,7 +206,11 @@ final class TopicGuards {
         Split.of(
             request.resources(),
             resource ->
-                configs(call, ALTER_CONFIGS, resource.resourceType(), resource.resourceName()),
+                change(
+                    call,
+                    resource.resourceType(),
+                    resource.resourceName(),
+                    each(resource.configs(), one -> new Setting(one.name(), one.value()))),
             (resource, why) ->
                 new AlterConfigsResponse.AlterConfigsResourceResponse(
                     why.code(), why.message(), resource.resourceType(), resource.resourceName()));
@@ -220,7 +226,11 @@ final class TopicGuards {
         Split.of(
             request.resources(),
             resource ->
-                configs(call, ALTER_CONFIGS, resource.resourceType(), resource.resourceName()),
+                change(
+                    call,
+                    resource.resourceType(),
+                    resource.resourceName(),
+                    each(resource.configs(), one -> new Setting(one.name(), one.value()))),
             (resource, why) ->
                 new IncrementalAlterConfigsResponse.AlterConfigsResourceResponse(
                     why.code(), why.message(), resource.resourceType(), resource.resourceName()));
@@ -228,6 +238,23 @@ final class TopicGuards {
         request.toBuilder().resources(resources.allowed()).build(),
         IncrementalAlterConfigsResponse.class,
         response -> response.toBuilder().responses(resources.after(response.responses())).build());
+  }
+
+  private record Setting(String key, @Nullable String value) {}
+
+  /** Brokers write the dead letters of a group, so choosing their topic needs Write on it. */
+  private static @Nullable Result change(
+      Call<?> call, byte type, String name, List<Setting> settings) {
+    Result refusal = configs(call, ALTER_CONFIGS, type, name);
+    for (Setting setting : settings) {
+      if (refusal == null
+          && setting.key().equals(ShareSettings.DEAD_LETTER_TOPIC.name())
+          && setting.value() != null
+          && !setting.value().isBlank()) {
+        refusal = call.topic(WRITE, setting.value().trim());
+      }
+    }
+    return refusal;
   }
 
   private static @Nullable Result configs(
