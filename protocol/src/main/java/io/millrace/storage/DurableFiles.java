@@ -10,6 +10,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 
 /**
  * Files and directories that survive a power cut.
@@ -30,7 +31,7 @@ public final class DurableFiles {
    */
   public static void replace(Path file, byte[] content) throws IOException {
     Path directory = directoryOf(file);
-    Path temporary = directory.resolve(file.getFileName() + TEMPORARY_SUFFIX);
+    Path temporary = temporaryFor(file);
     try (FileChannel channel =
         FileChannel.open(
             temporary,
@@ -45,6 +46,19 @@ public final class DurableFiles {
     }
     Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
     forceDirectory(directory);
+  }
+
+  /** Like {@link #replace}, for a file that only its owner can read at any time. */
+  public static void replacePrivate(Path file, byte[] content) throws IOException {
+    Files.deleteIfExists(temporaryFor(file));
+    Files.createFile(
+        temporaryFor(file),
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    replace(file, content);
+  }
+
+  private static Path temporaryFor(Path file) {
+    return directoryOf(file).resolve(file.getFileName() + TEMPORARY_SUFFIX);
   }
 
   /**

@@ -19,6 +19,8 @@ import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.tls.NodeTrust;
 import io.millrace.replication.BrokerSettings;
+import io.millrace.server.authority.JoinService;
+import io.millrace.server.config.AuthorityConfig;
 import io.millrace.server.config.Endpoint;
 import io.millrace.server.config.InitialUser;
 import io.millrace.server.config.NodeConfig;
@@ -377,6 +379,10 @@ final class NodeStart {
           e);
     }
     parts.bound(bound);
+    AuthorityConfig.directory(config)
+        .ifPresent(
+            directory ->
+                server.acceptJoins(new JoinService(directory, new AuditLog(clock), clock)));
     openLater = server;
   }
 

@@ -90,6 +90,7 @@ public record NodeConfig(
     keys.addAll(QuorumConfig.keys());
     keys.addAll(ListenerConfig.keys());
     keys.addAll(TlsConfig.keys());
+    keys.add(AuthorityConfig.DIRECTORY);
     keys.addAll(NetworkConfig.keys());
     keys.addAll(StorageConfig.keys());
     keys.addAll(SaslConfig.keys());

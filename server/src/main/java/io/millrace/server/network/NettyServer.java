@@ -6,6 +6,7 @@ import io.millrace.protocol.codec.FrameLimits;
 import io.millrace.protocol.network.FrameDecoder;
 import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.protocol.network.OutboundFrameWriter;
+import io.millrace.server.authority.JoinService;
 import io.millrace.server.config.Endpoint;
 import io.millrace.server.config.NetworkConfig;
 import io.millrace.server.metrics.ServerMetrics;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class NettyServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NettyServer.class);
   private static final long STOP_MILLIS = 2000;
+  private static final int MAX_EARLY_CONNECTIONS = 1_000;
 
   private final NetworkConfig config;
   private final ListenerContext shared;
@@ -45,7 +48,9 @@ public final class NettyServer implements AutoCloseable {
   private final List<Channel> listeners = new ArrayList<>();
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private final AtomicInteger connectionCount = new AtomicInteger();
-  private volatile IntSupplier maxConnections = () -> 0;
+  private volatile IntSupplier maxConnections = () -> MAX_EARLY_CONNECTIONS;
+  private volatile @Nullable JoinService joins;
+  private volatile boolean isOpen;
 
   /**
    * @param nodeId part of the thread names
@@ -126,6 +131,16 @@ public final class NettyServer implements AutoCloseable {
    */
   public void open(IntSupplier limit) {
     maxConnections = limit;
+    isOpen = true;
+    listeners.forEach(channel -> channel.config().setAutoRead(true));
+  }
+
+  /**
+   * Begins to answer nodes that ask for a certificate. This cannot wait for {@link #open}, because
+   * the quorum may need those nodes. Until then, other connections are closed.
+   */
+  public void acceptJoins(JoinService service) {
+    joins = service;
     listeners.forEach(channel -> channel.config().setAutoRead(true));
   }
 
@@ -228,6 +243,13 @@ public final class NettyServer implements AutoCloseable {
           .addLast(new IdleStateHandler(0, 0, config.idleTimeoutMs(), TimeUnit.MILLISECONDS))
           .addLast(frames)
           .addLast(OutboundFrameWriter.INSTANCE);
+      JoinService service = joins;
+      if (service != null && transport.protocol().usesTls()) {
+        channel.pipeline().addLast(new JoinGate(service, transport.identity().address(), isOpen));
+      } else if (!isOpen) {
+        channel.close();
+        return;
+      }
       if (transport.protocol().usesSasl()) {
         channel
             .pipeline()
