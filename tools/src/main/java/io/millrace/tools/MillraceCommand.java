@@ -16,6 +16,7 @@ import io.millrace.tools.quotas.QuotasCommand;
 import io.millrace.tools.reassign.ReassignCommand;
 import io.millrace.tools.records.ConsumeCommand;
 import io.millrace.tools.records.ProduceCommand;
+import io.millrace.tools.secure.SecureCommand;
 import io.millrace.tools.topics.TopicsCommand;
 import io.millrace.tools.transactions.TransactionsCommand;
 import io.millrace.tools.users.UsersCommand;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Spec;
     subcommands = {
       QuickstartCommand.class,
       NodeCommand.class,
+      SecureCommand.class,
       TopicsCommand.class,
       GroupsCommand.class,
       TransactionsCommand.class,

@@ -72,6 +72,16 @@ class CommandLineTest {
           "reassign apply",
           "reassign status",
           "reassign cancel",
+          "secure",
+          "secure check",
+          "secure invite",
+          "secure join",
+          "secure renew",
+          "secure advance",
+          "secure finish",
+          "quotas list",
+          "quotas set",
+          "quotas remove",
           "log dump"
         }) {
       Ended ended = run((command + " --help").split(" "));
@@ -85,6 +95,12 @@ class CommandLineTest {
   @ValueSource(
       strings = {
         "topcis list",
+        "secure chek",
+        "secure join AAAA",
+        "secure --host a/b",
+        "quotas set producer_byte_rate=1",
+        "quotas set --user a producer_byte_rate=0",
+        "quotas set --ip ::1 producer_byte_rate=1",
         "topics",
         "topics create",
         "topics create a b",

@@ -67,6 +67,11 @@ public final class CommandNode implements AutoCloseable {
     List<String> words = new ArrayList<>(List.of(command.split(" ")));
     words.addAll(List.of(arguments));
     words.addAll(List.of("-b", bootstrap()));
+    return execute(words);
+  }
+
+  /** Runs any command in this process. */
+  public static Ended execute(List<String> words) {
     CommandLine commandLine = Main.commandLine();
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();

@@ -5,11 +5,7 @@ import io.millrace.client.AdminBuilder;
 import io.millrace.client.ClientBuilder;
 import io.millrace.client.MillraceException;
 import io.millrace.protocol.ErrorCode;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -32,15 +28,16 @@ public final class ClusterOptions {
   @Option(
       names = {"-b", "--bootstrap-server"},
       paramLabel = "HOST[:PORT][,...]",
-      defaultValue = "${env:MILLRACE_BOOTSTRAP_SERVER:-localhost:9092}",
+      defaultValue = "${env:MILLRACE_BOOTSTRAP_SERVER}",
       description =
-          "Brokers to connect to first. Default: $MILLRACE_BOOTSTRAP_SERVER or localhost:9092.")
-  private String bootstrapServers = "localhost:9092";
+          "Brokers to connect to first. Default: $MILLRACE_BOOTSTRAP_SERVER, those in the client settings, or localhost:9092.")
+  private @Nullable String bootstrapServers;
 
   @Option(
       names = "--command-config",
       paramLabel = "FILE",
-      description = "Properties file with client settings. Options override it.")
+      description =
+          "Properties file with client settings. Options override it. Default: $MILLRACE_CLIENT_CONFIG, or client.properties in ./security or ~/.config/millrace.")
   private @Nullable Path commandConfig;
 
   @Option(
@@ -59,6 +56,8 @@ public final class ClusterOptions {
   /** Whether a broker has answered. After that, a slow answer is no connection problem. */
   private boolean answered;
 
+  private @Nullable Properties fromFile;
+
   /** How long to try before giving up. */
   public int timeoutMs() {
     return timeoutMs;
@@ -75,7 +74,11 @@ public final class ClusterOptions {
 
   /** The addresses, each with a port. */
   public String bootstrapServers() {
-    return Arrays.stream(bootstrapServers.split(","))
+    String addresses =
+        bootstrapServers != null
+            ? bootstrapServers
+            : fromFile().getProperty("bootstrap.servers", "localhost");
+    return Arrays.stream(addresses.split(","))
         .map(String::trim)
         .map(address -> hasPort(address) ? address : address + ":" + DEFAULT_PORT)
         .collect(Collectors.joining(","));
@@ -86,6 +89,21 @@ public final class ClusterOptions {
     return address.isEmpty() || (address.contains(":") && !address.endsWith("]"));
   }
 
+  /** The file with the client settings; null if there is none. */
+  public @Nullable Path clientFile() {
+    return commandConfig != null
+        ? commandConfig
+        : ClientFile.find(System.getenv(), Path.of(""), Path.of(System.getProperty("user.home")));
+  }
+
+  /** The file is read once, because it may be a pipe. */
+  private Properties fromFile() {
+    if (fromFile == null) {
+      fromFile = ClientFile.read(clientFile());
+    }
+    return fromFile;
+  }
+
   /** The client properties from the command line. */
   public Properties properties() {
     if (timeoutMs <= 0) {
@@ -93,16 +111,7 @@ public final class ClusterOptions {
           ExitCode.USAGE, "--timeout-ms is " + timeoutMs + ", expected 1 or more", null);
     }
     Properties properties = new Properties();
-    if (commandConfig != null) {
-      try (Reader reader = Files.newBufferedReader(commandConfig, StandardCharsets.UTF_8)) {
-        properties.load(reader);
-      } catch (IOException | IllegalArgumentException e) {
-        throw new CommandFailure(
-            ExitCode.USAGE,
-            "cannot read --command-config " + commandConfig + ": " + e.getMessage(),
-            null);
-      }
-    }
+    properties.putAll(fromFile());
     properties.setProperty("bootstrap.servers", bootstrapServers());
     properties.setProperty("client.id", "millrace-cli");
     properties.setProperty("default.api.timeout.ms", Integer.toString(timeoutMs));

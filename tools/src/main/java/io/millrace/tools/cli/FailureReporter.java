@@ -94,7 +94,7 @@ public final class FailureReporter implements IExecutionExceptionHandler {
   }
 
   /** Some of Java's exceptions need their type to be understood. */
-  private static String text(IOException e) {
+  static String text(IOException e) {
     String message = String.valueOf(e.getMessage());
     if (e instanceof NoSuchFileException) {
       return message + ": no such file or directory";

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /** Reads a node's configuration from a properties file and the command line. */
 public final class ConfigFile {
 
+  /** The file that commands use if it exists and they are given none. */
+  public static final Path DEFAULT = Path.of("node.properties");
+
   private ConfigFile() {}
 
   /**

@@ -4,6 +4,8 @@ import io.millrace.config.ConfigException;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.output.ShellWord;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -19,7 +21,7 @@ final class ConfigOption {
       arity = "0..1",
       paramLabel = "FILE",
       description =
-          "Properties file of the node, with Kafka's keys. Default: a single node with data in ./data.")
+          "Properties file of the node, with Kafka's keys. Default: ./node.properties if it exists, or a single node with data in ./data.")
   private @Nullable Path argument;
 
   @Option(
@@ -44,7 +46,8 @@ final class ConfigOption {
       throw new CommandFailure(
           ExitCode.USAGE, "two files given, " + argument + " and " + option, null);
     }
-    return argument != null ? argument : option;
+    Path given = argument != null ? argument : option;
+    return given == null && Files.exists(ConfigFile.DEFAULT) ? ConfigFile.DEFAULT : given;
   }
 
   Map<String, String> overrides() {
@@ -66,18 +69,11 @@ final class ConfigOption {
   String command(String name) {
     StringBuilder line = new StringBuilder("millrace node ").append(name);
     if (file() != null) {
-      line.append(' ').append(quoted(String.valueOf(file())));
+      line.append(' ').append(ShellWord.of(String.valueOf(file())));
     }
     overrides.forEach(
-        (key, value) -> line.append(" --override ").append(quoted(key + '=' + value)));
+        (key, value) -> line.append(" --override ").append(ShellWord.of(key + '=' + value)));
     return line.toString();
-  }
-
-  /** An argument as a shell needs it. */
-  private static String quoted(String argument) {
-    return argument.matches("[\\w@%+=:,./-]+")
-        ? argument
-        : "'" + argument.replace("'", "'\\''") + "'";
   }
 
   /** A hint for users who forgot to name the node's file; empty if they named one. */

@@ -104,9 +104,9 @@ enum ForeignClient {
   record Place(String group, String topic, String assignor, String name) {}
 
   /** Debian's, which has the packages; not whatever a version manager puts before it. */
-  private static final String PYTHON = "/usr/bin/python3";
+  static final String PYTHON = "/usr/bin/python3";
 
-  private static final Path KAFKAJS_HOME =
+  static final Path KAFKAJS_HOME =
       Path.of(System.getProperty("millrace.kafkajs", "target/kafkajs")).toAbsolutePath();
 
   abstract boolean isInstalled();

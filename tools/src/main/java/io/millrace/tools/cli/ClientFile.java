@@ -1,0 +1,54 @@
+package io.millrace.tools.cli;
+
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Properties;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds and reads the client settings of commands. */
+public final class ClientFile {
+  public static final String NAME = "client.properties";
+
+  private ClientFile() {}
+
+  /**
+   * The file for a command without {@code --command-config}; null if there is none. An empty {@code
+   * MILLRACE_CLIENT_CONFIG} turns the search off.
+   *
+   * @param here the current directory
+   */
+  static @Nullable Path find(Map<String, String> environment, Path here, Path home) {
+    String named = environment.get("MILLRACE_CLIENT_CONFIG");
+    if (named != null) {
+      return named.isEmpty() ? null : Path.of(named);
+    }
+    return Stream.of(here.resolve("security"), home.resolve(".config/millrace"))
+        .map(directory -> directory.resolve(NAME))
+        .filter(Files::exists)
+        .findFirst()
+        .orElse(null);
+  }
+
+  static Properties read(@Nullable Path file) {
+    Properties properties = new Properties();
+    if (file != null) {
+      try (Reader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
+        properties.load(reader);
+      } catch (IOException e) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            "cannot read the client settings " + FailureReporter.text(e),
+            "To use another file: --command-config FILE");
+      } catch (IllegalArgumentException e) {
+        throw new CommandFailure(
+            ExitCode.USAGE, file + " is not a properties file: " + e.getMessage(), null);
+      }
+    }
+    return properties;
+  }
+}

@@ -1,0 +1,52 @@
+package io.millrace.tools.secure;
+
+import io.millrace.tools.cli.Console;
+import io.millrace.tools.node.ConfigFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code millrace secure renew}. */
+@Command(
+    name = "renew",
+    description = "Replaces a node's key and certificate, without a restart.",
+    mixinStandardHelpOptions = true,
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  millrace secure renew",
+      "  millrace secure renew node-1.properties --host kafka.example.com",
+      "",
+      "This needs the certificate authority. On other machines, use 'millrace secure join' with a new token."
+    })
+final class SecureRenewCommand implements Callable<Integer> {
+  @Mixin private Console console;
+
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "Properties file of the node. Default: node.properties.")
+  private Path file = ConfigFile.DEFAULT;
+
+  @Option(
+      names = "--host",
+      paramLabel = "NAME",
+      description = "Name or address to add to the certificate. Can be repeated.")
+  private List<String> hosts = new ArrayList<>();
+
+  @Override
+  public Integer call() throws IOException, GeneralSecurityException {
+    NodeSetup node = new NodeSetup(file);
+    node.requireSecured();
+    Report report = new Report(console, node);
+    report.renewed(node.certify(node.authority(), hosts));
+    return report.end();
+  }
+}

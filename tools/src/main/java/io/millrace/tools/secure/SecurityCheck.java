@@ -1,0 +1,212 @@
+package io.millrace.tools.secure;
+
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.message.DescribeAclsRequest;
+import io.millrace.protocol.message.DescribeAclsResponse;
+import io.millrace.protocol.message.MetadataRequest;
+import io.millrace.protocol.message.MetadataResponse;
+import io.millrace.protocol.security.SecuritySettings;
+import io.millrace.server.authority.CertificateAuthority;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Connects to a cluster as a client would, and reports what works and what does not. Blocks. */
+final class SecurityCheck implements AutoCloseable {
+  private static final int EXPIRY_WARNING_DAYS = 30;
+
+  enum Level {
+    OK,
+    WARNING,
+    PROBLEM
+  }
+
+  /** Receives each result at once, because a later one may take until the timeout. */
+  interface Findings {
+    void add(Level level, String subject, String text);
+  }
+
+  private final SecuritySettings settings;
+  private final int timeoutMs;
+  private final Findings findings;
+  private final BrokerProbe client;
+  private final BrokerProbe stranger;
+
+  SecurityCheck(SecuritySettings settings, int timeoutMs, Findings findings) {
+    this.settings = settings;
+    this.timeoutMs = timeoutMs;
+    this.findings = findings;
+    this.client = new BrokerProbe(settings, timeoutMs);
+    this.stranger = new BrokerProbe(SecuritySettings.PLAINTEXT, timeoutMs);
+  }
+
+  /**
+   * @param topics those whose permissions are shown
+   */
+  void run(List<Address> bootstrap, List<String> topics)
+      throws IOException, GeneralSecurityException {
+    Address working = null;
+    for (Address address : bootstrap) {
+      if (checkBroker(address, "Is a node running there?")) {
+        working = address;
+      }
+    }
+    if (working == null) {
+      return;
+    }
+    for (Map.Entry<Integer, Address> broker : client.brokers(working).entrySet()) {
+      if (!bootstrap.contains(broker.getValue())) {
+        checkBroker(
+            broker.getValue(),
+            "Broker " + broker.getKey() + " sends clients there: check its advertised.listeners.");
+      }
+    }
+    for (Address controller : client.controllers(working)) {
+      checkController(controller);
+    }
+    checkAcls(working);
+    for (String topic : topics) {
+      checkTopic(working, topic);
+    }
+  }
+
+  /** Returns whether the client can use this broker. */
+  private boolean checkBroker(Address address, String ifUnreachable)
+      throws GeneralSecurityException {
+    String subject = address.toString();
+    List<X509Certificate> chain;
+    try {
+      chain = TlsSockets.certificatesAt(address, timeoutMs);
+    } catch (IOException e) {
+      findings.add(
+          Level.PROBLEM, subject, "cannot connect: " + e.getMessage() + ". " + ifUnreachable);
+      return false;
+    }
+    if (chain.isEmpty()) {
+      findings.add(
+          Level.PROBLEM,
+          subject,
+          "does not use TLS. Secure the node with 'millrace secure', and restart it.");
+    } else {
+      checkExpiry(subject, chain);
+      if (stranger.isServed(address)) {
+        findings.add(
+            Level.PROBLEM,
+            subject,
+            "also serves plain clients without a login. The last step is 'millrace secure finish' and a restart.");
+      }
+    }
+    try {
+      client.brokers(address);
+      findings.add(
+          Level.OK,
+          subject,
+          (settings.protocol().usesSasl() ? "logged in over " : "connected over ")
+              + settings.protocol());
+      return true;
+    } catch (IOException e) {
+      findings.add(Level.PROBLEM, subject, String.valueOf(e.getMessage()));
+      return false;
+    }
+  }
+
+  private void checkExpiry(String subject, List<X509Certificate> chain)
+      throws CertificateParsingException {
+    LocalDate expiry =
+        chain.stream().map(Report::expiry).min(Comparator.naturalOrder()).orElseThrow();
+    LocalDate today = LocalDate.now(ZoneOffset.UTC);
+    Level level =
+        expiry.isBefore(today)
+            ? Level.PROBLEM
+            : expiry.isBefore(today.plusDays(EXPIRY_WARNING_DAYS)) ? Level.WARNING : Level.OK;
+    findings.add(
+        level,
+        subject,
+        "certificate for "
+            + String.join(", ", CertificateAuthority.hostsOf(chain.get(0)))
+            + (level == Level.PROBLEM ? " expired on " : " expires on ")
+            + expiry
+            + (level == Level.OK ? "" : ". Replace it: millrace secure renew"));
+  }
+
+  private void checkController(Address address) throws GeneralSecurityException {
+    try {
+      boolean plain = TlsSockets.certificatesAt(address, timeoutMs).isEmpty();
+      findings.add(
+          plain ? Level.PROBLEM : Level.OK,
+          address.toString(),
+          plain
+              ? "the controller port does not use TLS, so anyone who reaches it can join the cluster"
+              : "the controller port uses TLS");
+    } catch (IOException e) {
+      findings.add(
+          Level.WARNING,
+          address.toString(),
+          "the controller port cannot be checked from here: " + e.getMessage());
+    }
+  }
+
+  private void checkAcls(Address broker) throws IOException {
+    byte any = 1;
+    DescribeAclsRequest request =
+        DescribeAclsRequest.builder()
+            .resourceTypeFilter(any)
+            .patternTypeFilter(any)
+            .operation(any)
+            .permissionType(any)
+            .build();
+    boolean off =
+        client.ask(broker, request, DescribeAclsResponse.class).errorCode()
+            == ErrorCode.SECURITY_DISABLED.code();
+    findings.add(
+        off ? Level.PROBLEM : Level.OK,
+        "ACLs",
+        off
+            ? "are off, so every client can do everything. See authorizer.class.name."
+            : "are enforced");
+  }
+
+  private void checkTopic(Address broker, String name) throws IOException {
+    MetadataRequest request =
+        MetadataRequest.builder()
+            .topics(List.of(MetadataRequest.MetadataRequestTopic.builder().name(name).build()))
+            .allowAutoTopicCreation(false)
+            .includeTopicAuthorizedOperations(true)
+            .build();
+    for (var topic : client.ask(broker, request, MetadataResponse.class).topics()) {
+      ErrorCode error = ErrorCode.forCode(topic.errorCode());
+      if (error == ErrorCode.NONE) {
+        findings.add(
+            Level.OK,
+            "topic " + name,
+            "allows "
+                + Arrays.stream(AclOperation.values())
+                    .filter(one -> (topic.topicAuthorizedOperations() & (1 << one.code())) != 0)
+                    .map(AclOperation::toString)
+                    .collect(Collectors.joining(", ")));
+      } else {
+        findings.add(
+            Level.PROBLEM,
+            "topic " + name,
+            error == ErrorCode.TOPIC_AUTHORIZATION_FAILED
+                ? "this user has no permission. An administrator can see why with 'millrace acls explain'."
+                : error.message());
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    client.close();
+    stranger.close();
+  }
+}

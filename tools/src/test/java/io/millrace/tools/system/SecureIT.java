@@ -1,0 +1,312 @@
+package io.millrace.tools.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.protocol.network.FreePorts;
+import io.millrace.server.Node;
+import io.millrace.tools.CommandNode;
+import io.millrace.tools.CommandNode.Ended;
+import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.node.ConfigFile;
+import io.millrace.tools.node.NodeState;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Follows what {@code millrace secure} prints. Each node has a directory, as if it had a machine.
+ */
+@Timeout(300)
+class SecureIT {
+  private static final Map<Path, CompletableFuture<Node>> NODES = new LinkedHashMap<>();
+  private static Path first;
+  private static Path second;
+  private static String printed;
+
+  /** Two voters: the first must hand out a certificate while it waits for the second. */
+  @BeforeAll
+  static void secureNewCluster(@TempDir Path directory) throws Exception {
+    List<Path> files = plainFiles(directory, 2);
+    first = files.get(0);
+    second = files.get(1);
+    printed = ok("secure", first);
+    CompletableFuture<Node> waiting = start(first);
+    Await.until(
+        "a certificate for the second node",
+        Duration.ofMinutes(2),
+        () -> run("secure join", token(printed), second).code() == ExitCode.OK);
+    start(second).get();
+    waiting.get();
+    ok("topics create orders --replication-factor 2 --config min.insync.replicas=2", admin(first));
+  }
+
+  @AfterAll
+  static void stop() {
+    List.copyOf(NODES.keySet()).forEach(SecureIT::kill);
+  }
+
+  @Test
+  void secrets_areOnlyInFilesOfTheirOwner() throws IOException {
+    for (String name :
+        List.of(
+            "ca.key", "node-1.pem", "admin.password", "client.properties", "../node.properties")) {
+      assertThat(
+              PosixFilePermissions.toString(Files.getPosixFilePermissions(security(first, name))))
+          .as(name)
+          .isEqualTo("rw-------");
+    }
+    assertThat(printed + Files.readString(first))
+        .doesNotContain(Files.readString(security(first, "admin.password")));
+    assertThat(security(second, "ca.key")).doesNotExist();
+    assertThat(run("secure", first).err()).contains("already has settings");
+  }
+
+  @Test
+  void kafkasJavaClient_usesTheClientFile_andIsMeasuredAsItsUser() throws Exception {
+    ok("quotas set --user admin producer_byte_rate=10M", admin(first));
+    Properties settings = new Properties();
+    settings.load(new StringReader(Files.readString(security(first, "client.properties"))));
+    try (var producer =
+        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+      producer.send(new ProducerRecord<>("orders", "java")).get();
+    }
+
+    assertThat(NODES.values())
+        .anyMatch(
+            node ->
+                node.join()
+                        .metrics()
+                        .getValues()
+                        .getOrDefault("quota-used-total{quota=producer_byte_rate,user=admin}", 0L)
+                    > 0);
+    assertThat(ok("quotas list", admin(first))).contains("admin", "10 MiB/s");
+    ok("quotas remove --user admin", admin(first));
+    assertThat(ok("quotas list", admin(first))).contains("No quotas");
+  }
+
+  @ParameterizedTest
+  @EnumSource(ForeignClient.class)
+  void printedSnippet_works(ForeignClient client) throws Exception {
+    client.assumeInstalled();
+    List<String> command =
+        switch (client) {
+          case KCAT -> List.of("sh", "-c", snippet("kcat").stripTrailing() + " -m 60");
+          case CONFLUENT_PYTHON ->
+              List.of(
+                  ForeignClient.PYTHON,
+                  "-c",
+                  "import confluent_kafka\n"
+                      + snippet("confluent-kafka")
+                      + "producer.produce('orders', b'x', on_delivery=lambda e, m: print(e or m.topic()))\nproducer.flush(60)");
+          case KAFKA_PYTHON ->
+              List.of(
+                  ForeignClient.PYTHON,
+                  "-c",
+                  "import kafka\n"
+                      + snippet("kafka-python")
+                      + "print(producer.send('orders', b'x').get(60))");
+          case KAFKAJS ->
+              List.of(
+                  "node",
+                  "-e",
+                  "const { Kafka } = require('kafkajs');\n"
+                      + snippet("kafkajs")
+                      + "const p = kafka.producer(); p.connect().then(() => p.send({ topic: 'orders', messages: [{ value: 'x' }] })).then(console.log).then(p.disconnect);");
+        };
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder
+        .environment()
+        .put("NODE_PATH", ForeignClient.KAFKAJS_HOME.resolve("node_modules").toString());
+    Process process = builder.start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+    assertThat(process.waitFor()).as(output).isZero();
+    assertThat(output).contains("orders");
+  }
+
+  @Test
+  void check_namesWhatIsWrong(@TempDir Path directory) throws IOException {
+    String good = Files.readString(security(first, "client.properties"));
+    assertThat(ok("secure check --topic orders", admin(first)))
+        .contains("logged in", "WRITE")
+        .doesNotContain("WARNING");
+
+    for (var mistake :
+        Map.of(
+                "password",
+                good.replace("password=\"", "password=\"x"),
+                "expects TLS",
+                good.lines().findFirst().orElseThrow(),
+                "ssl.truststore",
+                good.replace("ssl.truststore", "#"))
+            .entrySet()) {
+      Ended check =
+          run(
+              "secure check --command-config",
+              Files.writeString(directory.resolve("client"), mistake.getValue()));
+      assertThat(check.out()).containsPattern("PROBLEM.*" + mistake.getKey());
+      assertThat(check.code()).isEqualTo(ExitCode.NOT_HEALTHY);
+    }
+  }
+
+  @Test
+  void nodeWithoutAFile_joinsWithATokenThatWorksOnce(@TempDir Path directory) throws Exception {
+    Path third = directory.resolve("node.properties");
+    String token = token(ok("secure invite 3", first));
+    String otherAuthority = token.substring(0, 4) + "AAAAAAAA" + token.substring(12);
+    assertThat(run("secure join", otherAuthority, third).err()).contains("another cluster");
+    assertThat(run("secure join", token, second).err()).contains("the token is for node 3");
+
+    ok("secure join --host localhost --port", FreePorts.find(), token, third);
+
+    try (Node node = start(third).get()) {
+      assertThat(node.image().topics().topic("orders")).isNotNull();
+    }
+    assertThat(run("secure join", token, third).err()).contains("was used");
+  }
+
+  @Test
+  void renewal_addsHosts_andLeavesTheNodesFileAlone() throws IOException {
+    String before = Files.readString(second);
+
+    ok("secure renew --host a.example", first);
+    assertThat(ok("secure renew", first)).contains("a.example");
+    assertThat(run("secure renew", second).err()).contains("secure invite");
+    assertThat(ok("secure join --host b.example", token(ok("secure invite 2", first)), second))
+        .contains("b.example");
+    assertThat(second).hasContent(before);
+  }
+
+  @Test
+  void runningCluster_isSecuredInThreeSteps_andNoNodeGetsAhead(@TempDir Path directory)
+      throws Exception {
+    List<Path> files = plainFiles(directory, 1);
+    Path voter = files.get(0);
+    Path broker = files.get(1);
+    try {
+      NodeState.ofThisProcess(NodeState.Phase.READY, "")
+          .write(NodeState.file(start(voter).get().config().storage().metadataDir()));
+      start(broker).get();
+
+      String token = token(ok("secure", voter));
+      assertThat(security(voter, "client.properties")).doesNotExist();
+      restart(voter);
+      assertThat(run("secure advance", voter).err()).contains("no certificate of this cluster");
+      ok("secure join", token, broker);
+      restart(broker);
+
+      ok("secure advance", voter);
+      restart(voter);
+      assertThat(run("secure finish", voter).err()).contains("node 2 still connects");
+      assertThat(run("secure check", admin(voter)).out())
+          .contains("logged in", "also serves plain clients");
+      ok("secure advance", broker);
+      restart(broker);
+
+      for (Path file : files) {
+        ok("secure finish", file);
+        restart(file);
+      }
+      ok("secure check", admin(voter));
+    } finally {
+      files.forEach(SecureIT::kill);
+    }
+  }
+
+  /** The files of two nodes, of which one or both are voters. */
+  private static List<Path> plainFiles(Path directory, int voters) throws IOException {
+    List<Integer> ports = FreePorts.find(4);
+    String quorum =
+        "1@localhost:" + ports.get(2) + (voters == 2 ? ",2@localhost:" + ports.get(3) : "");
+    List<Path> files = new ArrayList<>();
+    for (int id = 1; id <= 2; id++) {
+      files.add(
+          Files.write(
+              Files.createDirectory(directory.resolve("machine-" + id)).resolve("node.properties"),
+              List.of(
+                  "node.id=" + id,
+                  "process.roles=broker" + (id <= voters ? ",controller" : ""),
+                  "listeners=PLAINTEXT://localhost:" + ports.get(id - 1),
+                  "controller.quorum.voters=" + quorum,
+                  "auto.rebalance.enable=false")));
+    }
+    return files;
+  }
+
+  private static CompletableFuture<Node> start(Path file) {
+    CompletableFuture<Node> node = Node.start(ConfigFile.load(file, Map.of()));
+    NODES.put(file, node);
+    return node;
+  }
+
+  private static void restart(Path file) throws Exception {
+    Objects.requireNonNull(NODES.get(file)).get().close();
+    Node node = start(file).get();
+    Await.until(
+        "both brokers",
+        Duration.ofMinutes(2),
+        () -> node.image().takesReplicas(1) && node.image().takesReplicas(2));
+  }
+
+  private static void kill(Path file) {
+    CompletableFuture<Node> node = NODES.remove(file);
+    if (node != null && !node.cancel(false)) {
+      node.thenCompose(Node::kill).join();
+    }
+  }
+
+  private static Path security(Path file, String name) {
+    return file.resolveSibling("security").resolve(name);
+  }
+
+  private static String admin(Path file) {
+    return "--command-config=" + security(file, "client.properties");
+  }
+
+  private static String token(String output) {
+    return find("secure join (\\S+)", output);
+  }
+
+  private static String snippet(String client) {
+    return find(client + ".*:\n((?:    .*\n)+)", printed).indent(-4);
+  }
+
+  private static String find(String regex, String text) {
+    return Pattern.compile(regex).matcher(text).results().findFirst().orElseThrow().group(1);
+  }
+
+  private static Ended run(String command, Object... arguments) {
+    return CommandNode.execute(
+        Stream.concat(Stream.of(command.split(" ")), Stream.of(arguments).map(String::valueOf))
+            .toList());
+  }
+
+  private static String ok(String command, Object... arguments) {
+    Ended ended = run(command, arguments);
+    assertThat(ended.code()).as("%s: %s", command, ended).isZero();
+    return ended.out();
+  }
+}
