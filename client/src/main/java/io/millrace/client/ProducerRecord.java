@@ -1,6 +1,7 @@
 package io.millrace.client;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.protocol.record.QueueHeaders;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -79,7 +80,7 @@ public record ProducerRecord<K, V>(
    * share.headers.enable=true}; see {@link NewTopic#queue}.
    */
   public ProducerRecord<K, V> withDeliveryTime(Instant time) {
-    return withOnlyHeader("deliver-at", time.toEpochMilli());
+    return withOnlyHeader(QueueHeaders.DELIVER_AT, time.toEpochMilli());
   }
 
   /**
@@ -89,8 +90,8 @@ public record ProducerRecord<K, V>(
    * @param priority 0 to 9; other records have 4
    */
   public ProducerRecord<K, V> withPriority(int priority) {
-    Checks.range("the priority", priority, 0, 9);
-    return withOnlyHeader("priority", priority);
+    Checks.range("the priority", priority, 0, QueueHeaders.MAX_PRIORITY);
+    return withOnlyHeader(QueueHeaders.PRIORITY, priority);
   }
 
   private ProducerRecord<K, V> withOnlyHeader(String name, long number) {

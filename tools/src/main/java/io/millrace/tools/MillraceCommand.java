@@ -11,6 +11,7 @@ import io.millrace.tools.log.LogCommand;
 import io.millrace.tools.metadata.MetadataCommand;
 import io.millrace.tools.node.NodeCommand;
 import io.millrace.tools.node.QuickstartCommand;
+import io.millrace.tools.queue.QueueCommand;
 import io.millrace.tools.quorum.QuorumCommand;
 import io.millrace.tools.quotas.QuotasCommand;
 import io.millrace.tools.reassign.ReassignCommand;
@@ -42,6 +43,7 @@ import picocli.CommandLine.Spec;
       TransactionsCommand.class,
       ProduceCommand.class,
       ConsumeCommand.class,
+      QueueCommand.class,
       ClusterCommand.class,
       BrokerCommand.class,
       QuorumCommand.class,

@@ -1,0 +1,156 @@
+package io.millrace.tools.e2e;
+
+import static io.millrace.tools.CommandNode.get;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.client.Deserializers;
+import io.millrace.client.NewTopic;
+import io.millrace.client.Outcome;
+import io.millrace.client.Producer;
+import io.millrace.client.ProducerRecord;
+import io.millrace.client.Queue;
+import io.millrace.client.QueueBuilder;
+import io.millrace.client.Serializers;
+import io.millrace.tools.CommandNode;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@link Queue}, and the commands that send and receive, against a single real node. */
+@Timeout(120)
+class QueueOnNodeTest {
+
+  @TempDir static Path directory;
+  private static CommandNode node;
+
+  private final PrintStream console = System.out;
+  private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+
+  @BeforeAll
+  static void startNode() throws Exception {
+    node = new CommandNode(directory, Map.of("share.coordinator.state.topic.num.partitions", "1"));
+  }
+
+  @AfterAll
+  static void stopNode() {
+    node.close();
+  }
+
+  @BeforeEach
+  void captureOutput() {
+    System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
+  }
+
+  @AfterEach
+  void restoreOutput() {
+    System.setOut(console);
+  }
+
+  @Test
+  void workerInTheReadme_getsEarlierMessagesAndStopsAtAnInterrupt() throws Exception {
+    String source = Files.readString(Path.of("src/test/java/io/millrace/tools/e2e/Worker.java"));
+    assertThat(Files.readString(Path.of("..", "README.md")))
+        .contains(source.substring(source.indexOf("import ")));
+    get(node.admin().createTopic(NewTopic.of("jobs", 3, 1)));
+    try (var producer =
+        Producer.builder(Serializers.string(), Serializers.string())
+            .bootstrapServers(node.bootstrap())
+            .build()) {
+      producer.send(ProducerRecord.of("jobs", "photo"));
+    }
+
+    Thread worker = new Thread(() -> Worker.main(new String[] {node.bootstrap()}));
+    worker.start();
+    while (!printed().contains("working on photo")) {
+      assertThat(worker.isAlive()).isTrue();
+      worker.join(20);
+    }
+    worker.interrupt();
+    worker.join();
+  }
+
+  @Test
+  void onlyReleasedMessages_comeAgain() {
+    run("queue send outcomes ACCEPT REJECT RELEASE throws last");
+    List<String> seen = new CopyOnWriteArrayList<>();
+    Queue<String, String> queue = builder("outcomes").build();
+
+    queue.receiveWithOutcome(
+        message -> {
+          seen.add(message.value() + " " + message.deliveryCount());
+          if (seen.size() == 7) {
+            queue.stop();
+          }
+          return message.deliveryCount() > 1 || "last".equals(message.value())
+              ? Outcome.ACCEPT
+              : Outcome.valueOf(String.valueOf(message.value()));
+        });
+
+    assertThat(seen)
+        .containsExactlyInAnyOrder(
+            "ACCEPT 1", "REJECT 1", "RELEASE 1", "RELEASE 2", "throws 1", "throws 2", "last 1");
+  }
+
+  @Test
+  void handlers_runConcurrentlyAndStopReturnsUnseenMessages() {
+    run("queue send parallel a b c d");
+    Queue<String, String> queue = builder("parallel").concurrency(3).prefetch(5).build();
+    CyclicBarrier together = new CyclicBarrier(3, queue::stop);
+
+    queue.receive(message -> together.await(60, TimeUnit.SECONDS));
+    run("queue receive parallel -n 1 --json");
+
+    assertThat(printed()).contains("\"value\":\"d\"", "\"deliveryCount\":1");
+  }
+
+  @Test
+  void sendThenReceive_obeysDelaysAndPrioritiesWithoutSetup() {
+    run("queue send ranked tomorrow --delay 1d --priority 9");
+    run("queue send ranked overdue --deliver-at 2020-01-01 --priority 0");
+    run("queue send ranked usual");
+    run("queue send ranked urgent --priority 8");
+
+    run("queue receive ranked -n 3");
+    run("queue receive ranked --idle-timeout-ms 300");
+
+    assertThat(printed()).isEqualTo("urgent\nusual\noverdue\n");
+  }
+
+  @Test
+  void delayThatTheTopicWouldIgnore_isRefused() {
+    get(node.admin().createTopic(NewTopic.of("plain")));
+
+    CommandNode.Ended ended = node.run("queue send plain later --delay 1h");
+
+    assertThat(ended.code()).isNotZero();
+    assertThat(ended.err()).contains("configs alter --topic plain share.headers.enable=true");
+  }
+
+  private static QueueBuilder<String, String> builder(String topic) {
+    return Queue.builder(topic, Deserializers.string(), Deserializers.string())
+        .bootstrapServers(node.bootstrap());
+  }
+
+  private static void run(String command) {
+    CommandNode.Ended ended = node.run(command);
+    assertThat(ended.code()).as(ended.err()).isZero();
+  }
+
+  private String printed() {
+    return output.toString(StandardCharsets.UTF_8);
+  }
+}
