@@ -130,8 +130,14 @@ class BadInputTest {
   }
 
   @Test
-  void tlsHello_closesTheConnection() throws IOException {
-    assertThat(isClosedAfter(new byte[] {0x16, 3, 1, 2, 0, 1, 0, 1, (byte) 0xfc, 3, 3})).isTrue();
+  void tlsHello_isAnsweredInPlainText_andClosesTheConnection() throws IOException {
+    try (Socket socket = connect()) {
+      socket.getOutputStream().write(new byte[] {0x16, 3, 1, 2, 0, 1, 0, 1, (byte) 0xfc, 3, 3});
+
+      assertThat(socket.getInputStream().readAllBytes())
+          .asString(StandardCharsets.US_ASCII)
+          .contains("does not use TLS");
+    }
   }
 
   @ParameterizedTest

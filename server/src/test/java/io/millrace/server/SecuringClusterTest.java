@@ -1,0 +1,257 @@
+package io.millrace.server;
+
+import static io.millrace.server.TestNodes.await;
+import static io.millrace.server.TestNodes.awaitTrue;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.network.ControllerNetwork;
+import io.millrace.metadata.network.VoterConnection;
+import io.millrace.metadata.network.proto.OperationCall;
+import io.millrace.metadata.network.proto.ProbeCall;
+import io.millrace.metadata.network.proto.Request;
+import io.millrace.metadata.network.proto.Response;
+import io.millrace.metadata.quorum.proto.JoinRequest;
+import io.millrace.metadata.quorum.proto.VoterIdentity;
+import io.millrace.metadata.request.Operations;
+import io.millrace.metadata.request.RegisterBroker;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.FetchRequest;
+import io.millrace.protocol.message.FetchResponse;
+import io.millrace.protocol.network.Connection;
+import io.millrace.protocol.network.ConnectionConfig;
+import io.millrace.protocol.network.ConnectionSecurity;
+import io.millrace.protocol.network.NetworkLoops;
+import io.millrace.protocol.tls.NodeRule;
+import io.millrace.protocol.tls.NodeTrust;
+import io.millrace.protocol.tls.TestAuthority;
+import io.millrace.protocol.tls.Transition;
+import io.millrace.server.config.NodeConfig;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three plain nodes are secured while a producer writes. Then strangers try each port. */
+class SecuringClusterTest {
+  private static final TestAuthority CA = new TestAuthority("ca");
+  private static final TestAuthority.Issued ADMIN = CA.issue("CN=admin");
+  private static final Duration TIMEOUT = Duration.ofSeconds(TestNodes.START_SECONDS);
+  private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+
+  private static final List<Node> nodes = new ArrayList<>();
+  private static final NetworkLoops loops = new NetworkLoops("test", 1);
+  private static final AtomicInteger acknowledged = new AtomicInteger();
+  private static List<Properties> configs = List.of();
+
+  @BeforeAll
+  static void secureUnderLoad(@TempDir Path directory) throws Exception {
+    configs = TestNodes.cluster(directory, 3);
+    configs.stream()
+        .map(config -> Node.start(NodeConfig.from(config)))
+        .toList()
+        .forEach(start -> nodes.add(await(start)));
+    try (Admin admin = Admin.create(client(false))) {
+      admin.createTopics(List.of(new NewTopic(ORDERS.topic(), 1, (short) 3))).all().get();
+    }
+    for (int i = 0; i < configs.size(); i++) {
+      configs.get(i).putAll(CA.stores(CA.node("a", i + 1)));
+      configs
+          .get(i)
+          .putAll(
+              Map.of(
+                  "listener.security.protocol.map",
+                  "PLAINTEXT:SSL,CONTROLLER:SSL",
+                  "ssl.client.auth",
+                  "required",
+                  "super.users",
+                  "User:CN=admin"));
+    }
+    rollUnderLoad("accept", false);
+    rollUnderLoad("connect", false);
+    awaitTrue(() -> plainConnections() == 0);
+    rollUnderLoad("none", true);
+  }
+
+  @AfterAll
+  static void stop() {
+    nodes.stream().map(Node::kill).toList().forEach(TestNodes::await);
+    loops.close();
+  }
+
+  /** Restarts one node after another. Records must be acknowledged while each one is down. */
+  private static void rollUnderLoad(String stage, boolean clientUsesTls) {
+    AtomicBoolean rolling = new AtomicBoolean(true);
+    Map<String, Object> settings = client(clientUsesTls);
+    CompletableFuture<Void> load =
+        CompletableFuture.runAsync(
+            () -> produce(settings, rolling), task -> new Thread(task, "load").start());
+    try {
+      for (int i = 0; i < nodes.size(); i++) {
+        await(nodes.get(i).stop());
+        int before = acknowledged.get();
+        awaitTrue(() -> acknowledged.get() > before + 1 || load.isDone());
+        configs.get(i).setProperty("security.transition", stage);
+        Node node = TestNodes.start(configs.get(i));
+        nodes.set(i, node);
+        awaitTrue(() -> orders(node).isr().size() == 3);
+      }
+      assertThat(plainConnections() == 0).isEqualTo(clientUsesTls);
+    } finally {
+      rolling.set(false);
+    }
+    await(load);
+  }
+
+  private static void produce(Map<String, Object> settings, AtomicBoolean rolling) {
+    try (var producer =
+        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+      while (rolling.get()) {
+        producer.send(new ProducerRecord<>(ORDERS.topic(), acknowledged.toString())).get();
+        acknowledged.incrementAndGet();
+      }
+    } catch (InterruptedException | ExecutionException e) {
+      throw new CompletionException(e);
+    }
+  }
+
+  @Test
+  void everyAcknowledgedRecord_isThereOnceAndInOrder() {
+    List<Integer> read = new ArrayList<>();
+    try (var consumer =
+        new KafkaConsumer<>(client(true), new StringDeserializer(), new StringDeserializer())) {
+      consumer.assign(List.of(ORDERS));
+      consumer.seek(ORDERS, 0);
+      awaitTrue(
+          () -> {
+            consumer
+                .poll(Duration.ofMillis(100))
+                .forEach(record -> read.add(Integer.valueOf(record.value())));
+            return read.size() >= acknowledged.get();
+          });
+    }
+
+    assertThat(read).isEqualTo(IntStream.range(0, acknowledged.get()).boxed().toList());
+  }
+
+  @Test
+  void replicaId_countsOnlyFromThatNode() {
+    ConnectionSecurity node2 = ConnectionSecurity.of(CA.trustOfNode("a", 2));
+
+    assertThat(fetchAs(2, node2)).isEqualTo(ErrorCode.NONE);
+    assertThat(fetchAs(3, node2)).isEqualTo(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+    assertThat(fetchAs(2, ConnectionSecurity.of(CA.trusting(ADMIN))))
+        .as("a super user")
+        .isEqualTo(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+    assertThatThrownBy(() -> fetchAs(2, ConnectionSecurity.NONE))
+        .hasMessageContaining("expects TLS");
+  }
+
+  @Test
+  void controllerPort_answersOnlyNodesOfThisCluster() {
+    Request.Builder probe = Request.newBuilder().setProbe(ProbeCall.getDefaultInstance());
+    NodeTrust superUser =
+        new NodeTrust(
+            CA.trusting(ADMIN), new NodeRule(4, anybody -> true), Transition.NONE, Clock.system());
+
+    assertThat(askController(CA.trustOfNode("a", 4), probe).hasProbe()).isTrue();
+    for (NodeTrust stranger : Arrays.asList(null, superUser, CA.trustOfNode("b", 4))) {
+      assertThatThrownBy(() -> askController(stranger, probe))
+          .hasCauseInstanceOf(IOException.class);
+    }
+  }
+
+  @Test
+  void node_canNeitherRegisterNorJoinAsAnother() {
+    NodeTrust node4 = CA.trustOfNode("a", 4);
+    RegisterBroker registration =
+        new RegisterBroker(2, new Uuid(1, 1), new Uuid(2, 2), null, List.of());
+    Request.Builder register =
+        Request.newBuilder()
+            .setOperation(
+                OperationCall.newBuilder()
+                    .setNumber(Operations.number(registration))
+                    .setRequest(Operations.encode(registration)));
+    Request.Builder join =
+        Request.newBuilder()
+            .setJoin(JoinRequest.newBuilder().setJoiner(VoterIdentity.newBuilder().setNodeId(2)));
+
+    assertThat(
+            List.of(
+                askController(node4, register).getRejected(),
+                askController(node4, join).getJoin().getReason()))
+        .containsOnly("node 2 has the certificate of node 4");
+  }
+
+  private static Response askController(@Nullable NodeTrust trust, Request.Builder request) {
+    try (VoterConnection connection =
+        await(
+            VoterConnection.connect(
+                ControllerNetwork.of(loops, trust),
+                Advertised.controller(nodes.get(0).config()),
+                TIMEOUT))) {
+      return await(connection.call(request, TIMEOUT.toNanos()));
+    }
+  }
+
+  private static ErrorCode fetchAs(int replica, ConnectionSecurity security) {
+    Connection connection =
+        await(
+            Connection.connect(
+                loops,
+                "localhost",
+                nodes.get(0).port(),
+                ConnectionConfig.withClientId("test").withSecurity(security)));
+    FetchRequest request = FetchRequest.builder().replicaId(replica).sessionEpoch(-1).build();
+    return ErrorCode.forCode(
+        ((FetchResponse) await(connection.send(request, (short) 12, TIMEOUT))).errorCode());
+  }
+
+  private static PartitionImage orders(Node node) {
+    return Objects.requireNonNull(node.image().topics().topic(ORDERS.topic())).partitions().get(0);
+  }
+
+  private static long plainConnections() {
+    return nodes.stream()
+        .mapToLong(node -> node.metrics().getValues().getOrDefault("plain-connections", 0L))
+        .sum();
+  }
+
+  private static Map<String, Object> client(boolean tls) {
+    Map<String, Object> settings = new HashMap<>(CA.stores(ADMIN));
+    settings.put(
+        "bootstrap.servers", nodes.stream().map(node -> "localhost:" + node.port()).toList());
+    settings.put("security.protocol", tls ? "SSL" : "PLAINTEXT");
+    settings.put("retry.backoff.max.ms", 100);
+    settings.put("reconnect.backoff.max.ms", 100);
+    return settings;
+  }
+}
