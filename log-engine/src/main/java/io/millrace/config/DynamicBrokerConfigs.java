@@ -180,6 +180,11 @@ public final class DynamicBrokerConfigs {
    */
   public static void check(String name, String value) {
     ConfigKey<?> key = find(name);
+    if (name.matches("(.*\\.)?ssl\\.\\w+\\.location")) { // how Kafka is told to reload
+      throw new ConfigException(
+          name
+              + " cannot be changed while the broker runs: replace the file instead, and the broker reloads it by itself");
+    }
     if (key == null) {
       throw new ConfigException(
           name

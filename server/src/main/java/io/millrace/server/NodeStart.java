@@ -23,6 +23,7 @@ import io.millrace.server.authority.JoinService;
 import io.millrace.server.config.AuthorityConfig;
 import io.millrace.server.config.Endpoint;
 import io.millrace.server.config.InitialUser;
+import io.millrace.server.config.Exposure;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.QuorumConfig;
 import io.millrace.server.identity.AuditLog;
@@ -115,6 +116,7 @@ final class NodeStart {
 
   private Node startAll() throws InterruptedException {
     config.warnings().forEach(LOG::warn);
+    Exposure.warning(config).ifPresent(LOG::warn);
     // Before the first step, because that may be recorded in one of them.
     Node.checkDirectories(config);
     NodeSecurity security = new NodeSecurity(config, new AuditLog(clock), clock);

@@ -52,6 +52,11 @@ public record Endpoint(String listener, String host, int port) {
     throw ConfigException.badValue(key, whole, "a port from 0 to 65535");
   }
 
+  /** Whether only this machine can reach a host. Decided without a lookup. */
+  static boolean isLoopback(String host) {
+    return host.matches("(?i)localhost|::1|127(\\.\\d+){3}");
+  }
+
   /** The host to bind: every interface when none is named. */
   public String bindHost() {
     return host.isEmpty() ? "0.0.0.0" : host;

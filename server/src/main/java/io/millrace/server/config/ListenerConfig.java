@@ -29,10 +29,10 @@ public record ListenerConfig(
   static final ConfigKey<List<String>> LISTENERS =
       ConfigKey.list(
           "listeners",
-          "PLAINTEXT://:9092",
+          "PLAINTEXT://localhost:9092",
           "a comma-separated list of " + Endpoint.FORM,
           "Addresses this node listens on; those named in controller.listener.names serve the"
-              + " quorum.");
+              + " quorum. The default is every interface if other settings name another machine.");
   static final ConfigKey<List<String>> ADVERTISED =
       ConfigKey.list(
           "advertised.listeners",
@@ -94,7 +94,7 @@ public record ListenerConfig(
     Set<String> controllerNames = controllerNames(values);
     List<Endpoint> client = new ArrayList<>();
     Set<String> names = new HashSet<>();
-    for (String text : values.get(LISTENERS)) {
+    for (String text : listeners(values)) {
       Endpoint endpoint = Endpoint.parse(LISTENERS.name(), text);
       if (!names.add(endpoint.listener())) {
         throw ConfigValues.bad(LISTENERS, text, "each listener name once");
@@ -124,6 +124,26 @@ public record ListenerConfig(
         interBroker(values, client),
         protocols,
         TlsConfig.from(values, client, protocols));
+  }
+
+  /**
+   * A file for Kafka can name other machines and rely on Kafka's default. On loopback, that node
+   * would join its cluster and be unreachable.
+   */
+  private static List<String> listeners(ConfigValues values) {
+    if (values.isGiven(LISTENERS)) {
+      return values.get(LISTENERS);
+    }
+    QuorumConfig quorum = QuorumConfig.from(values);
+    List<String> hosts = new ArrayList<>();
+    quorum.voters().forEach(voter -> hosts.add(voter.host()));
+    quorum.bootstrapServers().forEach(server -> hosts.add(server.getHostString()));
+    values
+        .get(ADVERTISED)
+        .forEach(text -> hosts.add(Endpoint.parse(ADVERTISED.name(), text).host()));
+    return hosts.stream().allMatch(Endpoint::isLoopback)
+        ? LISTENERS.defaultValue()
+        : List.of("PLAINTEXT://:9092");
   }
 
   private static String interBroker(ConfigValues values, List<Endpoint> client) {

@@ -1,7 +1,12 @@
 package io.millrace.server.config;
 
 import io.millrace.config.ConfigKey;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +23,19 @@ public final class ListenerKeys {
     return key.startsWith("ssl.")
         || key.startsWith("sasl.")
         || key.equals("connections.max.reauth.ms");
+  }
+
+  /** The settings whose prefix names none of this node's listeners. */
+  static List<String> withoutListener(ConfigValues values) {
+    Set<String> listeners = new HashSet<>(ListenerConfig.controllerNames(values));
+    ListenerConfig.from(values).client().forEach(one -> listeners.add(one.listener()));
+    List<String> names = new ArrayList<>(new TreeSet<>(values.given().keySet()));
+    names.removeIf(name -> !name.startsWith(PREFIX));
+    for (String listener : listeners) {
+      names.removeIf(
+          name -> Endpoint.listenerName(name).startsWith(listener + ".", PREFIX.length()));
+    }
+    return names;
   }
 
   /** The key that a setting overrides, under the name of the setting; null if there is none. */

@@ -113,6 +113,12 @@ public record NodeConfig(
       warnings.add(
           unclean.name() + " has no effect on a node that is only a broker: set it on the voters");
     }
+    List<String> strays = ListenerKeys.withoutListener(values);
+    if (!strays.isEmpty()) {
+      warnings.add(
+          "Ignored settings of listeners that this node does not have: "
+              + String.join(", ", strays));
+    }
     return warnings;
   }
 }

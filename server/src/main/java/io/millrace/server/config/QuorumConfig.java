@@ -179,7 +179,8 @@ public record QuorumConfig(
     // No such listener: use the port that controller.quorum.voters gives for this node.
     for (Voter voter : parseVoters(values)) {
       if (voter.nodeId() == values.get(NODE_ID)) {
-        return new Endpoint("CONTROLLER", "", voter.port());
+        return new Endpoint(
+            "CONTROLLER", Endpoint.isLoopback(voter.host()) ? voter.host() : "", voter.port());
       }
     }
     if (!bootstrapServers(values).isEmpty()) {

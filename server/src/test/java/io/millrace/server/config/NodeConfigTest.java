@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @NullUnmarked // a null where none may be fails the test
 class NodeConfigTest {
 
-  private static NodeConfig config(String... keysAndValues) {
+  static NodeConfig config(String... keysAndValues) {
     Properties properties = new Properties();
     for (int i = 0; i < keysAndValues.length; i += 2) {
       properties.setProperty(keysAndValues[i], keysAndValues[i + 1]);
@@ -32,7 +32,8 @@ class NodeConfigTest {
     assertThat(config.quorum().broker()).isTrue();
     assertThat(config.quorum().voters())
         .containsExactly(new QuorumConfig.Voter(1, "localhost", 9093));
-    assertThat(config.listeners().client()).containsExactly(new Endpoint("PLAINTEXT", "", 9092));
+    assertThat(config.listeners().client())
+        .containsExactly(new Endpoint("PLAINTEXT", "localhost", 9092));
     assertThat(config.storage().logDirs()).hasSize(1);
     assertThat(config.storage().metadataDir()).isEqualTo(config.storage().logDirs().get(0));
     assertThat(config.warnings()).isEmpty();
