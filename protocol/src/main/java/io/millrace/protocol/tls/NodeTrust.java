@@ -7,6 +7,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -68,7 +69,8 @@ public final class NodeTrust {
       return;
     }
     // Without a host, no session is resumed: each connection checks the certificates.
-    SslHandler handler = context.loaded().client().newHandler(channel.alloc());
+    TlsContext.Loaded used = context.loaded();
+    SslHandler handler = used.client().newHandler(channel.alloc());
     SSLParameters parameters = handler.engine().getSSLParameters();
     parameters.setServerNames(List.of(new SNIHostName(SERVER_NAME)));
     handler.engine().setSSLParameters(parameters);
@@ -77,6 +79,15 @@ public final class NodeTrust {
         .addFirst(
             handler,
             new ChannelInboundHandlerAdapter() {
+              @Override
+              public void userEventTriggered(ChannelHandlerContext ctx, Object event)
+                  throws CertificateException {
+                if (SslHandshakeCompletionEvent.SUCCESS.equals(event)) {
+                  context.admit(channel, TlsGate.peerChain(handler), used);
+                }
+                ctx.fireUserEventTriggered(event);
+              }
+
               @Override
               public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
                 if (TlsFailures.isRefusal(cause)) {

@@ -54,7 +54,7 @@ public final class TlsContext {
   private final SecuritySettings settings;
   private final Function<Credentials, Loaded> loader;
 
-  /** The accepted connections whose peers presented a certificate. */
+  /** The connections whose peers are checked again after a reload. */
   private final Map<Channel, X509Certificate[]> admitted = new ConcurrentHashMap<>();
 
   private volatile Loaded loaded;

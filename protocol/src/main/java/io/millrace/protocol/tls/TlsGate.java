@@ -216,7 +216,8 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private static X509Certificate[] peerChain(SslHandler handler) {
+  /** Empty if the peer has presented no certificate. */
+  static X509Certificate[] peerChain(SslHandler handler) {
     try {
       Certificate[] chain = handler.engine().getSession().getPeerCertificates();
       return Arrays.copyOf(chain, chain.length, X509Certificate[].class);

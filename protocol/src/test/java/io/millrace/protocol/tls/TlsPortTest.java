@@ -34,6 +34,7 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -187,6 +188,26 @@ class TlsPortTest {
   }
 
   @Test
+  void revocationOfANode_alsoClosesConnectionsToIt() throws Exception {
+    Issued stolen = CA.node("a", 1);
+    bind(new TlsPort(null, trust(1, CA.trusting(stolen)), null, false, pending, Runnable::run));
+    NodeTrust own =
+        trust(2, CA.trusting(CA.node("a", 2)).with(TlsKeys.REVOCATIONS, write("crl", CA.revoke())));
+    Connection connection = connect("localhost", ConnectionSecurity.of(own));
+    X509ExtendedTrustManager ofRatis = (X509ExtendedTrustManager) own.trustManager();
+
+    write("crl", CA.revoke(stolen));
+    own.context().reload();
+
+    connection.closed().get();
+    assertThatThrownBy(
+            () ->
+                ofRatis.checkServerTrusted(
+                    new X509Certificate[] {stolen.certificate()}, PeerCheck.ANY_KEY_EXCHANGE))
+        .hasMessageContaining("is revoked");
+  }
+
+  @Test
   void reload_keepsTheOldCertificate_untilTheNewOneIsUsable() throws Exception {
     TestAuthority next = new TestAuthority("next");
     TlsContext context =
@@ -256,8 +277,12 @@ class TlsPortTest {
   }
 
   private NodeTrust trust(int id) {
+    return trust(id, CA.trusting(CA.node("a", id)));
+  }
+
+  private NodeTrust trust(int id, SecuritySettings settings) {
     return new NodeTrust(
-        CA.trusting(CA.node("a", id)).with(TlsKeys.PROVIDER, provider),
+        settings.with(TlsKeys.PROVIDER, provider),
         new NodeRule(id, subject -> false),
         Transition.NONE,
         clock);
