@@ -34,6 +34,29 @@ final class BrokerCalls<Q, A> {
 
     /** The answers in the order of the questions. */
     List<A> answers(List<Q> questions, ResponseMessage response);
+
+    /** How many questions fit into one request. */
+    default int maxQuestions() {
+      return MAX_QUESTIONS;
+    }
+  }
+
+  /** For questions that are requests already. */
+  static final class WholeRequests implements Form<RequestMessage, ResponseMessage> {
+    @Override
+    public RequestMessage request(List<RequestMessage> questions) {
+      return questions.get(0);
+    }
+
+    @Override
+    public List<ResponseMessage> answers(List<RequestMessage> questions, ResponseMessage response) {
+      return List.of(response);
+    }
+
+    @Override
+    public int maxQuestions() {
+      return 1;
+    }
   }
 
   private record Asked<Q, A>(Q question, CompletableFuture<A> answer) {}
@@ -93,7 +116,7 @@ final class BrokerCalls<Q, A> {
         return;
       }
       line.inFlight++;
-      while (batch.size() < MAX_QUESTIONS && !line.waiting.isEmpty()) {
+      while (batch.size() < form.maxQuestions() && !line.waiting.isEmpty()) {
         batch.add(line.waiting.remove());
       }
       while (open == null && !line.idle.isEmpty()) {

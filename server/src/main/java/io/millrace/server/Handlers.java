@@ -24,6 +24,7 @@ import io.millrace.server.handler.login.LoginRoutes;
 import io.millrace.server.handler.quota.QuotaRoutes;
 import io.millrace.server.handler.record.RecordRoutes;
 import io.millrace.server.handler.record.ShareRecordRoutes;
+import io.millrace.server.handler.shareadmin.ShareAdminRoutes;
 import io.millrace.server.handler.topic.StreamsTopicCreator;
 import io.millrace.server.handler.topic.TopicRoutes;
 import io.millrace.server.handler.transaction.TransactionRoutes;
@@ -78,9 +79,12 @@ final class Handlers {
     routes.addAll(
         GroupRoutes.of(
             groups,
+            shares.leaders(),
             new StreamsTopicCreator(metadata, config.topics(), clock)::create,
             metadata::image));
     routes.addAll(LoginRoutes.of(config, metadata::image, controller, clock));
+    routes.addAll(
+        ShareAdminRoutes.of(groups, shares.leaders(), shares.partitions(), metadata::image));
     routes.addAll(TransactionRoutes.of(producerIds, transactions, groups, guard, metadata::image));
     routes.addAll(
         ClusterRoutes.of(

@@ -24,12 +24,17 @@ import io.millrace.server.coordinator.share.state.StateRecord;
 import io.millrace.server.coordinator.share.state.StateRecordCodec;
 import io.millrace.server.coordinator.storage.CoordinatorRoles;
 import io.millrace.server.coordinator.storage.ReplicatedCoordinatorLog;
+import io.millrace.server.handler.shareadmin.PartitionLeaders;
 import io.millrace.server.handler.topic.TopicAutoCreator;
 import io.millrace.server.metrics.ServerMetrics;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** The queues of a broker: its share partitions, and its shards of their state. Any thread. */
 final class ShareService implements ImageListener {
+  private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(10);
+  private static final int ADMIN_CONNECTIONS = 4;
+
   /** The part of the heap that delayed records and key order may take. */
   private static final double BACKLOG_HEAP_RATIO = 0.4;
 
@@ -37,6 +42,7 @@ final class ShareService implements ImageListener {
   private final ShareCoordinator coordinator;
   private final CoordinatorRoles roles;
   private final SharePartitions partitions;
+  private final PartitionLeaders leaders;
   private final ShareMetric.Values values = new ShareMetric.Values();
 
   ShareService(
@@ -70,6 +76,15 @@ final class ShareService implements ImageListener {
             (partition, leaderEpoch, epochStart) ->
                 new ReplicatedCoordinatorLog(partition, leaderEpoch, epochStart, logs));
     TopicAutoCreator creator = new TopicAutoCreator(config, metadata, registry::settled, clock);
+    this.leaders =
+        new PartitionLeaders(
+            new BrokerCalls<>(
+                    "share-admin",
+                    brokers,
+                    ADMIN_TIMEOUT,
+                    ADMIN_CONNECTIONS,
+                    new BrokerCalls.WholeRequests())
+                ::ask);
     this.partitions =
         new SharePartitions(
             new ShareContext(
@@ -98,6 +113,11 @@ final class ShareService implements ImageListener {
 
   SharePartitions partitions() {
     return partitions;
+  }
+
+  /** The share partitions of all brokers, for administrators. */
+  PartitionLeaders leaders() {
+    return leaders;
   }
 
   ShareCoordinator coordinator() {

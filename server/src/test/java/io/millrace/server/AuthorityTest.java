@@ -11,6 +11,9 @@ import io.millrace.protocol.message.AddOffsetsToTxnRequest;
 import io.millrace.protocol.message.AddPartitionsToTxnRequest;
 import io.millrace.protocol.message.AddPartitionsToTxnRequest.AddPartitionsToTxnTopic;
 import io.millrace.protocol.message.AddPartitionsToTxnRequest.AddPartitionsToTxnTransaction;
+import io.millrace.protocol.message.AlterShareGroupOffsetsRequest;
+import io.millrace.protocol.message.AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition;
+import io.millrace.protocol.message.AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic;
 import io.millrace.protocol.message.ConsumerGroupDescribeRequest;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.millrace.protocol.message.CreateTopicsRequest;
@@ -19,7 +22,10 @@ import io.millrace.protocol.message.DeleteGroupsRequest;
 import io.millrace.protocol.message.DeleteRecordsRequest;
 import io.millrace.protocol.message.DeleteRecordsRequest.DeleteRecordsPartition;
 import io.millrace.protocol.message.DeleteRecordsRequest.DeleteRecordsTopic;
+import io.millrace.protocol.message.DeleteShareGroupOffsetsRequest;
 import io.millrace.protocol.message.DescribeGroupsRequest;
+import io.millrace.protocol.message.DescribeShareGroupOffsetsRequest;
+import io.millrace.protocol.message.DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup;
 import io.millrace.protocol.message.DescribeTransactionsRequest;
 import io.millrace.protocol.message.EndTxnRequest;
 import io.millrace.protocol.message.FetchRequest;
@@ -47,6 +53,8 @@ import io.millrace.protocol.message.ProduceRequest.TopicProduceData;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ShareAcknowledgeRequest;
 import io.millrace.protocol.message.ShareFetchRequest;
+import io.millrace.protocol.message.ShareGroupDescribeRequest;
+import io.millrace.protocol.message.ShareGroupHeartbeatRequest;
 import io.millrace.protocol.message.StreamsGroupDescribeRequest;
 import io.millrace.protocol.message.StreamsGroupHeartbeatRequest;
 import io.millrace.protocol.message.StreamsGroupTopologyDescriptionUpdateRequest;
@@ -373,6 +381,24 @@ class AuthorityTest {
             .build());
     requests.put(
         ApiKey.ADD_OFFSETS_TO_TXN, new AddOffsetsToTxnRequest(TRANSACTION, 7, (short) 0, GROUP));
+    requests.put(
+        ApiKey.SHARE_GROUP_HEARTBEAT, new ShareGroupHeartbeatRequest(GROUP, "", 7, null, null));
+    requests.put(ApiKey.SHARE_GROUP_DESCRIBE, new ShareGroupDescribeRequest(List.of(GROUP), false));
+    requests.put(
+        ApiKey.DESCRIBE_SHARE_GROUP_OFFSETS,
+        new DescribeShareGroupOffsetsRequest(
+            List.of(new DescribeShareGroupOffsetsRequestGroup(GROUP, null, false))));
+    requests.put(
+        ApiKey.ALTER_SHARE_GROUP_OFFSETS,
+        new AlterShareGroupOffsetsRequest(
+            GROUP,
+            List.of(
+                new AlterShareGroupOffsetsRequestTopic(
+                    TOPIC,
+                    List.of(new AlterShareGroupOffsetsRequestPartition(0, -5)),
+                    List.of()))));
+    requests.put(
+        ApiKey.DELETE_SHARE_GROUP_OFFSETS, new DeleteShareGroupOffsetsRequest(GROUP, List.of()));
     requests.put(ApiKey.WRITE_SHARE_GROUP_STATE, updateOfUnknownState());
     requests.put(ApiKey.END_TXN, new EndTxnRequest(TRANSACTION, 7, (short) 0, true));
     requests.put(

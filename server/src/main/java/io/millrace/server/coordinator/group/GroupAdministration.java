@@ -24,6 +24,7 @@ import io.millrace.server.coordinator.group.offsets.CommittedOffsets.Key;
 import io.millrace.server.coordinator.group.offsets.OffsetRetention;
 import io.millrace.server.coordinator.group.record.CommittedOffset;
 import io.millrace.server.coordinator.group.record.GroupRecord;
+import io.millrace.server.coordinator.group.record.GroupType;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -129,12 +130,13 @@ public final class GroupAdministration {
 
   // ---- delete
 
+  /** A share group is not found here: its share partitions must be deleted first. */
   public DeletableGroupResult deleteGroup(CoordinatorTurn<GroupRecord> turn, String groupId) {
     Group group = groups.get(groupId);
     ErrorCode error =
         groupId.isEmpty()
             ? ErrorCode.INVALID_GROUP_ID
-            : group == null
+            : group == null || group.type() == GroupType.SHARE
                 ? ErrorCode.GROUP_ID_NOT_FOUND
                 : group.isEmpty() ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP;
     if (error == ErrorCode.NONE && group != null) {

@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.group;
 
+import io.millrace.concurrent.Futures;
 import io.millrace.log.ProducerState;
 import io.millrace.log.TransactionMarker;
 import io.millrace.metadata.image.TopicImage;
@@ -392,7 +393,8 @@ public final class GroupCoordinator {
                         error ->
                             new OffsetFetchResponseGroup(
                                 group.groupId(), List.of(), error.code()))));
-    return all(answers).thenApply(groups -> OffsetFetchForms.answer(version, request, groups));
+    return Futures.all(answers)
+        .thenApply(groups -> OffsetFetchForms.answer(version, request, groups));
   }
 
   public CompletableFuture<OffsetDeleteResponse> deleteOffsets(OffsetDeleteRequest request) {
@@ -426,7 +428,7 @@ public final class GroupCoordinator {
                             ListGroupsResponse.builder()
                                 .errorCode(error == ErrorCode.NOT_COORDINATOR ? 0 : error.code())
                                 .build())));
-    return all(answers).thenApply(GroupCoordinator::merge);
+    return Futures.all(answers).thenApply(GroupCoordinator::merge);
   }
 
   /** Combines the groups of all shards, with the error of any. */
@@ -481,7 +483,7 @@ public final class GroupCoordinator {
   }
 
   public CompletableFuture<DeleteGroupsResponse> deleteGroups(DeleteGroupsRequest request) {
-    return each(
+    return Futures.all(
             request.groupsNames(),
             group ->
                 ask(
@@ -551,7 +553,7 @@ public final class GroupCoordinator {
                                                         .administration()
                                                         .expire(turn, ends, list))))),
                     error -> 0)));
-    return all(gone).thenApply(counts -> counts.stream().mapToInt(Integer::intValue).sum());
+    return Futures.all(gone).thenApply(counts -> counts.stream().mapToInt(Integer::intValue).sum());
   }
 
   // ---- sending requests to shards
@@ -592,7 +594,7 @@ public final class GroupCoordinator {
    */
   private <T> CompletableFuture<List<T>> lookAtEach(
       List<String> groups, GroupQuestion<T> question, BiFunction<String, ErrorCode, T> onError) {
-    return each(
+    return Futures.all(
         groups,
         group ->
             submit(
@@ -600,15 +602,5 @@ public final class GroupCoordinator {
                 (shard, turn, answer) ->
                     turn.answerAtOnce(answer, question.ask(shard, turn, group)),
                 error -> onError.apply(group, error)));
-  }
-
-  private static <T> CompletableFuture<List<T>> each(
-      List<String> groups, Function<String, CompletableFuture<T>> question) {
-    return all(groups.stream().map(question).toList());
-  }
-
-  private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> answers) {
-    return CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]))
-        .thenApply(done -> answers.stream().map(CompletableFuture::join).toList());
   }
 }

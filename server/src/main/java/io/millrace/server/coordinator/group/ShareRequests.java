@@ -64,10 +64,6 @@ final class ShareRequests {
             .build();
   }
 
-  boolean isShareGroup(String groupId) {
-    return groups.get(groupId) instanceof ShareGroup;
-  }
-
   List<TopicImage> topics(MetadataImage image, String groupId) {
     return groups.get(groupId) instanceof ShareGroup group ? group.topics(image) : List.of();
   }

@@ -21,6 +21,7 @@ import io.millrace.server.coordinator.group.record.GroupRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.PendingRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.PendingValue;
 import io.millrace.server.coordinator.group.record.GroupType;
+import io.millrace.server.coordinator.group.share.ShareGroup;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -150,6 +151,9 @@ final class TransactionalOffsets {
   private ErrorCode check(short version, TxnOffsetCommitRequest request) {
     if (request.groupId().isEmpty()) {
       return ErrorCode.INVALID_GROUP_ID;
+    }
+    if (groups.get(request.groupId()) instanceof ShareGroup) {
+      return ErrorCode.GROUP_ID_NOT_FOUND;
     }
     if (request.generationIdOrMemberEpoch() < 0
         && request.memberId().isEmpty()

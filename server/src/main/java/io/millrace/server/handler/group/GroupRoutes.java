@@ -15,7 +15,6 @@ import io.millrace.protocol.message.OffsetDeleteRequest;
 import io.millrace.protocol.message.OffsetFetchRequest;
 import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.message.ShareGroupDescribeRequest;
-import io.millrace.protocol.message.ShareGroupDescribeResponse;
 import io.millrace.protocol.message.ShareGroupHeartbeatRequest;
 import io.millrace.protocol.message.StreamsGroupDescribeRequest;
 import io.millrace.protocol.message.StreamsGroupHeartbeatRequest;
@@ -25,6 +24,7 @@ import io.millrace.protocol.message.SyncGroupRequest;
 import io.millrace.server.coordinator.group.GroupCoordinator;
 import io.millrace.server.coordinator.group.membership.GroupClient;
 import io.millrace.server.handler.Route;
+import io.millrace.server.handler.shareadmin.PartitionLeaders;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import java.util.List;
@@ -53,6 +53,7 @@ public final class GroupRoutes {
    */
   public static List<Route<?>> of(
       GroupCoordinator groups,
+      PartitionLeaders leaders,
       BiFunction<String, List<TopicInfo>, SortedMap<String, String>> topics,
       Supplier<MetadataImage> image) {
     return List.of(
@@ -82,11 +83,7 @@ public final class GroupRoutes {
         Route.of(
             ApiKey.SHARE_GROUP_DESCRIBE,
             ShareGroupDescribeRequest.class,
-            (context, request) ->
-                reply(
-                    groups
-                        .describeShareGroups(request.groupIds().stream().distinct().toList())
-                        .thenApply(found -> new ShareGroupDescribeResponse(0, found)))),
+            new ShareGroupDescribeHandler(groups)),
         Route.of(
             ApiKey.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
             StreamsGroupTopologyDescriptionUpdateRequest.class,
@@ -115,7 +112,10 @@ public final class GroupRoutes {
             ApiKey.STREAMS_GROUP_DESCRIBE,
             StreamsGroupDescribeRequest.class,
             new StreamsGroupDescribeHandler(groups)),
-        Route.of(ApiKey.DELETE_GROUPS, DeleteGroupsRequest.class, new DeleteGroupsHandler(groups)));
+        Route.of(
+            ApiKey.DELETE_GROUPS,
+            DeleteGroupsRequest.class,
+            new DeleteGroupsHandler(groups, leaders)));
   }
 
   static CompletableFuture<Reply> reply(CompletableFuture<? extends ResponseMessage> answer) {

@@ -2,7 +2,6 @@ package io.millrace.server.handler.group;
 
 import io.millrace.metadata.image.Feature;
 import io.millrace.metadata.image.MetadataImage;
-import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.ShareGroupHeartbeatRequest;
 import io.millrace.server.coordinator.group.GroupCoordinator;
 import io.millrace.server.coordinator.group.share.ShareResponses;
@@ -27,8 +26,7 @@ final class ShareGroupHeartbeatHandler implements RequestHandler<ShareGroupHeart
       RequestContext context, ShareGroupHeartbeatRequest request) {
     if (Feature.SHARE_VERSION.level(image.get()) == 0) {
       return GroupRoutes.now(
-          ShareResponses.failed(
-              ErrorCode.UNSUPPORTED_VERSION, "Share groups are off, because share.version is 0."));
+          ShareResponses.failed(ShareResponses.OFF.error(), ShareResponses.OFF.message()));
     }
     return GroupRoutes.reply(
         groups.shareGroupHeartbeat(

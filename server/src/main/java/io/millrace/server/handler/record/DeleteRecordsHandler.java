@@ -1,5 +1,6 @@
 package io.millrace.server.handler.record;
 
+import io.millrace.concurrent.Futures;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.DeleteRecordsRequest;

@@ -37,6 +37,7 @@ import io.millrace.server.coordinator.group.membership.GroupConfig;
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import io.millrace.server.coordinator.group.record.GroupRecordCodec;
 import io.millrace.server.handler.RequestDispatcher;
+import io.millrace.server.handler.shareadmin.PartitionLeaders;
 import io.millrace.server.network.Peer;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
@@ -44,6 +45,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -80,7 +82,13 @@ abstract class GroupApiFixture {
               partition -> loop));
   final RequestDispatcher dispatcher =
       new RequestDispatcher(
-          GroupRoutes.of(new GroupCoordinator(runtime, () -> 2), this::createTopics, () -> image));
+          GroupRoutes.of(
+              new GroupCoordinator(runtime, () -> 2),
+              new PartitionLeaders(
+                  (broker, request) ->
+                      CompletableFuture.failedFuture(new IOException("no brokers"))),
+              this::createTopics,
+              () -> image));
 
   GroupApiFixture() {
     runtime.start(0, 1, logs.get(0));

@@ -19,6 +19,11 @@ public final class ShareResponses {
       new Refusal(
           ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "The offsets of the group are being changed.");
 
+  /** For requests that would create or use a share group while the feature is off. */
+  public static final Refusal OFF =
+      new Refusal(
+          ErrorCode.UNSUPPORTED_VERSION, "Share groups are off, because share.version is 0.");
+
   private ShareResponses() {}
 
   public static ShareGroupHeartbeatResponse failed(ErrorCode error, String message) {

@@ -29,6 +29,12 @@ import io.millrace.server.coordinator.group.record.GroupRecord.RegexValue;
 import io.millrace.server.coordinator.group.record.GroupRecord.SeenRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.TargetEpochRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.TargetRecord;
+import io.millrace.server.coordinator.group.record.ShareGroupRecord.ShareCurrentRecord;
+import io.millrace.server.coordinator.group.record.ShareGroupRecord.ShareCurrentValue;
+import io.millrace.server.coordinator.group.record.ShareGroupRecord.ShareEpochRecord;
+import io.millrace.server.coordinator.group.record.ShareGroupRecord.ShareMemberRecord;
+import io.millrace.server.coordinator.group.record.ShareGroupRecord.ShareMemberValue;
+import io.millrace.server.coordinator.group.record.ShareGroupRecord.ShareTopicsRecord;
 import io.millrace.server.coordinator.group.record.StreamsGroupRecord.StreamsCurrentRecord;
 import io.millrace.server.coordinator.group.record.StreamsGroupRecord.StreamsCurrentValue;
 import io.millrace.server.coordinator.group.record.StreamsGroupRecord.StreamsEpochRecord;
@@ -67,6 +73,14 @@ import org.apache.kafka.coordinator.group.generated.GroupMetadataKey;
 import org.apache.kafka.coordinator.group.generated.GroupMetadataValue;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
+import org.apache.kafka.coordinator.group.generated.ShareGroupCurrentMemberAssignmentKey;
+import org.apache.kafka.coordinator.group.generated.ShareGroupCurrentMemberAssignmentValue;
+import org.apache.kafka.coordinator.group.generated.ShareGroupMemberMetadataKey;
+import org.apache.kafka.coordinator.group.generated.ShareGroupMemberMetadataValue;
+import org.apache.kafka.coordinator.group.generated.ShareGroupMetadataKey;
+import org.apache.kafka.coordinator.group.generated.ShareGroupMetadataValue;
+import org.apache.kafka.coordinator.group.generated.ShareGroupStatePartitionMetadataKey;
+import org.apache.kafka.coordinator.group.generated.ShareGroupStatePartitionMetadataValue;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupCurrentMemberAssignmentKey;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupCurrentMemberAssignmentValue;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupMemberMetadataKey;
@@ -264,6 +278,28 @@ class GroupRecordCodecTest {
             StreamsGroupTopologyValue::new));
   }
 
+  static Stream<Arguments> shareRecords() {
+    return Stream.of(
+        row(new ShareEpochRecord("g", 3), ShareGroupMetadataKey::new, ShareGroupMetadataValue::new),
+        row(
+            new ShareMemberRecord("g", "m", new ShareMemberValue("r", "c", "h", List.of("t"))),
+            ShareGroupMemberMetadataKey::new,
+            ShareGroupMemberMetadataValue::new),
+        row(
+            new ShareCurrentRecord(
+                "g", "m", new ShareCurrentValue(3, 2, PartitionSet.of(TOPIC, 1))),
+            ShareGroupCurrentMemberAssignmentKey::new,
+            ShareGroupCurrentMemberAssignmentValue::new),
+        row(
+            new ShareTopicsRecord("g", new TreeMap<>(Map.of("t", TOPIC))),
+            ShareGroupStatePartitionMetadataKey::new,
+            ShareGroupStatePartitionMetadataValue::new),
+        row(
+            new ShareTopicsRecord("g", null),
+            ShareGroupStatePartitionMetadataKey::new,
+            ShareGroupStatePartitionMetadataValue::new));
+  }
+
   @Test
   void partitionCounts_haveATypeThatKafkaDoesNotUse() {
     for (GroupRecord record :
@@ -275,7 +311,7 @@ class GroupRecordCodecTest {
   }
 
   @ParameterizedTest
-  @MethodSource({"records", "streamsRecords"})
+  @MethodSource({"records", "streamsRecords", "shareRecords"})
   void record_isTheSameToKafka(
       GroupRecord record, Supplier<Message> keyOf, Supplier<Message> valueOf) {
     StoredRecord stored = CODEC.encode(record);

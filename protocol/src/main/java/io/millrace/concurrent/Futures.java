@@ -1,22 +1,22 @@
-package io.millrace.server.handler.record;
+package io.millrace.concurrent;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Waits for the answers of several partitions. */
-final class Futures {
+/** Waits for several futures. */
+public final class Futures {
 
   private Futures() {}
 
   /** Completes with all results in order, or exceptionally. */
-  static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
+  public static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
     return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
         .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
   }
 
   /** Starts one operation for each element and waits for all of them. */
-  static <E, T> CompletableFuture<List<T>> all(
+  public static <E, T> CompletableFuture<List<T>> all(
       List<E> elements, Function<E, CompletableFuture<T>> operation) {
     return all(elements.stream().map(operation).toList());
   }
