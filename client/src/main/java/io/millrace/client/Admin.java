@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Administers a cluster: topics, configs, consumer groups. Calls are retried after temporary
@@ -327,6 +328,73 @@ public interface Admin extends AutoCloseable {
    */
   Map<MemberToRemove, CompletableFuture<Void>> removeMembers(
       String groupId, Collection<MemberToRemove> members, String reason);
+
+  /**
+   * Makes an existing topic a queue of a share group (KIP-932) before the first receiver does:
+   * creates the group, and stores where it starts by its {@code share.auto.offset.reset}. Changes
+   * nothing in an existing queue. Needs Millrace brokers.
+   *
+   * <p>Fails with {@code GROUP_ID_NOT_FOUND} if a group of another type has this id.
+   */
+  CompletableFuture<Void> createQueue(String topic, String groupId);
+
+  /**
+   * Describes the partitions of a queue, in order. Leaves out those in which the group has not
+   * started. Needs Millrace brokers.
+   */
+  CompletableFuture<List<QueuePartition>> describeQueue(String topic, String groupId);
+
+  /**
+   * Reads messages that the group has not settled, in the order of their offsets. Takes no locks
+   * and counts no attempts. Needs Millrace brokers.
+   *
+   * @param fromOffset where to begin; 0 for the first message
+   * @param maxMessages 1 or more; all of them are held in memory
+   */
+  CompletableFuture<List<PeekedMessage>> peekQueue(
+      TopicPartition partition, String groupId, long fromOffset, int maxMessages);
+
+  /**
+   * Settles all messages of a queue, also those that are delayed or in flight. Receivers may keep
+   * running. The records stay in the topic for other groups. Needs Millrace brokers.
+   */
+  CompletableFuture<Void> purgeQueue(String topic, String groupId);
+
+  /**
+   * Returns the messages of a queue's dead letters (KIP-1191) to the queue. The group gets the
+   * original records again, with a new delivery count; other groups do not. Each dead letter counts
+   * once, even if a redrive is interrupted and repeated. Dead letters that arrive meanwhile are
+   * left for the next redrive. The timeout applies to each step. Needs Millrace brokers.
+   *
+   * @param onDeleted gets each dead letter whose message is no longer in the topic. It runs on the
+   *     client's thread and must not block. If its future fails, the redrive fails, and the next
+   *     one offers the dead letter again.
+   */
+  CompletableFuture<RedriveResult> redriveQueue(
+      String topic,
+      String groupId,
+      String deadLetterTopic,
+      Function<ConsumerRecord<byte[], byte[]>, CompletableFuture<?>> onDeleted);
+
+  /**
+   * The start offsets of a share group (KIP-932): all records before them are settled. An offset is
+   * -1 if the group has not started in the partition, or if its leader does not answer. Empty if
+   * there is no such group.
+   */
+  CompletableFuture<Map<TopicPartition, Long>> shareGroupOffsets(String groupId);
+
+  /**
+   * Sets start offsets of a share group. All records from there on are delivered again. Fails with
+   * {@code NON_EMPTY_GROUP} if the group has members. After another failure, some offsets may be
+   * set.
+   */
+  CompletableFuture<Void> alterShareGroupOffsets(String groupId, Map<TopicPartition, Long> offsets);
+
+  /**
+   * Deletes all that a share group knows about a topic. Fails with {@code NON_EMPTY_GROUP} if the
+   * group has members.
+   */
+  CompletableFuture<Void> deleteShareGroupOffsets(String groupId, String topic);
 
   /**
    * Lists the transactional ids of the cluster. If some brokers do not answer, the result names

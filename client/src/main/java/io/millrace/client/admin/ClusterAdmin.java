@@ -7,6 +7,7 @@ import io.millrace.client.ClusterDescription;
 import io.millrace.client.ConfigChange;
 import io.millrace.client.ConfigEntry;
 import io.millrace.client.ConfigResource;
+import io.millrace.client.ConsumerRecord;
 import io.millrace.client.CreatedTopic;
 import io.millrace.client.GroupDescription;
 import io.millrace.client.GroupListings;
@@ -23,7 +24,10 @@ import io.millrace.client.OffsetAndTimestamp;
 import io.millrace.client.OffsetSpec;
 import io.millrace.client.PartitionProducer;
 import io.millrace.client.PartitionReassignment;
+import io.millrace.client.PeekedMessage;
+import io.millrace.client.QueuePartition;
 import io.millrace.client.QuorumDescription;
+import io.millrace.client.RedriveResult;
 import io.millrace.client.TokenDescription;
 import io.millrace.client.TopicDescription;
 import io.millrace.client.TopicListing;
@@ -65,6 +69,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 
 /**
  * The admin client behind {@link Admin}. Thread-safe: operations run on the loop and are
@@ -84,6 +89,8 @@ public final class ClusterAdmin implements Admin {
   private final GroupOperations groups;
   private final GroupOffsets groupOffsets;
   private final GroupLister groupLister;
+  private final ShareOffsets shareOffsets;
+  private final QueueOperations queues;
   private final TransactionOperations transactions;
   private final long timeoutNanos;
   private final AtomicInteger underWay = new AtomicInteger();
@@ -102,6 +109,8 @@ public final class ClusterAdmin implements Admin {
     this.credentials = new CredentialOperations(cluster, timeoutNanos);
     this.groups = new GroupOperations(cluster, timeoutNanos);
     this.groupOffsets = new GroupOffsets(cluster, timeoutNanos);
+    this.shareOffsets = new ShareOffsets(cluster, timeoutNanos);
+    this.queues = new QueueOperations(cluster, shareOffsets, timeoutNanos);
     this.groupLister = new GroupLister(cluster, timeoutNanos);
     this.transactions = new TransactionOperations(cluster, timeoutNanos);
   }
@@ -405,7 +414,7 @@ public final class ClusterAdmin implements Admin {
   @Override
   public Map<TopicPartition, CompletableFuture<Long>> recordTimestamps(
       Map<TopicPartition, Long> offsets) {
-    return counted(RecordTimes.find(cluster, offsets, timeoutNanos));
+    return counted(RecordLookup.timestamps(cluster, offsets, timeoutNanos));
   }
 
   @Override
@@ -446,6 +455,52 @@ public final class ClusterAdmin implements Admin {
   public Map<MemberToRemove, CompletableFuture<Void>> removeMembers(
       String groupId, Collection<MemberToRemove> members, String reason) {
     return counted(groups.removeMembers(groupId, members, reason));
+  }
+
+  @Override
+  public CompletableFuture<Void> createQueue(String topic, String groupId) {
+    return counted(queues.create(topic, groupId));
+  }
+
+  @Override
+  public CompletableFuture<List<QueuePartition>> describeQueue(String topic, String groupId) {
+    return counted(queues.describe(topic, groupId));
+  }
+
+  @Override
+  public CompletableFuture<List<PeekedMessage>> peekQueue(
+      TopicPartition partition, String groupId, long fromOffset, int maxMessages) {
+    return counted(new QueuePeek(queues, partition, groupId, maxMessages).from(fromOffset));
+  }
+
+  @Override
+  public CompletableFuture<Void> purgeQueue(String topic, String groupId) {
+    return counted(queues.purge(topic, groupId));
+  }
+
+  @Override
+  public CompletableFuture<RedriveResult> redriveQueue(
+      String topic,
+      String groupId,
+      String deadLetterTopic,
+      Function<ConsumerRecord<byte[], byte[]>, CompletableFuture<?>> onDeleted) {
+    return counted(new QueueRedrive(queues, groupId, onDeleted).run(topic, deadLetterTopic));
+  }
+
+  @Override
+  public CompletableFuture<Map<TopicPartition, Long>> shareGroupOffsets(String groupId) {
+    return counted(shareOffsets.list(groupId));
+  }
+
+  @Override
+  public CompletableFuture<Void> alterShareGroupOffsets(
+      String groupId, Map<TopicPartition, Long> offsets) {
+    return counted(shareOffsets.alter(groupId, offsets));
+  }
+
+  @Override
+  public CompletableFuture<Void> deleteShareGroupOffsets(String groupId, String topic) {
+    return counted(shareOffsets.delete(groupId, topic));
   }
 
   @Override

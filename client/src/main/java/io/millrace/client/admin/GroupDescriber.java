@@ -16,24 +16,34 @@ import io.millrace.protocol.message.ConsumerGroupDescribeRequest;
 import io.millrace.protocol.message.ConsumerGroupDescribeResponse;
 import io.millrace.protocol.message.DescribeGroupsRequest;
 import io.millrace.protocol.message.DescribeGroupsResponse;
+import io.millrace.protocol.message.RequestMessage;
+import io.millrace.protocol.message.ShareGroupDescribeRequest;
+import io.millrace.protocol.message.ShareGroupDescribeResponse;
 import io.millrace.protocol.message.StreamsGroupDescribeRequest;
 import io.millrace.protocol.message.StreamsGroupDescribeResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Describes groups of all protocols. Sends the request of KIP-848 first, the classic one for the
- * remaining groups, or for all if the broker does not support the first, and that of KIP-1071 for
- * groups that are still unknown. Runs on the client's loop.
+ * remaining groups, or for all if the broker does not support the first, and those of KIP-1071 and
+ * KIP-932 for groups that are still unknown. Runs on the client's loop.
  */
 final class GroupDescriber {
 
   private static final byte CLASSIC_MEMBER = 0;
+
+  private static final List<Function<List<String>, RequestMessage>> OTHER_TYPES =
+      List.of(
+          groups -> StreamsGroupDescribeRequest.builder().groupIds(groups).build(),
+          groups -> ShareGroupDescribeRequest.builder().groupIds(groups).build());
 
   private final ClusterClient cluster;
 
@@ -89,7 +99,7 @@ final class GroupDescriber {
             (answer, failure) -> {
               if (answer instanceof DescribeGroupsResponse response) {
                 response.groups().forEach(group -> read(group, coordinator, known));
-                askStreams(coordinator, known, timeoutNanos, result);
+                askOthers(coordinator, OTHER_TYPES.iterator(), known, timeoutNanos, result);
               } else {
                 result.completeExceptionally(
                     failure == null ? Failures.closed() : Failures.of(failure));
@@ -97,8 +107,9 @@ final class GroupDescriber {
             });
   }
 
-  private void askStreams(
+  private void askOthers(
       BrokerInfo coordinator,
+      Iterator<Function<List<String>, RequestMessage>> types,
       Map<String, Outcome<GroupDescription>> known,
       long timeoutNanos,
       CompletableFuture<Map<String, Outcome<GroupDescription>>> result) {
@@ -107,20 +118,18 @@ final class GroupDescriber {
             .filter(group -> isUnknown(group.getValue()))
             .map(Map.Entry::getKey)
             .toList();
-    if (left.isEmpty()) {
+    if (left.isEmpty() || !types.hasNext()) {
       result.complete(known);
       return;
     }
     cluster
         .sendTo(
-            coordinator,
-            LinkUse.REQUESTS,
-            StreamsGroupDescribeRequest.builder().groupIds(left).build(),
-            Short.MAX_VALUE,
-            timeoutNanos)
+            coordinator, LinkUse.REQUESTS, types.next().apply(left), Short.MAX_VALUE, timeoutNanos)
         .whenComplete(
             (answer, failure) -> {
               if (answer instanceof StreamsGroupDescribeResponse response) {
+                response.groups().forEach(group -> read(group, coordinator, known));
+              } else if (answer instanceof ShareGroupDescribeResponse response) {
                 response.groups().forEach(group -> read(group, coordinator, known));
               } else {
                 MillraceException reason =
@@ -130,7 +139,7 @@ final class GroupDescriber {
                   return;
                 }
               }
-              result.complete(known);
+              askOthers(coordinator, types, known, timeoutNanos, result);
             });
   }
 
@@ -179,6 +188,55 @@ final class GroupDescriber {
     known.put(
         id,
         failure == null ? Outcome.of(classicGroup(group, coordinator)) : Outcome.failed(failure));
+  }
+
+  private static void read(
+      ShareGroupDescribeResponse.DescribedGroup group,
+      BrokerInfo coordinator,
+      Map<String, Outcome<GroupDescription>> known) {
+    MillraceException failure =
+        Answers.failure(group.errorCode(), group.errorMessage(), "group '" + group.groupId() + "'");
+    if (failure == null) {
+      known.put(group.groupId(), Outcome.of(shareGroup(group, coordinator)));
+    } else if (failure.isRetriable() || failure.error() == ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
+      known.put(group.groupId(), Outcome.failed(failure));
+    }
+  }
+
+  private static GroupDescription shareGroup(
+      ShareGroupDescribeResponse.DescribedGroup group, BrokerInfo coordinator) {
+    List<GroupMember> members = new ArrayList<>();
+    for (ShareGroupDescribeResponse.Member member : group.members()) {
+      Set<TopicPartition> assigned = new HashSet<>();
+      for (var topic : member.assignment().topicPartitions()) {
+        topic
+            .partitions()
+            .forEach(index -> assigned.add(new TopicPartition(topic.topicName(), index)));
+      }
+      members.add(
+          new GroupMember(
+              member.memberId(),
+              null,
+              member.rackId(),
+              member.clientId(),
+              member.clientHost(),
+              member.memberEpoch(),
+              false,
+              member.subscribedTopicNames(),
+              null,
+              assigned,
+              assigned));
+    }
+    return new GroupDescription(
+        group.groupId(),
+        GroupType.SHARE,
+        GroupState.ofWireName(group.groupState()),
+        "share",
+        group.assignorName(),
+        coordinator,
+        group.groupEpoch(),
+        group.assignmentEpoch(),
+        members);
   }
 
   private static GroupDescription consumerGroup(

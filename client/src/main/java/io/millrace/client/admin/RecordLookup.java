@@ -1,10 +1,13 @@
 package io.millrace.client.admin;
 
+import io.millrace.client.ConsumerRecord;
+import io.millrace.client.Deserializers;
 import io.millrace.client.MillraceException;
 import io.millrace.client.TopicPartition;
 import io.millrace.client.cluster.ClusterClient;
 import io.millrace.client.cluster.ClusterView;
 import io.millrace.client.cluster.LeaderRounds;
+import io.millrace.client.consumer.RecordDecoder;
 import io.millrace.client.network.LinkUse;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
@@ -25,24 +28,28 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds the timestamps of the records at given offsets. The protocol only finds offsets by
- * timestamp, so this fetches a few bytes of each partition, with one request per leader and round.
+ * Reads the records at given offsets, without a consumer. Fetches a few bytes of each partition,
+ * with one request per leader and round.
  *
  * <p>A broker returns a larger batch only as the first of a response. So each round asks for more
  * bytes of the remaining partitions, and completes at least one partition of each leader. Runs on
  * the client's loop.
  */
-final class RecordTimes {
+final class RecordLookup {
   private static final int FIRST_PARTITION_BYTES = 64 << 10;
   private static final int MAX_PARTITION_BYTES = 4 << 20;
   private static final int MAX_ANSWER_BYTES = 16 << 20;
   private static final long NONE = -1;
+  private static final RecordDecoder<byte[], byte[]> BYTES =
+      new RecordDecoder<>(Deserializers.bytes(), Deserializers.bytes());
 
   private final ClusterClient cluster;
+  private final int maxRecords;
   private final Map<TopicPartition, Long> offsets = new HashMap<>();
   private final Map<Integer, Integer> partitionBytes = new HashMap<>();
 
-  private RecordTimes(ClusterClient cluster, Map<TopicPartition, Long> offsets) {
+  private RecordLookup(ClusterClient cluster, Map<TopicPartition, Long> offsets, int maxRecords) {
+    this.maxRecords = maxRecords;
     this.cluster = cluster;
     this.offsets.putAll(offsets);
   }
@@ -51,15 +58,29 @@ final class RecordTimes {
    * Starts; any thread. Each partition has its own result: the time of the first record at the
    * offset or behind it, -1 where there is none.
    */
-  static Map<TopicPartition, CompletableFuture<Long>> find(
+  static Map<TopicPartition, CompletableFuture<Long>> timestamps(
       ClusterClient cluster, Map<TopicPartition, Long> offsets, long timeoutNanos) {
-    RecordTimes times = new RecordTimes(cluster, offsets);
+    Map<TopicPartition, CompletableFuture<Long>> times = new HashMap<>();
+    find(cluster, offsets, 1, timeoutNanos)
+        .forEach(
+            (partition, found) ->
+                times.put(
+                    partition,
+                    found.thenApply(
+                        records -> records.isEmpty() ? NONE : records.get(0).timestamp())));
+    return times;
+  }
+
+  /** The same for the records that one response has from each offset on: at least one, if any. */
+  static Map<TopicPartition, CompletableFuture<List<ConsumerRecord<byte[], byte[]>>>> find(
+      ClusterClient cluster, Map<TopicPartition, Long> offsets, int maxRecords, long timeoutNanos) {
+    RecordLookup lookup = new RecordLookup(cluster, offsets, maxRecords);
     return LeaderRounds.run(
-        cluster, offsets.keySet().stream().sorted().toList(), timeoutNanos, times::ask);
+        cluster, offsets.keySet().stream().sorted().toList(), timeoutNanos, lookup::ask);
   }
 
   private CompletableFuture<Boolean> ask(
-      LeaderRounds<Long> rounds,
+      LeaderRounds<List<ConsumerRecord<byte[], byte[]>>> rounds,
       int leader,
       List<TopicPartition> partitions,
       ClusterView view,
@@ -103,7 +124,7 @@ final class RecordTimes {
   }
 
   private boolean take(
-      LeaderRounds<Long> rounds,
+      LeaderRounds<List<ConsumerRecord<byte[], byte[]>>> rounds,
       FetchResponse response,
       List<TopicPartition> partitions,
       Map<Uuid, String> names) {
@@ -142,12 +163,15 @@ final class RecordTimes {
   }
 
   private void take(
-      LeaderRounds<Long> rounds, TopicPartition partition, PartitionData data, boolean isFirst) {
+      LeaderRounds<List<ConsumerRecord<byte[], byte[]>>> rounds,
+      TopicPartition partition,
+      PartitionData data,
+      boolean isFirst) {
     long offset = offsets.getOrDefault(partition, 0L);
     boolean isEmpty = !(data.records() instanceof MemoryRecords some) || some.sizeInBytes() == 0;
     // The first partition gets a batch of any size.
     if (offset >= data.highWatermark() || (isEmpty && isFirst)) {
-      rounds.complete(partition, NONE);
+      rounds.complete(partition, List.of());
     } else if (data.records() instanceof MemoryRecords records) {
       try {
         settle(rounds, partition, records, offset);
@@ -163,18 +187,29 @@ final class RecordTimes {
   }
 
   private void settle(
-      LeaderRounds<Long> rounds, TopicPartition partition, MemoryRecords records, long offset) {
+      LeaderRounds<List<ConsumerRecord<byte[], byte[]>>> rounds,
+      TopicPartition partition,
+      MemoryRecords records,
+      long offset) {
     long next = offset;
+    List<ConsumerRecord<byte[], byte[]>> found = new ArrayList<>();
     for (RecordBatch batch : records.batches()) {
       if (!batch.isControl() && batch.lastOffset() >= offset) {
         for (Record record : batch.records()) {
           if (record.offset() >= offset) {
-            rounds.complete(partition, record.timestamp());
+            found.add(BYTES.decode(partition, batch, record));
+          }
+          if (found.size() == maxRecords) {
+            rounds.complete(partition, found);
             return;
           }
         }
       }
       next = Math.max(next, batch.nextOffset());
+    }
+    if (!found.isEmpty()) {
+      rounds.complete(partition, found);
+      return;
     }
     // Only control records, or the rest of a compacted batch. Continue after them.
     offsets.put(partition, next);

@@ -1,0 +1,92 @@
+package io.millrace.client.admin;
+
+import io.millrace.client.ConsumerRecord;
+import io.millrace.client.PeekedMessage;
+import io.millrace.client.PeekedMessage.State;
+import io.millrace.client.TopicPartition;
+import io.millrace.protocol.message.DescribeShareGroupOffsetsResponse.PeekedRecord;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One look into a queue: asks the leader which records are open, and reads them like a consumer.
+ * Its steps run one after another.
+ */
+final class QueuePeek {
+  private final QueueOperations queues;
+  private final TopicPartition partition;
+  private final String groupId;
+  private final int maxMessages;
+  private final List<PeekedMessage> messages = new ArrayList<>();
+
+  QueuePeek(QueueOperations queues, TopicPartition partition, String groupId, int maxMessages) {
+    if (maxMessages < 1) {
+      throw new IllegalArgumentException("maxMessages is " + maxMessages + ", expected 1 or more");
+    }
+    this.queues = queues;
+    this.partition = partition;
+    this.groupId = groupId;
+    this.maxMessages = maxMessages;
+  }
+
+  /** An open offset may have no record, such as a transaction marker, so this may take rounds. */
+  CompletableFuture<List<PeekedMessage>> from(long offset) {
+    if (messages.size() >= maxMessages) {
+      return CompletableFuture.completedFuture(messages);
+    }
+    return queues
+        .inspect(groupId, List.of(partition), offset, maxMessages - messages.size())
+        .thenCompose(
+            answers -> {
+              NavigableMap<Long, PeekedRecord> open = new TreeMap<>();
+              answers.get(0).peeked().forEach(record -> open.put(record.offset(), record));
+              return open.isEmpty()
+                  ? CompletableFuture.completedFuture(messages)
+                  : read(open, open.firstKey());
+            });
+  }
+
+  private CompletableFuture<List<PeekedMessage>> read(
+      NavigableMap<Long, PeekedRecord> open, long offset) {
+    return queues
+        .read(partition, offset)
+        .thenCompose(
+            records -> {
+              if (records.isEmpty()) {
+                return CompletableFuture.completedFuture(messages);
+              }
+              for (ConsumerRecord<byte[], byte[]> record : records) {
+                PeekedRecord state = open.get(record.offset());
+                if (state != null) {
+                  messages.add(message(record, state));
+                }
+              }
+              Long next = open.higherKey(records.get(records.size() - 1).offset());
+              return next != null
+                  ? read(open, next)
+                  : from(Math.max(open.lastKey() + 1, records.get(0).offset()));
+            });
+  }
+
+  private static PeekedMessage message(ConsumerRecord<byte[], byte[]> record, PeekedRecord open) {
+    State state =
+        switch (open.state()) {
+          case 0 -> State.AVAILABLE;
+          case 1 -> State.IN_FLIGHT;
+          case 2 -> State.DELAYED;
+          case 3 -> State.BLOCKED;
+          case 4 -> State.ARCHIVING;
+          default -> State.UNKNOWN;
+        };
+    return new PeekedMessage(
+        record,
+        state,
+        open.deliveryCount(),
+        state == State.DELAYED ? Instant.ofEpochMilli(open.dueMs()) : null,
+        open.memberId().isEmpty() ? null : open.memberId());
+  }
+}
