@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The groups that a command works on. */
-final class GroupChoice {
+public final class GroupChoice {
 
   @Parameters(
       arity = "0..*",
@@ -104,7 +104,7 @@ final class GroupChoice {
   }
 
   /** Reports missing groups on standard error, so that the output stays a plain list. */
-  static void warn(GroupListings listings, Console console) {
+  public static void warn(GroupListings listings, Console console) {
     listings
         .unanswered()
         .forEach(
@@ -130,7 +130,7 @@ final class GroupChoice {
   }
 
   /** The group, or empty if it does not exist. Throws other failures. */
-  static Optional<GroupDescription> find(
+  public static Optional<GroupDescription> find(
       Map<String, CompletableFuture<GroupDescription>> described,
       String group,
       ClusterOptions cluster) {

@@ -60,7 +60,10 @@ final class GroupsDeleteOffsetsCommand implements Callable<Integer> {
         return ExitCode.FAILED;
       }
       Map<TopicPartition, OffsetAndMetadata> committed =
-          cluster.await(admin.committedOffsets(group));
+          cluster.await(
+              ShareGroups.is(description)
+                  ? ShareGroups.offsets(admin, group)
+                  : admin.committedOffsets(group));
       List<TopicPartition> partitions = TopicScope.filter(scopes, committed.keySet());
       if (partitions.isEmpty()) {
         throw new CommandFailure(
@@ -69,15 +72,17 @@ final class GroupsDeleteOffsetsCommand implements Callable<Integer> {
             "To see its offsets: millrace groups describe " + group);
       }
       Map<TopicPartition, String> failures = new TreeMap<>();
-      admin
-          .deleteGroupOffsets(group, partitions)
-          .forEach(
-              (partition, answer) -> {
-                String failure = GroupFailures.of(cluster, answer);
-                if (failure != null) {
-                  failures.put(partition, failure);
-                }
-              });
+      var answers =
+          ShareGroups.is(description)
+              ? ShareGroups.delete(admin, group, partitions, committed.keySet())
+              : admin.deleteGroupOffsets(group, partitions);
+      answers.forEach(
+          (partition, answer) -> {
+            String failure = GroupFailures.of(cluster, answer);
+            if (failure != null) {
+              failures.put(partition, failure);
+            }
+          });
       print(group, partitions, committed, failures);
       if (failures.isEmpty()) {
         return ExitCode.OK;

@@ -74,7 +74,10 @@ final class GroupsDescribeCommand implements Callable<Integer> {
           new GroupLag(admin, cluster, System::currentTimeMillis).read(groups, committed);
       for (GroupDescription group : groups) {
         List<GroupLag.Row> rows = report.rows().getOrDefault(group.groupId(), List.of());
-        if (console.json()) {
+        if (ShareGroups.is(group)) {
+          ShareGroups.print(
+              group, cluster.await(QueueSummary.ofGroup(admin, group.groupId())), console);
+        } else if (console.json()) {
           console.printJson(json(group, rows));
         } else {
           print(group, rows, report.missingTopics());

@@ -108,12 +108,13 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
           }
           isInUse = true;
         }
-        CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> answer = committed.get(name);
+        CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> answer =
+            ShareGroups.is(group) ? ShareGroups.offsets(admin, name) : committed.get(name);
         isDone &=
             reset(
                 admin,
                 name,
-                group == null,
+                group,
                 scopes,
                 cluster.await(answer),
                 file.getOrDefault(name, Map.of()),
@@ -174,11 +175,12 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
   private boolean reset(
       Admin admin,
       String group,
-      boolean isNew,
+      @Nullable GroupDescription existing,
       List<TopicScope> scopes,
       Map<TopicPartition, OffsetAndMetadata> committed,
       Map<TopicPartition, Long> file,
       boolean isOneOfMany) {
+    boolean isNew = existing == null;
     List<TopicPartition> partitions = partitions(admin, scopes, committed, file);
     if (partitions.isEmpty()) {
       console
@@ -211,7 +213,8 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
             ? ResetRule.toOffsets(file)
             : target.rule(admin, cluster, partitions, System::currentTimeMillis);
     List<PlannedReset> plan = PlannedReset.plan(rule, now);
-    Map<TopicPartition, String> failures = execute ? execute(admin, group, plan) : Map.of();
+    Map<TopicPartition, String> failures =
+        execute ? execute(admin, group, ShareGroups.is(existing), plan) : Map.of();
     print(group, isNew, plan, failures, isOneOfMany);
     return failures.isEmpty();
   }
@@ -248,7 +251,8 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
   }
 
   /** Sets the offsets; returns the partitions that failed, and why. */
-  private Map<TopicPartition, String> execute(Admin admin, String group, List<PlannedReset> plan) {
+  private Map<TopicPartition, String> execute(
+      Admin admin, String group, boolean isShare, List<PlannedReset> plan) {
     Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
     for (PlannedReset reset : plan) {
       if (reset.isChange()) {
@@ -256,15 +260,15 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
       }
     }
     Map<TopicPartition, String> failures = new LinkedHashMap<>();
-    admin
-        .alterGroupOffsets(group, offsets)
-        .forEach(
-            (partition, answer) -> {
-              String failure = GroupFailures.of(cluster, answer);
-              if (failure != null) {
-                failures.put(partition, failure);
-              }
-            });
+    var answers =
+        isShare ? ShareGroups.reset(admin, group, plan) : admin.alterGroupOffsets(group, offsets);
+    answers.forEach(
+        (partition, answer) -> {
+          String failure = GroupFailures.of(cluster, answer);
+          if (failure != null) {
+            failures.put(partition, failure);
+          }
+        });
     return failures;
   }
 

@@ -1,0 +1,62 @@
+package io.millrace.tools.queue;
+
+import io.millrace.client.Admin;
+import io.millrace.client.ConfigResource;
+import io.millrace.client.QueuePartition;
+import io.millrace.tools.cli.ClusterOptions;
+import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.TopicArgument;
+import io.millrace.tools.groups.QueueSummary;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The queue of a command: a topic, and a share group that by default has the topic's name. */
+final class QueueArgument {
+  @Mixin private TopicArgument topic;
+
+  @Option(
+      names = {"-g", "--group"},
+      paramLabel = "GROUP",
+      description = "Share group. Default: the topic's name.")
+  private @Nullable String group;
+
+  String topic() {
+    return topic.name();
+  }
+
+  String group() {
+    return group != null ? group : topic();
+  }
+
+  /**
+   * The state of the queue.
+   *
+   * @throws CommandFailure if the group has never used the topic
+   */
+  QueueSummary require(Admin admin, ClusterOptions cluster) {
+    List<QueuePartition> partitions = cluster.await(admin.describeQueue(topic(), group()));
+    if (partitions.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          "group '" + group() + "' has no queue on topic " + topic(),
+          "A queue begins with its first receiver. For another group, use --group. To see all queues: millrace queue list");
+    }
+    return new QueueSummary(topic(), group(), partitions);
+  }
+
+  /** The configs of the group, by name. */
+  Map<String, String> configs(Admin admin, ClusterOptions cluster) {
+    ConfigResource resource = ConfigResource.group(group());
+    Map<String, String> configs = new HashMap<>();
+    cluster
+        .await(admin.describeConfigs(List.of(resource)).get(resource))
+        .forEach(entry -> configs.put(entry.name(), Objects.requireNonNullElse(entry.value(), "")));
+    return configs;
+  }
+}
