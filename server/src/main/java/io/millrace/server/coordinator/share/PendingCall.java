@@ -279,7 +279,10 @@ final class PendingCall {
 
   private void handOut(Part part) {
     boolean deliverable =
-        !session.ended && call.caller().connected().getAsBoolean() && part.host.log().isLed();
+        !session.ended
+            && call.caller().connected().getAsBoolean()
+            && part.host.log().isLed()
+            && call.caller().mayRead().test(part.host.log().topic());
     List<Reservation.Run> acquired =
         part.from.handOut(
             part.reserved, call.memberId(), deliverable ? part.selection.present() : List.of());

@@ -130,7 +130,9 @@ final class Backlog {
   }
 
   /** Makes the records ready whose time has come. */
-  void advanceTo(long nowWallMillis) {
+  void advanceTo(long nowWallMillis, long logStart) {
+    // Records that owe a dead letter can be open before the start of the log.
+    scanned = Math.max(scanned, logStart);
     wallMillis = nowWallMillis;
     for (int i = 0; i < MAX_DUE_AT_ONCE && delays.firstDueMillis() <= wallMillis; i++) {
       long ticket = delays.removeFirst();

@@ -2,6 +2,7 @@ package io.millrace.server.coordinator.share.partition;
 
 import io.millrace.server.coordinator.share.state.OffsetSet;
 import java.util.ArrayDeque;
+import java.util.List;
 
 /**
  * The newest acknowledgements, so that one that is repeated after a lost response succeeds again.
@@ -20,8 +21,13 @@ final class RecentVerdicts {
     newestFirst.addFirst(new Verdict(member, from, to, type));
   }
 
-  /** Whether the member has given this verdict on all of the offsets. */
-  boolean contains(String member, Acknowledgement repeated) {
+  /** Whether the member has given all of these verdicts before. */
+  boolean containsAll(String member, List<Acknowledgement> repeated) {
+    return repeated.size() <= MAX_RANGES
+        && repeated.stream().allMatch(one -> contains(member, one));
+  }
+
+  private boolean contains(String member, Acknowledgement repeated) {
     OffsetSet covered = new OffsetSet();
     for (Verdict verdict : newestFirst) {
       if (verdict.type == repeated.type() && verdict.member.equals(member)) {

@@ -107,7 +107,7 @@ public final class SharePartition {
       skip(new OffsetRange(0, logStart));
       metrics.add(ShareMetric.RECORDS_LOST_TO_RETENTION, before - ledger.depth(logStart));
     }
-    backlog.advanceTo(wallMillis);
+    backlog.advanceTo(wallMillis, logStart);
     for (Lock lock : locks.removeExpired(nowMillis)) {
       metrics.add(ShareMetric.LOCKS_EXPIRED, lock.size());
       fail(lock);
@@ -253,10 +253,10 @@ public final class SharePartition {
         return ErrorCode.INVALID_REQUEST;
       }
     }
-    boolean valid = true;
+    List<Acknowledgement> notHeld = new ArrayList<>();
     for (Acknowledgement one : acknowledgements) {
       if (one.type() == Acknowledgement.Type.RENEW && !rules.group().renewEnabled()) {
-        valid = false;
+        notHeld.add(one);
         continue;
       }
       long held = 0;
@@ -264,9 +264,11 @@ public final class SharePartition {
         held += lock.size();
         apply(one.type(), lock);
       }
-      valid = valid && (held == one.to() - one.from() || verdicts.contains(member, one));
+      if (held < one.to() - one.from()) {
+        notHeld.add(one);
+      }
     }
-    return valid ? ErrorCode.NONE : ErrorCode.INVALID_RECORD_STATE;
+    return verdicts.containsAll(member, notHeld) ? ErrorCode.NONE : ErrorCode.INVALID_RECORD_STATE;
   }
 
   private void apply(Acknowledgement.Type type, Lock lock) {
