@@ -87,4 +87,15 @@ class TopicConfigsTest {
   void topicWithoutConfigs_hasTheDefaultsOfTheLog() {
     assertThat(new TopicValues(Map.of(), Map.of()).log()).isEqualTo(LogConfig.DEFAULT);
   }
+
+  @Test
+  void retention_growsByTheLongestDelayOnlyWhereHeadersCount() {
+    Map<String, String> own = Map.of("retention.ms", "100", "share.delay.max.ms", "20");
+    Map<String, String> headers = Map.of("share.headers.enable", "true");
+
+    assertThat(new TopicValues(own, Map.of()).log().retentionMs()).isEqualTo(100);
+    assertThat(new TopicValues(own, headers).log().retentionMs()).isEqualTo(120);
+    assertThat(new TopicValues(Map.of("retention.ms", "-1"), headers).log().retentionMs())
+        .isEqualTo(-1);
+  }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.coordinator.share.state.ShareCoordinator;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,7 +73,7 @@ class KafkaShareConsumerTest {
   }
 
   @Test
-  void consumers_getEachRecordOnce() throws Exception {
+  void consumers_getEachRecordOnce_andTheirStateCannotBeCompacted() throws Exception {
     create("jobs", 2, Map.of(), Map.of());
     List<String> sent = IntStream.range(0, 2_000).mapToObj(Integer::toString).toList();
     sent.forEach(value -> producer.send(new ProducerRecord<>("jobs", value, value)));
@@ -94,6 +95,12 @@ class KafkaShareConsumerTest {
 
     assertThat(received).hasSameSizeAs(sent);
     assertThat(Set.copyOf(received)).isEqualTo(Set.copyOf(sent));
+    var stateTopic = new ConfigResource(ConfigResource.Type.TOPIC, ShareCoordinator.TOPIC);
+    var compact =
+        new AlterConfigOp(new ConfigEntry("cleanup.policy", "compact"), AlterConfigOp.OpType.SET);
+    assertThatThrownBy(
+            () -> admin.incrementalAlterConfigs(Map.of(stateTopic, List.of(compact))).all().get())
+        .hasMessageContaining("queues would lose their state");
   }
 
   @Test

@@ -1,0 +1,215 @@
+package io.millrace.server.coordinator.share;
+
+import static io.millrace.server.coordinator.share.QueueWorld.KEY;
+import static io.millrace.server.coordinator.share.QueueWorld.acquired;
+import static io.millrace.server.coordinator.share.partition.Acknowledgement.Type.ACCEPT;
+import static io.millrace.server.coordinator.share.partition.Acknowledgement.Type.REJECT;
+import static io.millrace.server.coordinator.share.partition.Acknowledgement.Type.RELEASE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.Uuid;
+import io.millrace.server.coordinator.group.Images;
+import io.millrace.server.coordinator.share.QueueWorld.Member;
+import io.millrace.server.coordinator.share.partition.Redrive;
+import io.millrace.server.coordinator.share.state.DeadLetterSource;
+import io.millrace.server.coordinator.share.state.StateRecord;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What is on disk before which response. */
+class QueueDurabilityTest extends QueueFixture {
+  @Test
+  void accept_isAnsweredWhenCommitted_andWrittenAgainIfThatIsUnknown() {
+    log.send(1);
+    ann.fetch(1);
+    world.stateLog.hold();
+    var accepted = ann.startAcknowledge(ACCEPT, 0, 0);
+    var repeated = ann.startAcknowledge(ACCEPT, 0, 0);
+    world.loop.advanceMillis(1_000);
+    assertThat(accepted).isNotDone();
+    assertThat(repeated).isNotDone();
+
+    world.moveCoordinator(false);
+
+    assertThat(world.await(accepted)).isEqualTo(ErrorCode.NONE);
+    assertThat(restart().drain()).isEmpty();
+  }
+
+  @Test
+  void newLeader_fencesALateAcceptBeforeItDelivers() {
+    log.send(1);
+    ann.fetch(1);
+    CompletableFuture<Void> arrival = new CompletableFuture<>();
+    world.network = records -> arrival.thenCompose(now -> world.coordinator.send(records));
+    var accepted = ann.startAcknowledge(ACCEPT, 0, 0);
+    world.loop.run();
+    world.network = world.coordinator;
+    world.moveLeader();
+    assertThat(world.connect("cy").fetch(1)).containsOnlyKeys(0L);
+
+    arrival.complete(null);
+
+    assertThat(world.await(accepted)).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    assertThat(
+            world
+                .await(world.coordinator.send(List.of(new StateRecord.Load(KEY, 0, true, 1, 0))))
+                .get(0)
+                .error())
+        .isEqualTo(ErrorCode.FENCED_LEADER_EPOCH);
+  }
+
+  @Test
+  void newRecordsAtTruncatedOffsets_areDelivered() {
+    log.send(2);
+    log.send(2);
+    ann.drain();
+
+    log.truncate(2);
+    Member cy = restart();
+    log.send(3);
+
+    assertThat(cy.fetch(9)).containsOnlyKeys(2L, 3L, 4L);
+    assertThat(restart().drain()).containsExactly(2L, 3L, 4L);
+  }
+
+  @Test
+  void deadLetter_isWrittenBetweenTwoCommits() {
+    useDeadLetters();
+    log.send(1);
+    ann.fetch(1);
+    world.stateLog.hold();
+    ann.startAcknowledge(REJECT, 0, 0);
+    world.loop.advanceMillis(2_000);
+    assertThat(deadLetters()).isEmpty();
+
+    world.stateLog.commitOne();
+    world.loop.run();
+
+    assertThat(restart().drain()).isEmpty();
+    assertThat(deadLetters()).containsExactly(0L, 0L);
+  }
+
+  @Test
+  void lastAttempt_isCommittedBeforeItIsDelivered() {
+    useDeadLetters();
+    world.set("share.delivery.count.limit", 2);
+    log.send(1);
+    ann.fetch(1);
+    ann.acknowledge(RELEASE, 0, 0);
+    world.stateLog.hold();
+    var last = ann.startFetch(1, 100);
+    world.loop.advanceMillis(1_000);
+    assertThat(last).isNotDone();
+
+    world.stateLog.release();
+
+    assertThat(acquired(world.await(last), KEY)).isEqualTo(Map.of(0L, 2));
+    assertThat(restart().drain()).isEmpty();
+    assertThat(deadLetters()).containsExactly(0L);
+  }
+
+  @Test
+  void stateLog_staysShort() {
+    log.send(1_000);
+    ann.fetch(1);
+    bob.drain();
+
+    assertThat(world.stateLog.committed().size() - world.stateLog.startOffset()).isLessThan(50);
+    assertThat(restart().drain()).containsExactly(0L);
+  }
+
+  @Test
+  void stateLargerThanABatch_survives() {
+    world.set("share.partition.max.record.locks", 10_000);
+    world.set("share.retry.backoff.ms", 60_000);
+    for (int first = 0; first < 60_000; first += 5_000) {
+      log.send(5_000);
+      ann.fetch(5_000);
+      ann.acknowledge(RELEASE, first, first + 4_999L);
+    }
+
+    assertThat(restart().fetch(1)).isEmpty();
+    assertThat(world.describe().status().delayed()).isEqualTo(60_000);
+  }
+
+  @Test
+  void deletedTopic_endsItsFetchesAndLosesItsState() {
+    var waiting = ann.startFetch(1, 10_000);
+    world.loop.run();
+
+    world.image = Images.without(world.image, QueueWorld.TOPIC);
+    log.nextEpoch();
+    log.announce();
+    world.moveCoordinator(false);
+    world.loop.run();
+
+    assertThat(world.await(waiting).fetched().values())
+        .extracting(ShareReply.Fetched::error)
+        .containsExactly(ErrorCode.UNKNOWN_TOPIC_ID);
+    assertThat(
+            world.await(
+                world.shards.<String>submit(
+                    0, (shard, turn, answer) -> turn.answer(answer, shard.summary()))))
+        .isEqualTo("sharePartitions=0");
+  }
+
+  @Test
+  void coordinatorWithAnOldImage_keepsTheStateOfANewTopic() {
+    log.send(1);
+    ann.drain();
+    MetadataImage current = world.image;
+
+    world.image = MetadataImage.EMPTY;
+    world.moveCoordinator(false);
+    world.loop.run();
+    world.image = current;
+
+    assertThat(restart().drain()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"none", "key"})
+  void redrive_reopensEachRecordOnce(String order) {
+    world.set("share.order", order);
+    useDeadLetters();
+    log.send(3);
+    ann.fetch(3);
+    ann.acknowledge(REJECT, 0, 2);
+    log.start = 1;
+    var gone = new Redrive.Letter(0, 0);
+    var redrive =
+        new Redrive(
+            new DeadLetterSource(new Uuid(3, 3), 0),
+            List.of(gone, new Redrive.Letter(1, 1), new Redrive.Letter(2, 2)));
+
+    assertThat(world.await(world.admin().redrive(KEY, redrive)))
+        .isEqualTo(new Redrive.Outcome(2, List.of(gone)));
+    assertThat(ann.fetch(1)).isEqualTo(Map.of(1L, 1));
+    ann.acknowledge(ACCEPT, 1, 1);
+    Member cy = restart();
+
+    assertThat(world.await(world.admin().redrive(KEY, redrive)).reopened()).isZero();
+    assertThat(cy.drain()).containsExactly(2L);
+  }
+
+  @Test
+  void reset_endsLocks_andDeleteForgetsEverything() {
+    log.send(3);
+    assertThat(world.await(world.admin().describe(KEY))).isEmpty();
+    ann.fetch(3);
+
+    assertThat(world.await(world.admin().reset(KEY, SharePartitionAdmin.END))).isEqualTo(3);
+    assertThat(ann.acknowledge(RELEASE, 0, 0)).isEqualTo(ErrorCode.INVALID_RECORD_STATE);
+    world.await(world.admin().reset(KEY, 2));
+    assertThat(restart().drain()).containsExactly(2L);
+    world.await(world.admin().delete(KEY));
+    assertThat(world.await(world.admin().describe(KEY))).isEmpty();
+    assertThat(restart().drain()).hasSize(3);
+  }
+}
