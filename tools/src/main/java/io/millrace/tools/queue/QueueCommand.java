@@ -7,10 +7,25 @@ import picocli.CommandLine.Command;
 @Command(
     name = "queue",
     aliases = "queues",
-    description = "Sends and receives the messages of queues.",
+    description = "Sends and receives the messages of queues, and manages queues.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {QueueSendCommand.class, QueueReceiveCommand.class},
+    subcommands = {
+      QueueSendCommand.class,
+      QueueReceiveCommand.class,
+      QueuePeekCommand.class,
+      QueueListCommand.class,
+      QueueDescribeCommand.class,
+      QueueRedriveCommand.class,
+      QueuePurgeCommand.class,
+      QueueCreateCommand.class
+    },
     footerHeading = "%nExamples:%n",
-    footer = {"  millrace queue send jobs 'resize photo 1'", "  millrace queue receive jobs"})
+    footer = {
+      "  millrace queue send jobs 'resize photo 1'",
+      "  millrace queue receive jobs",
+      "  millrace queue list",
+      "  millrace queue describe jobs",
+      "  millrace queue redrive jobs"
+    })
 public final class QueueCommand extends CommandGroup {}

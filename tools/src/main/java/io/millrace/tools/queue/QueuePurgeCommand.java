@@ -42,7 +42,7 @@ final class QueuePurgeCommand implements Callable<Integer> {
     try (Admin admin = cluster.admin()) {
       QueueSummary before = queue.require(admin, cluster);
       if (!dryRun) {
-        cluster.await(admin.purgeQueue(topic, queue.group()).thenApply(done -> true));
+        cluster.await(admin.purgeQueue(topic, queue.group()));
       }
       if (console.json()) {
         Map<String, Object> json = before.json();

@@ -90,9 +90,11 @@ final class QueueRedriveCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.FAILED,
           "group '" + queue.group() + "' has no dead-letter topic",
-          String.format(
-              "To keep failed messages from now on: millrace topics create dlq.%1$s --config errors.deadletterqueue.group.enable=true && millrace configs alter --group %2$s %3$s=dlq.%1$s",
-              queue.topic(), queue.group(), key));
+          "To keep failed messages from now on: millrace queue create "
+              + queue.topic()
+              + " --group "
+              + queue.group()
+              + " --dead-letters");
     }
     return name;
   }

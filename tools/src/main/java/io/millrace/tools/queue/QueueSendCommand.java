@@ -117,12 +117,13 @@ final class QueueSendCommand extends SendCommand {
   }
 
   private void create(Admin admin, String topic) {
+    QueueSetup setup = new QueueSetup(admin, cluster);
+    setup.createTopic(NewTopic.queue(topic));
     try {
-      cluster.await(admin.createTopic(NewTopic.queue(topic)));
-    } catch (MillraceException e) {
-      if (e.error() != ErrorCode.TOPIC_ALREADY_EXISTS) {
-        throw e;
-      }
+      setup.createDefaultGroup(topic);
+    } catch (MillraceException e) { // sending needs only the topic
+      console.err().println("millrace: queue " + topic + " is not fully set up: " + e.getMessage());
+      console.err().println("  To finish: millrace queue create " + topic + " --dead-letters");
     }
   }
 

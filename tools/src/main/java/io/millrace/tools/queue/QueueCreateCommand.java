@@ -1,0 +1,93 @@
+package io.millrace.tools.queue;
+
+import io.millrace.client.Admin;
+import io.millrace.client.ConfigResource;
+import io.millrace.client.NewTopic;
+import io.millrace.server.coordinator.share.settings.ShareSettings;
+import io.millrace.tools.cli.ClusterOptions;
+import io.millrace.tools.cli.Console;
+import io.millrace.tools.cli.ExitCode;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code millrace queue create}. */
+@Command(
+    name = "create",
+    description = {
+      "Creates a queue, or changes the settings of one.",
+      "",
+      "This is optional: send and receive work without it. The topic is created if it does not exist. A new queue starts at the oldest message."
+    },
+    mixinStandardHelpOptions = true,
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  millrace queue create jobs --dead-letters",
+      "  millrace queue create jobs --config share.order=key --config share.retry.backoff.ms=1000",
+      "  millrace queue create orders --group billing"
+    })
+final class QueueCreateCommand implements Callable<Integer> {
+
+  @Mixin private ClusterOptions cluster;
+  @Mixin private Console console;
+  @Mixin private QueueArgument queue;
+
+  @Option(
+      names = {"-p", "--partitions"},
+      paramLabel = "N",
+      description =
+          "Partitions of a new topic. Default: 1, which any number of receivers can share.")
+  private int partitions = 1;
+
+  @Option(
+      names = "--dead-letters",
+      arity = "0..1",
+      fallbackValue = "",
+      paramLabel = "TOPIC",
+      description =
+          "Keep rejected and failed messages in this topic. Default name: dlq. and the queue's topic.")
+  private @Nullable String deadLetters;
+
+  @Option(
+      names = "--config",
+      paramLabel = "KEY=VALUE",
+      description = "Config of the group. Can be repeated.")
+  private Map<String, String> configs = new LinkedHashMap<>();
+
+  @Override
+  public Integer call() {
+    String topic = queue.topic();
+    if (deadLetters != null) {
+      QueueSetup.deadLetterConfigs(
+              deadLetters.isEmpty() ? QueueSetup.deadLetterTopicOf(topic) : deadLetters)
+          .forEach(configs::putIfAbsent);
+    }
+    String deadLetterTopic = configs.getOrDefault(ShareSettings.DEAD_LETTER_TOPIC.name(), "");
+    try (Admin admin = cluster.admin()) {
+      QueueSetup setup = new QueueSetup(admin, cluster);
+      setup.configure(ConfigResource.group(queue.group()), configs, true);
+      boolean isNew =
+          setup.createTopic(
+              NewTopic.of(topic, partitions, NewTopic.BROKER_DEFAULT)
+                  .withConfigs(NewTopic.queue(topic).configs()));
+      if (!deadLetterTopic.isEmpty()) {
+        setup.createDeadLetterTopic(deadLetterTopic);
+      }
+      setup.createGroup(topic, queue.group(), configs);
+      if (console.json()) {
+        console.printJson(queue.require(admin, cluster).json());
+      }
+      console.say(
+          "Queue "
+              + topic
+              + " is ready"
+              + (isNew ? "." : ", on the existing topic.")
+              + (deadLetterTopic.isEmpty() ? "" : " Dead letters go to " + deadLetterTopic + "."));
+    }
+    return ExitCode.OK;
+  }
+}
