@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Waits for a condition with a deadline; the failure says what was waited for and what was seen
  * last.
  */
-final class Await {
+public final class Await {
 
   private static final long PROBE_INTERVAL_MS = 50;
 
@@ -19,7 +19,7 @@ final class Await {
    * Calls the probe until it returns true; a probe that throws, or whose assertion fails, counts as
    * "not yet".
    */
-  static void until(String what, Duration limit, Callable<Boolean> probe) {
+  public static void until(String what, Duration limit, Callable<Boolean> probe) {
     long deadline = System.nanoTime() + limit.toNanos();
     Throwable last = null;
     while (true) {

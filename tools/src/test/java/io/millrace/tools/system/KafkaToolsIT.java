@@ -36,7 +36,9 @@ class KafkaToolsIT {
 
   @BeforeAll
   static void startCluster() throws IOException {
-    cluster = ProcessCluster.start(directory, 1);
+    cluster =
+        ProcessCluster.start(
+            directory, 1, Map.of("share.coordinator.state.topic.num.partitions", "1"));
   }
 
   @AfterAll
@@ -70,6 +72,27 @@ class KafkaToolsIT {
         .containsPattern("group.version.*SupportedMaxVersion: 1\\s.*FinalizedVersionLevel: 1\\s");
     String clusterId = cluster.admin().describeCluster().clusterId().get();
     assertThat(tool("ClusterTool", "cluster-id")).contains("Cluster ID: " + clusterId);
+  }
+
+  @Test
+  void shareTools_receiveAndAdminister() throws Exception {
+    cluster.createTopic("jobs", 1, 1);
+    GroupClusters.produce(cluster, GroupClusters.partitions("jobs", 1), 10);
+    String groups = "consumer.group.ShareGroupCommand";
+
+    assertThat(
+            tool(
+                groups,
+                "--reset-offsets --group w --topic jobs --to-earliest --execute".split(" ")))
+        .containsPattern("w +jobs +0 +0");
+    assertThat(
+            tool(
+                "consumer.ConsoleShareConsumer",
+                "--topic jobs --group w --max-messages 10".split(" ")))
+        .contains("Processed a total of 10 messages");
+    GroupClusters.produce(cluster, GroupClusters.partitions("jobs", 1), 3);
+    assertThat(tool(groups, "--describe", "--all-groups")).containsPattern("w +jobs +0 +10 +3");
+    assertThat(tool(groups, "--delete", "--group", "w")).contains("was successful");
   }
 
   @Test
