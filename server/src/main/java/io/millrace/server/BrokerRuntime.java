@@ -28,14 +28,18 @@ import io.millrace.replication.RoleSnapshot;
 import io.millrace.replication.StorageKeeper;
 import io.millrace.replication.TopicSettings;
 import io.millrace.server.acl.AccessControl;
+import io.millrace.server.acl.Permissions;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.coordinator.group.GroupCoordinator;
 import io.millrace.server.coordinator.transaction.ProducerIds;
 import io.millrace.server.coordinator.transaction.TransactionCoordinator;
 import io.millrace.server.handler.RequestDispatcher;
 import io.millrace.server.handler.record.HangingTransactions;
+import io.millrace.server.handler.view.QueueViews;
+import io.millrace.server.handler.view.ViewContext;
 import io.millrace.server.identity.AuditLog;
 import io.millrace.server.metrics.ServerMetrics;
+import io.millrace.server.network.RequestProcessor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,7 +72,7 @@ final class BrokerRuntime {
   private final HangingTransactions hanging;
   private final StorageKeeper storage;
   private final SizeReporter sizes;
-  private final RequestDispatcher dispatcher;
+  private final RequestProcessor dispatcher;
 
   private BrokerRuntime(
       NodeConfig config,
@@ -146,7 +150,7 @@ final class BrokerRuntime {
         new StorageKeeper(
             context, logs, registry, new ControllerStorageReporter(nodeId, metadata), timers);
     this.sizes = new SizeReporter(nodeId, metadata, registry, timers);
-    this.dispatcher =
+    RequestDispatcher handlers =
         Handlers.create(
             config,
             metadata,
@@ -162,6 +166,21 @@ final class BrokerRuntime {
             timers,
             clock,
             random);
+    this.dispatcher =
+        new QueueViews(
+            handlers,
+            new ViewContext(
+                nodeId,
+                config.groups().rules().share().maxSessions(),
+                metadata::image,
+                shares.partitions(),
+                request ->
+                    config.acls().enabled()
+                        ? access.permissions(request.identity(), request.apiKey())
+                        : Permissions.all(),
+                new QueueRegistrations(brokers)::register,
+                timers,
+                clock));
   }
 
   /**
@@ -267,7 +286,7 @@ final class BrokerRuntime {
         given.fetchBackoffMs());
   }
 
-  RequestDispatcher dispatcher() {
+  RequestProcessor dispatcher() {
     return dispatcher;
   }
 

@@ -27,6 +27,7 @@ import io.millrace.protocol.message.TxnOffsetCommitResponse;
 import io.millrace.protocol.message.TxnOffsetCommitResponse.TxnOffsetCommitResponsePartition;
 import io.millrace.protocol.message.TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic;
 import io.millrace.server.coordinator.group.offsets.OffsetFetchForms;
+import io.millrace.server.handler.QueueView;
 import io.millrace.server.network.Reply;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -138,7 +139,7 @@ final class OffsetGuards {
         var topics =
             Split.of(
                 group.topics(),
-                topic -> call.topic(DESCRIBE, topic.name(), topic.topicId()),
+                topic -> call.topic(DESCRIBE, QueueView.topicOf(topic.name()), topic.topicId()),
                 OffsetGuards::refusedOffsets);
         refusedTopics.put(group.groupId(), topics.refused());
         allowed.add(group.toBuilder().topics(topics.allowed()).build());

@@ -22,6 +22,7 @@ import io.millrace.protocol.message.CreateTopicsResponse.CreatableTopicResult;
 import io.millrace.server.config.TopicDefaults;
 import io.millrace.server.handler.ControllerCalls;
 import io.millrace.server.handler.InternalTopics;
+import io.millrace.server.handler.QueueView;
 import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
@@ -151,6 +152,10 @@ final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequest> {
     }
     if (InternalTopics.isInternal(topic.name())) {
       return InternalTopics.refusal(topic.name(), "create");
+    }
+    if (QueueView.parse(topic.name()) != null) {
+      return Result.of(
+          ErrorCode.INVALID_TOPIC_EXCEPTION, topic.name() + " is reserved for a view of a queue");
     }
     Set<Integer> partitions = new HashSet<>();
     for (CreatableReplicaAssignment assignment : topic.assignments()) {

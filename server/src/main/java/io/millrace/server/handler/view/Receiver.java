@@ -1,0 +1,244 @@
+package io.millrace.server.handler.view;
+
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.message.FetchResponse.PartitionData;
+import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.protocol.record.Record;
+import io.millrace.protocol.record.RecordBatch;
+import io.millrace.protocol.record.RecordBatchBuilder;
+import io.millrace.server.coordinator.share.ShareCall;
+import io.millrace.server.coordinator.share.ShareReply;
+import io.millrace.server.coordinator.share.partition.Acknowledgement;
+import io.millrace.server.coordinator.share.state.SharePartitionKey;
+import io.millrace.server.handler.QueueView;
+import io.millrace.server.handler.view.ViewContext.Source;
+import io.millrace.server.network.Peer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A connection that fetches from a view, as the holder of locks in a share group.
+ *
+ * <p>It has at most the view's limit of unacknowledged messages, including those whose locks have
+ * expired. Otherwise a client that fetches in the background while its application hangs would use
+ * up the attempts of one message after another.
+ *
+ * <p>Messages get consecutive <em>positions</em> as their offsets, starting where the client asks.
+ * Clients would drop a message whose real offset is lower than one that they have seen.
+ */
+@ConfinedTo("the loop of the connection that fetches")
+final class Receiver {
+
+  /** A group that was deleted while it had receivers comes back after this time. */
+  private static final long SETUP_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** Bounds what highly compressed batches expand to. Further messages are released. */
+  private static final int MAX_BATCH_BYTES = 16 << 20;
+
+  private record Held(long position, int deliveryCount) {}
+
+  /** What the client has been given from one partition. */
+  private static final class Cursor {
+    final Map<Long, Held> heldByOffset = new HashMap<>();
+    long nextPosition = -1;
+    long lastAsked = -1;
+  }
+
+  private final ViewContext broker;
+  private final QueueView view;
+  private final String memberId;
+  private final Peer peer;
+  private final Map<Source, Cursor> cursors = new HashMap<>();
+  private CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
+  private boolean acquiring;
+  private int turn;
+  private boolean setUp;
+  private long setupDueNanos;
+
+  Receiver(ViewContext broker, QueueView view, String memberId, Peer peer) {
+    this.broker = broker;
+    this.view = view;
+    this.memberId = memberId;
+    this.peer = peer;
+  }
+
+  boolean isSetUp() {
+    return setUp;
+  }
+
+  boolean isSetupDue() {
+    return broker.clock().monotonicNanos() - setupDueNanos >= 0;
+  }
+
+  void setupDone() {
+    setUp = true;
+    setupDueNanos = broker.clock().monotonicNanos() + SETUP_INTERVAL_NANOS;
+  }
+
+  /** Acquires messages. Partitions that are missing from the result have none. */
+  CompletableFuture<Map<Integer, PartitionData>> fetch(
+      Map<Source, Long> positions, int maxBytes, int maxWaitMs) {
+    if (acquiring) {
+      return broker.after(maxWaitMs).thenApply(over -> Map.of());
+    }
+    cursors
+        .keySet()
+        .removeIf(source -> !source.equals(broker.find(view, source.key().partition()).source()));
+    boolean certain = true;
+    for (var asked : positions.entrySet()) {
+      certain &= moveTo(asked.getKey(), asked.getValue());
+    }
+    if (!certain) {
+      return CompletableFuture.completedFuture(Map.of());
+    }
+    int free =
+        view.limit() - cursors.values().stream().mapToInt(each -> each.heldByOffset.size()).sum();
+    if (free <= 0) {
+      room = broker.after(maxWaitMs);
+      return room.thenApply(over -> Map.of());
+    }
+    acquiring = true;
+    List<SharePartitionKey> keys =
+        new ArrayList<>(positions.keySet().stream().map(Source::key).toList());
+    Collections.rotate(keys, turn++); // so that a busy partition does not starve the others
+    return call(keys, Map.of(), new ShareCall.Wish(free, maxBytes, maxWaitMs))
+        .thenApplyAsync(reply -> acquired(positions.keySet(), reply), peer.loop());
+  }
+
+  /**
+   * Whether the client is certainly at this position. An unexpected one counts when it is repeated:
+   * kafka-python fetches ahead at its old position and drops the response. A client that does go
+   * back has lost or failed the messages from there on, so they are released.
+   */
+  private boolean moveTo(Source source, long position) {
+    Cursor cursor = cursor(source);
+    boolean repeated = position == cursor.lastAsked;
+    cursor.lastAsked = position;
+    if (position != cursor.nextPosition && repeated) {
+      cursor.nextPosition = position;
+      Map.copyOf(cursor.heldByOffset)
+          .forEach(
+              (offset, held) -> {
+                if (held.position >= position) {
+                  settle(source, offset, Acknowledgement.Type.RELEASE);
+                }
+              });
+    }
+    return position == cursor.nextPosition;
+  }
+
+  private Map<Integer, PartitionData> acquired(Set<Source> sources, ShareReply reply) {
+    acquiring = false;
+    Map<Integer, PartitionData> partitions = new HashMap<>();
+    for (Source source : sources) {
+      ShareReply.Fetched fetched =
+          reply.fetched().getOrDefault(source.key(), ShareReply.Fetched.nothing(reply.error()));
+      MemoryRecords records =
+          fetched.acquired().isEmpty() ? MemoryRecords.EMPTY : handOut(source, fetched);
+      int index = source.key().partition();
+      partitions.put(
+          index,
+          ViewFetch.partition(
+              index,
+              ViewContext.forOldClients(fetched.error()),
+              cursor(source).nextPosition,
+              records));
+    }
+    return partitions;
+  }
+
+  /** Copies the messages into a batch, with positions and receipts. */
+  private MemoryRecords handOut(Source source, ShareReply.Fetched fetched) {
+    NavigableMap<Long, Integer> counts = new TreeMap<>();
+    fetched.acquired().forEach(run -> counts.put(run.from(), run.deliveryCount()));
+    Cursor cursor = cursor(source);
+    cursor.lastAsked = -1;
+    RecordBatchBuilder copy =
+        new RecordBatchBuilder(fetched.records().sizeInBytes()).baseOffset(cursor.nextPosition);
+    for (RecordBatch batch : fetched.records().batches()) {
+      for (Record record : batch.recordList()) {
+        if (copy.uncompressedSize() > MAX_BATCH_BYTES) {
+          settle(source, record.offset(), Acknowledgement.Type.RELEASE);
+          continue;
+        }
+        int count = Objects.requireNonNull(counts.floorEntry(record.offset())).getValue();
+        Receipt receipt = new Receipt(memberId, source.key().partition(), record.offset(), count);
+        copy.append(
+            record.timestamp(), record.key(), record.value(), receipt.addTo(record.headers()));
+        cursor.heldByOffset.put(record.offset(), new Held(cursor.nextPosition++, count));
+      }
+    }
+    return copy.build();
+  }
+
+  /** Completes when the acknowledgement is committed. Any thread. */
+  CompletableFuture<ErrorCode> acknowledge(
+      Source source, Receipt receipt, Acknowledgement.Type type) {
+    return CompletableFuture.completedFuture(receipt)
+        .thenComposeAsync(
+            given ->
+                isOutdated(source, given)
+                    ? CompletableFuture.completedFuture(ErrorCode.INVALID_RECORD_STATE)
+                    : settle(source, given.offset(), type),
+            peer.loop());
+  }
+
+  /** The share partition decides about a message that is not held: this may be a retry. */
+  private boolean isOutdated(Source source, Receipt receipt) {
+    Cursor cursor = cursors.get(source);
+    if (cursor == null) {
+      return true;
+    }
+    Held held = cursor.heldByOffset.get(receipt.offset());
+    return held != null && held.deliveryCount != receipt.deliveryCount();
+  }
+
+  private CompletableFuture<ErrorCode> settle(
+      Source source, long offset, Acknowledgement.Type type) {
+    CompletableFuture<ShareReply> committed =
+        call(
+            List.of(),
+            Map.of(source.key(), List.of(new Acknowledgement(offset, offset + 1, type))),
+            ShareCall.Wish.NOTHING);
+    if (type != Acknowledgement.Type.RENEW) {
+      cursor(source).heldByOffset.remove(offset);
+      room.complete(null);
+    }
+    return committed.thenApply(
+        reply -> reply.acknowledged().getOrDefault(source.key(), reply.error()));
+  }
+
+  /** Each call opens the session again, which keeps the locks and needs no epochs. */
+  private CompletableFuture<ShareReply> call(
+      List<SharePartitionKey> partitions,
+      Map<SharePartitionKey, List<Acknowledgement>> acknowledgements,
+      ShareCall.Wish wish) {
+    ShareCall.Caller caller = new ShareCall.Caller(peer.id(), peer::isOpen, view.topic()::equals);
+    return broker
+        .shares()
+        .call(
+            new ShareCall(
+                view.groupId(),
+                memberId,
+                ShareCall.OPEN,
+                caller,
+                partitions,
+                List.of(),
+                acknowledgements,
+                wish));
+  }
+
+  private Cursor cursor(Source source) {
+    return cursors.computeIfAbsent(source, none -> new Cursor());
+  }
+}

@@ -1,0 +1,194 @@
+package io.millrace.server.handler.view;
+
+import io.millrace.concurrent.Futures;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.ProduceRequest;
+import io.millrace.protocol.message.ProduceRequest.PartitionProduceData;
+import io.millrace.protocol.message.ProduceRequest.TopicProduceData;
+import io.millrace.protocol.message.ProduceResponse;
+import io.millrace.protocol.message.ProduceResponse.PartitionProduceResponse;
+import io.millrace.protocol.message.ProduceResponse.TopicProduceResponse;
+import io.millrace.protocol.record.BatchValidation;
+import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.protocol.record.ProduceLimits;
+import io.millrace.protocol.record.Record;
+import io.millrace.protocol.record.RecordBatch;
+import io.millrace.protocol.record.RecordBatchValidator;
+import io.millrace.server.coordinator.share.partition.Acknowledgement.Type;
+import io.millrace.server.handler.QueueView;
+import io.millrace.server.handler.view.ViewContext.Found;
+import io.millrace.server.handler.view.ViewContext.Source;
+import io.millrace.server.network.Reply;
+import io.millrace.server.network.RequestContext;
+import io.millrace.server.network.RequestProcessor;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers a produce request that names a view. Each record is an acknowledgement, with a receipt as
+ * its key and the type as its value. Success means that all of the batch are committed. A bad one
+ * fails the batch, but the others are applied.
+ */
+record ViewAcknowledge(RequestProcessor next, ViewContext broker, Receivers receivers) {
+
+  private static final Map<String, Type> TYPES =
+      Map.of(
+          "accept",
+          Type.ACCEPT,
+          "release",
+          Type.RELEASE,
+          "reject",
+          Type.REJECT,
+          "renew",
+          Type.RENEW);
+  private static final ProduceLimits LIMITS = new ProduceLimits(1 << 20, 1 << 20, true, false);
+  private static final int MAX_TEXT_BYTES = 100;
+
+  /** The most records that a request may have for views. Each takes a turn of the group's loop. */
+  private static final int MAX_ACKNOWLEDGEMENTS = 10_000;
+
+  private record Status(ErrorCode error, @Nullable String message) {
+    static final Status OK = new Status(ErrorCode.NONE, null);
+    static final Status LOCK_ENDED =
+        new Status(
+            ErrorCode.INVALID_RECORD,
+            "the lock of a message has ended, so it may be delivered again");
+
+    static Status of(ErrorCode error) {
+      return error == ErrorCode.INVALID_RECORD_STATE || error == ErrorCode.INVALID_REQUEST
+          ? LOCK_ENDED
+          : new Status(ViewContext.forOldClients(error), null);
+    }
+  }
+
+  CompletableFuture<Reply> handle(RequestContext context, ProduceRequest request) {
+    List<TopicProduceData> plain = new ArrayList<>();
+    List<CompletableFuture<TopicProduceResponse>> views = new ArrayList<>();
+    AtomicInteger total = new AtomicInteger();
+    for (TopicProduceData topic : request.topicData()) {
+      QueueView view = QueueView.parse(topic.name());
+      if (view == null) {
+        plain.add(topic);
+      } else {
+        views.add(
+            Futures.all(
+                    topic.partitionData().stream()
+                        .map(data -> partition(context, view, data, total))
+                        .toList())
+                .thenApply(
+                    partitions -> new TopicProduceResponse(topic.name(), Uuid.ZERO, partitions)));
+      }
+    }
+    return next.process(context, request.toBuilder().topicData(plain).build())
+        .thenCombine(
+            Futures.all(views),
+            (reply, topics) ->
+                reply.message() instanceof ProduceResponse response
+                    ? Reply.of(
+                        response.toBuilder()
+                            .responses(
+                                Stream.concat(response.responses().stream(), topics.stream())
+                                    .toList())
+                            .build())
+                    : reply);
+  }
+
+  private CompletableFuture<PartitionProduceResponse> partition(
+      RequestContext context, QueueView view, PartitionProduceData data, AtomicInteger total) {
+    MemoryRecords records =
+        data.records() instanceof MemoryRecords some ? some : MemoryRecords.EMPTY;
+    try {
+      Found found = broker.find(context, view, data.index());
+      CompletableFuture<Status> result =
+          found.source() == null
+              ? failed(found.error(), null)
+              : acknowledgeAll(found.source(), records, total);
+      return result.thenApply(
+          status ->
+              PartitionProduceResponse.builder()
+                  .index(data.index())
+                  .errorCode(status.error.code())
+                  .errorMessage(status.message)
+                  .build());
+    } finally {
+      records.release();
+    }
+  }
+
+  private CompletableFuture<Status> acknowledgeAll(
+      Source source, MemoryRecords records, AtomicInteger total) {
+    if (RecordBatchValidator.validateProduce(records, LIMITS)
+        instanceof BatchValidation.Invalid invalid) {
+      return failed(invalid.error(), invalid.reason());
+    }
+    List<CompletableFuture<Status>> results = new ArrayList<>();
+    for (RecordBatch batch : records.batches()) {
+      if (batch.isTransactional()) {
+        return failed(ErrorCode.INVALID_RECORD, "acknowledgements cannot be part of a transaction");
+      }
+      if (total.addAndGet(batch.recordCount()) > MAX_ACKNOWLEDGEMENTS) {
+        return failed(
+            ErrorCode.RECORD_LIST_TOO_LARGE,
+            "the request has "
+                + total
+                + " acknowledgements or more, the limit is "
+                + MAX_ACKNOWLEDGEMENTS);
+      }
+      batch.recordList().forEach(record -> results.add(acknowledge(source, record)));
+    }
+    return Futures.all(results)
+        .thenApply(
+            all ->
+                all.stream()
+                    .filter(each -> each.error != ErrorCode.NONE)
+                    .findFirst()
+                    .orElse(Status.OK));
+  }
+
+  private CompletableFuture<Status> acknowledge(Source source, Record record) {
+    Receipt receipt = Receipt.parse(text(record.key()));
+    Type type = TYPES.get(text(record.value()));
+    if (receipt == null) {
+      return failed(
+          ErrorCode.INVALID_RECORD,
+          "the key must be the queue-receipt header of a message; send new messages to the topic itself");
+    }
+    if (type == null) {
+      return failed(
+          ErrorCode.INVALID_RECORD,
+          "the value is '" + text(record.value()) + "', expected accept, release, reject or renew");
+    }
+    if (receipt.partition() != source.key().partition()) {
+      return failed(
+          ErrorCode.INVALID_RECORD,
+          "a receipt of partition "
+              + receipt.partition()
+              + " was sent to partition "
+              + source.key().partition());
+    }
+    Receiver receiver = receivers.withId(receipt.memberId());
+    return receiver == null
+        ? CompletableFuture.completedFuture(Status.LOCK_ENDED)
+        : receiver.acknowledge(source, receipt, type).thenApply(Status::of);
+  }
+
+  private static CompletableFuture<Status> failed(ErrorCode error, @Nullable String message) {
+    return CompletableFuture.completedFuture(new Status(error, message));
+  }
+
+  private static String text(@Nullable ByteBuffer bytes) {
+    return bytes == null
+        ? ""
+        : StandardCharsets.UTF_8
+            .decode(bytes.slice(bytes.position(), Math.min(bytes.remaining(), MAX_TEXT_BYTES)))
+            .toString();
+  }
+}

@@ -1,0 +1,116 @@
+package io.millrace.tools.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.client.Producer;
+import io.millrace.client.ProducerRecord;
+import io.millrace.client.Serializers;
+import io.millrace.tools.CommandNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The workers in {@code examples/queue-workers}, whose clients do not speak KIP-932. */
+@Timeout(180)
+class ForeignQueuesIT {
+
+  @TempDir static Path directory;
+  private static CommandNode node;
+
+  @BeforeAll
+  static void startNode() throws Exception {
+    node =
+        new CommandNode(
+            directory,
+            Map.of(
+                "share.coordinator.state.topic.num.partitions",
+                "1",
+                "group.share.delivery.count.limit",
+                "2",
+                "group.initial.rebalance.delay.ms",
+                "0"));
+  }
+
+  @AfterAll
+  static void stopNode() {
+    node.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "KAFKA_PYTHON, kafka_python_worker.py",
+    "CONFLUENT_PYTHON, librdkafka_worker.py",
+    "KAFKAJS, kafkajs_worker.js"
+  })
+  void twoWorkers_shareOnePartitionAndSettleEachMessageOnce(ForeignClient client, String script)
+      throws Exception {
+    client.assumeInstalled();
+    String topic = client.name();
+    List<String> expected =
+        new ArrayList<>(
+            List.of("reject five attempt 1", "release 0 attempt 1", "release 0 attempt 2"));
+    assertThat(node.run("queue send " + topic + " tomorrow --delay 1d").code()).isZero();
+    assertThat(node.run("queue send " + topic + " five 0 -z zstd").code()).isZero();
+    Path first = directory.resolve(topic + "-1");
+    Path second = directory.resolve(topic + "-2");
+
+    List<Process> workers = List.of(start(script, topic, first), start(script, topic, second));
+    try (var producer =
+        Producer.builder(Serializers.string(), Serializers.string())
+            .bootstrapServers(node.bootstrap())
+            .build()) {
+      Await.until(
+          "both workers have had messages",
+          Duration.ofMinutes(1),
+          () -> {
+            for (int i = 0; i < 3; i++) {
+              producer.send(ProducerRecord.of(topic, Integer.toString(expected.size())));
+              expected.add("accept " + expected.size() + " attempt 1");
+            }
+            return !outcomes(first).isEmpty() && !outcomes(second).isEmpty();
+          });
+      Await.until(
+          "all messages are settled",
+          Duration.ofMinutes(1),
+          () -> outcomes(first, second).size() >= expected.size());
+    } finally {
+      workers.forEach(Process::destroyForcibly);
+    }
+
+    assertThat(outcomes(first, second)).containsExactlyInAnyOrderElementsOf(expected);
+  }
+
+  private static Process start(String script, String topic, Path output) throws IOException {
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            script.endsWith(".js") ? "node" : ForeignClient.PYTHON,
+            "../examples/queue-workers/" + script,
+            node.bootstrap(),
+            "__queue." + topic + "..workers");
+    builder
+        .environment()
+        .put("NODE_PATH", ForeignClient.KAFKAJS_HOME.resolve("node_modules").toString());
+    return builder
+        .redirectOutput(output.toFile())
+        .redirectError(ProcessBuilder.Redirect.INHERIT)
+        .start();
+  }
+
+  private static List<String> outcomes(Path... outputs) throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (Path output : outputs) {
+      lines.addAll(Files.readAllLines(output));
+    }
+    return lines.stream().filter(line -> line.matches(".* attempt \\d+")).toList();
+  }
+}
