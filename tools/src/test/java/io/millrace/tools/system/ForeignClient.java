@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -114,12 +115,35 @@ enum ForeignClient {
   abstract MemberProcess member(
       ProcessCluster cluster, Path directory, Place place, GroupLedger ledger) throws IOException;
 
-  void assumeInstalled() {
+  synchronized void assumeInstalled() {
     boolean there = isInstalled();
     if (System.getenv("MILLRACE_REQUIRE_CLIENTS") != null && !there) {
       throw new AssertionError(this + " is required here, but cannot be run");
     }
     assumeTrue(there, () -> this + " is not on this machine");
+  }
+
+  /** A program that logs in, sends a record and reads it. See {@link SecureClientsIT}. */
+  List<String> loginProgram(Path directory) throws IOException {
+    return switch (this) {
+      case KCAT -> program("sh", "kcat_login.sh", directory);
+      case CONFLUENT_PYTHON -> program(PYTHON, "confluent_login.py", directory);
+      case KAFKA_PYTHON -> program(PYTHON, "kafka_python_login.py", directory);
+      case KAFKAJS -> program("node", "kafkajs_login.js", KAFKAJS_HOME);
+    };
+  }
+
+  private static List<String> program(String interpreter, String resource, Path home)
+      throws IOException {
+    return List.of(interpreter, copy(resource, home.resolve(resource)).toString());
+  }
+
+  private static Path copy(String resource, Path file) throws IOException {
+    try (InputStream source =
+        Objects.requireNonNull(ForeignClient.class.getResourceAsStream(resource), resource)) {
+      Files.copy(source, file, StandardCopyOption.REPLACE_EXISTING);
+    }
+    return file;
   }
 
   private static boolean succeeds(String... command) {
@@ -151,11 +175,7 @@ enum ForeignClient {
       String interpreter,
       String resource)
       throws IOException {
-    Path script = home.resolve(place.name() + "-" + resource);
-    try (InputStream source =
-        Objects.requireNonNull(ForeignClient.class.getResourceAsStream(resource), resource)) {
-      Files.copy(source, script, java.nio.file.StandardCopyOption.REPLACE_EXISTING);
-    }
+    Path script = copy(resource, home.resolve(place.name() + "-" + resource));
     return MemberProcess.launch(
         List.of(
             interpreter,

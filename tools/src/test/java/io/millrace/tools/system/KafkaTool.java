@@ -35,6 +35,11 @@ final class KafkaTool {
     command.addAll(List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp"));
     command.addAll(List.of(jars + File.separator + "*", mainClass));
     command.addAll(arguments);
+    return run(directory, command);
+  }
+
+  /** Runs any program to its end. */
+  static Result run(Path directory, List<String> command) throws IOException, InterruptedException {
     Path output = Files.createTempFile(directory, "tool", ".log");
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
