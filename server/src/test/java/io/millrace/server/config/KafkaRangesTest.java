@@ -52,6 +52,7 @@ class KafkaRangesTest {
   private static final Set<String> OTHER_KINDS =
       Set.of(
           "advertised.listeners",
+          "authorizer.class.name",
           "broker.rack",
           "controller.listener.names",
           "controller.quorum.voters",
