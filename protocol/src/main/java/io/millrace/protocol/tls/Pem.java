@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
+import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
@@ -84,7 +85,11 @@ final class Pem {
           SecretKeyFactory.getInstance(scheme).generateSecret(new PBEKeySpec(password)),
           key.getAlgParameters());
       return key.getKeySpec(cipher);
-    } catch (IOException | GeneralSecurityException e) {
+    } catch (IOException | NoSuchAlgorithmException e) {
+      throw new GeneralSecurityException(
+          "Java does not support the encryption of the private key. Convert it with: openssl pkcs8 -topk8 -v2 aes-256-cbc -in OLD.key -out NEW.key",
+          e);
+    } catch (GeneralSecurityException e) {
       throw new GeneralSecurityException(
           "the private key cannot be decrypted. Check " + TlsKeys.KEY_PASSWORD, e);
     }

@@ -12,6 +12,7 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.util.List;
 import java.util.Map;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.openssl.PKCS8Generator;
 import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
@@ -68,21 +69,19 @@ class StoreFilesTest {
 
   @Test
   void encryptedPemKey_isRead_alsoWithoutLineBreaks() throws Exception {
-    var encryption =
-        new JceOpenSSLPKCS8EncryptorBuilder(PKCS8Generator.AES_256_CBC)
-            .setProvider(new BouncyCastleProvider())
-            .setPRF(PKCS8Generator.PRF_HMACSHA256)
-            .setPassword("secret".toCharArray())
-            .build();
-    String key =
-        TestAuthority.block(
-            "ENCRYPTED PRIVATE KEY",
-            new JcaPKCS8Generator(OWN.key(), encryption).generate().getContent());
-    SecuritySettings settings = CA.trusting(OWN).with(TlsKeys.KEY, key.replace("\n", " "));
+    SecuritySettings settings = withEncryptedKey(PKCS8Generator.AES_256_CBC);
 
     assertThat(read(settings.with(TlsKeys.KEY_PASSWORD, "secret")).certificate())
         .isEqualTo(OWN.certificate());
     assertThatThrownBy(() -> read(settings)).hasMessageContaining("Check ssl.key.password");
+  }
+
+  @Test
+  void keyWithTripleDes_asOpensslReqWritesIt_isNotBlamedOnThePassword() throws Exception {
+    SecuritySettings settings =
+        withEncryptedKey(PKCS8Generator.DES3_CBC).with(TlsKeys.KEY_PASSWORD, "secret");
+
+    assertThatThrownBy(() -> read(settings)).hasMessageContaining("-v2 aes-256-cbc");
   }
 
   @Test
@@ -108,5 +107,19 @@ class StoreFilesTest {
 
   private static Credentials read(SecuritySettings settings) {
     return Credentials.of(new StoreFiles(settings));
+  }
+
+  private static SecuritySettings withEncryptedKey(ASN1ObjectIdentifier cipher) throws Exception {
+    var encryption =
+        new JceOpenSSLPKCS8EncryptorBuilder(cipher)
+            .setProvider(new BouncyCastleProvider())
+            .setPRF(PKCS8Generator.PRF_HMACSHA256)
+            .setPassword("secret".toCharArray())
+            .build();
+    String key =
+        TestAuthority.block(
+            "ENCRYPTED PRIVATE KEY",
+            new JcaPKCS8Generator(OWN.key(), encryption).generate().getContent());
+    return CA.trusting(OWN).with(TlsKeys.KEY, key.replace("\n", " "));
   }
 }
