@@ -105,7 +105,6 @@ class ControllerListenerTest {
         List.of(
             noise,
             "GET / HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII),
-            new byte[] {0x16, 0x03, 0x01, 0x02, 0x00, 0x01, 0x00, 0x01, (byte) 0xfc},
             "MILLRAC2........".getBytes(StandardCharsets.US_ASCII),
             frame(-1, new byte[0]),
             frame(0, new byte[0]),
@@ -119,6 +118,18 @@ class ControllerListenerTest {
           .as(new String(opening, StandardCharsets.ISO_8859_1))
           .isTrue();
       assertServes();
+    }
+  }
+
+  @Test
+  void tls_isAnsweredInPlainText_andClosed() throws IOException {
+    try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
+      socket.setSoTimeout(30_000);
+      socket.getOutputStream().write(new byte[] {0x16, 3, 1, 2, 0, 1, 0, 1, (byte) 0xfc});
+
+      assertThat(socket.getInputStream().readAllBytes())
+          .asString(StandardCharsets.US_ASCII)
+          .contains("does not use TLS");
     }
   }
 
