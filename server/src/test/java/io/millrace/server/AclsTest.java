@@ -19,6 +19,9 @@ import static io.millrace.server.GuardedNode.transaction;
 import static io.millrace.server.Messages.NULL;
 import static io.millrace.server.Messages.errorsOf;
 import static io.millrace.server.Messages.valuesOf;
+import static org.apache.kafka.common.resource.PatternType.MATCH;
+import static org.apache.kafka.common.resource.PatternType.PREFIXED;
+import static org.apache.kafka.common.resource.ResourceType.TRANSACTIONAL_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.protocol.ApiKey;
@@ -58,6 +61,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -233,7 +244,10 @@ class AclsTest {
     assertThat(broker.node.image().topics().topic(fresh.name())).isNull();
 
     broker.grant(allow(WRITE, fresh), allow(CREATE, fresh));
-    assertThat(errorsOf(broker.send(ApiKey.METADATA, request))).isEmpty();
+    try (AuditLines lines = new AuditLines()) {
+      assertThat(errorsOf(broker.send(ApiKey.METADATA, request))).isEmpty();
+      assertThat(lines.all()).singleElement().asString().contains("principal=User:alice", "fresh");
+    }
   }
 
   @Test
@@ -415,6 +429,34 @@ class AclsTest {
                 (DescribeAclsResponse)
                     broker.send(AclMessages.describeRequest(AclFilter.of(odd.principal())))))
         .containsExactly(odd);
+  }
+
+  @Test
+  void adminOfKafka_createsListsAndDeletesAcls() throws Exception {
+    var pattern = new ResourcePattern(TRANSACTIONAL_ID, "pay", PREFIXED);
+    var binding =
+        new AclBinding(
+            pattern,
+            new AccessControlEntry(
+                "User:bob",
+                "10.0.0.7",
+                org.apache.kafka.common.acl.AclOperation.WRITE,
+                AclPermissionType.DENY));
+    var applying =
+        new AclBindingFilter(
+            new ResourcePatternFilter(TRANSACTIONAL_ID, TRANSACTION, MATCH),
+            AccessControlEntryFilter.ANY);
+    broker.grant(topic(READ));
+    try (Admin admin =
+        Admin.create(Map.of("bootstrap.servers", "localhost:" + broker.node.port()))) {
+      admin.createAcls(List.of(binding)).all().get();
+
+      assertThat(broker.node.image().acls().find(AclFilter.of(Principal.user("bob"))))
+          .hasToString("[Deny User:bob Write on TransactionalId:pay (prefix) from 10.0.0.7]");
+      assertThat(admin.describeAcls(applying).values().get()).containsExactly(binding);
+      assertThat(admin.deleteAcls(List.of(applying)).all().get()).containsExactly(binding);
+      assertThat(admin.describeAcls(AclBindingFilter.ANY).values().get()).hasSize(1);
+    }
   }
 
   @Test

@@ -44,7 +44,8 @@ public final class ControllerCalls {
                 failure == null ? onAnswer.apply(response) : onFailure.apply(explain(failure)));
   }
 
-  private static String actor(RequestContext client) {
+  /** Names a client in the history of the metadata and in the audit log. */
+  public static String actor(RequestContext client) {
 
     String address = client.remote().substring(client.remote().indexOf('/') + 1);
     return new Actor(address, client.clientId(), client.identity().principal().toString()).text();

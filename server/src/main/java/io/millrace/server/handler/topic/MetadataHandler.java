@@ -63,7 +63,7 @@ final class MetadataHandler implements RequestHandler<MetadataRequest> {
       return CompletableFuture.completedFuture(Reply.of(answer(context, request, failures)));
     }
     return autoCreator
-        .create(missing, context.peer().allowance())
+        .create(missing, context)
         .thenApply(
             more -> {
               failures.putAll(more);

@@ -10,6 +10,8 @@ import io.millrace.protocol.ErrorCode;
 import io.millrace.server.config.InternalTopicConfig;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.TopicDefaults;
+import io.millrace.server.handler.ControllerCalls;
+import io.millrace.server.network.RequestContext;
 import io.millrace.server.quota.Allowance;
 import java.util.HashMap;
 import java.util.List;
@@ -62,14 +64,17 @@ public final class TopicAutoCreator {
    * Creates topics. Completes with the errors of topics that could not be created, and never fails.
    */
   CompletableFuture<Map<String, ErrorCode>> create(Set<String> names) {
-    return create(names, Allowance.UNLIMITED);
+    return create(names, null);
   }
 
-  /** The same for a client with quotas. Beyond them, it gets an error that makes it ask again. */
-  CompletableFuture<Map<String, ErrorCode>> create(Set<String> names, Allowance quota) {
+  /**
+   * The same in the name of a client. Beyond its quota, it gets an error that makes it ask again.
+   */
+  CompletableFuture<Map<String, ErrorCode>> create(
+      Set<String> names, @Nullable RequestContext client) {
     Map<String, CompletableFuture<ErrorCode>> outcomes = new HashMap<>();
     for (String name : names) {
-      outcomes.put(name, createOne(name, Map.of(), quota));
+      outcomes.put(name, createOne(name, Map.of(), client));
     }
     return CompletableFuture.allOf(outcomes.values().toArray(CompletableFuture[]::new))
         .thenCompose(all -> settled.get())
@@ -92,25 +97,25 @@ public final class TopicAutoCreator {
    * @param configs ignored for an internal topic, which has its own
    */
   public CompletableFuture<ErrorCode> createOne(String name, Map<String, String> configs) {
-    return createOne(name, configs, Allowance.UNLIMITED);
+    return createOne(name, configs, null);
   }
 
   private CompletableFuture<ErrorCode> createOne(
-      String name, Map<String, String> configs, Allowance quota) {
+      String name, Map<String, String> configs, @Nullable RequestContext client) {
     CompletableFuture<ErrorCode> mine = new CompletableFuture<>();
     CompletableFuture<ErrorCode> others = underWay.putIfAbsent(name, mine);
     if (others != null) {
       return others;
     }
     NewTopic topic = newTopic(name, configs);
+    Allowance quota = client == null ? Allowance.UNLIMITED : client.peer().allowance();
     if (topic == null
         || !(internal.containsKey(name) || quota.tryMutate(name, topic.partitions()))) {
       underWay.remove(name);
       mine.complete(ErrorCode.LEADER_NOT_AVAILABLE);
       return mine;
     }
-    metadata
-        .send(new CreateTopics(List.of(topic), false), TIMEOUT_NANOS)
+    send(new CreateTopics(List.of(topic), false), client)
         .whenComplete(
             (response, failure) -> {
               underWay.remove(name);
@@ -121,6 +126,13 @@ public final class TopicAutoCreator {
                       : errorOf(response.topics().get(0)));
             });
     return mine;
+  }
+
+  private CompletableFuture<CreateTopics.Response> send(
+      CreateTopics request, @Nullable RequestContext client) {
+    return client == null
+        ? metadata.send(request, TIMEOUT_NANOS)
+        : metadata.send(request, ControllerCalls.actor(client), () -> true, TIMEOUT_NANOS);
   }
 
   private @Nullable NewTopic newTopic(String name, Map<String, String> configs) {
