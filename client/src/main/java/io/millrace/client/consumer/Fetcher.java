@@ -8,6 +8,7 @@ import io.millrace.client.OffsetSpec;
 import io.millrace.client.TopicPartition;
 import io.millrace.client.cluster.ClusterClient;
 import io.millrace.client.cluster.ClusterView;
+import io.millrace.client.cluster.TopicView;
 import io.millrace.client.consumer.FetchTarget.State;
 import io.millrace.client.group.GroupClient;
 import io.millrace.client.network.Failures;
@@ -183,6 +184,7 @@ final class Fetcher {
         BrokerInfo broker = brokerFor(target, view);
         if (broker == null) {
           isLeaderMissing = true;
+          failIfRefused(target, view);
         } else if (!fetching.contains(broker.id())) {
           byBroker.computeIfAbsent(broker.id(), id -> new ArrayList<>()).add(target);
         }
@@ -193,6 +195,14 @@ final class Fetcher {
     }
     byBroker.forEach((broker, wanted) -> fetch(broker, wanted, view));
     scheduleNext(now);
+  }
+
+  /** A topic without permission has no leaders in the metadata, so no fetch would report it. */
+  private void failIfRefused(FetchTarget target, ClusterView view) {
+    TopicView topic = view.topic(target.partition.topic());
+    if (topic != null && topic.error() == ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
+      fail(target, new MillraceException(topic.error(), "cannot read " + target.partition));
+    }
   }
 
   private boolean hasRoom(FetchTarget target) {

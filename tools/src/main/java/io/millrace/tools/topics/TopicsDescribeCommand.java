@@ -3,11 +3,13 @@ package io.millrace.tools.topics;
 import io.millrace.client.Admin;
 import io.millrace.client.ConfigEntry;
 import io.millrace.client.ConfigResource;
+import io.millrace.client.MillraceException;
 import io.millrace.client.OffsetSpec;
 import io.millrace.client.PartitionDescription;
 import io.millrace.client.TopicDescription;
 import io.millrace.client.TopicListing;
 import io.millrace.client.TopicPartition;
+import io.millrace.protocol.ErrorCode;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
@@ -27,6 +29,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -84,12 +87,31 @@ final class TopicsDescribeCommand implements Callable<Integer> {
       for (String name : wanted) {
         TopicDescription topic = cluster.await(answers.get(name));
         List<ConfigEntry> entries =
-            cluster.await(configs.get(ConfigResource.topic(name))).stream()
+            ifPermitted(name, configs.get(ConfigResource.topic(name))).stream()
                 .filter(entry -> allConfigs || entry.source() == ConfigEntry.Source.TOPIC)
                 .toList();
         describe(admin, topic, entries);
       }
       return ExitCode.OK;
+    }
+  }
+
+  /** Producers and consumers usually may describe a topic, but not its configs. */
+  private List<ConfigEntry> ifPermitted(
+      String topic, @Nullable CompletableFuture<List<ConfigEntry>> configs) {
+    try {
+      return cluster.await(configs);
+    } catch (MillraceException e) {
+      if (e.error() != ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
+        throw e;
+      }
+      console
+          .err()
+          .println(
+              "The configs of "
+                  + topic
+                  + " are left out: they need the DescribeConfigs permission.");
+      return List.of();
     }
   }
 

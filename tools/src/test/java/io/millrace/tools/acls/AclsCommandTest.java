@@ -1,7 +1,10 @@
 package io.millrace.tools.acls;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.client.Consumer;
+import io.millrace.client.TopicPartition;
 import io.millrace.protocol.acl.Acl;
 import io.millrace.protocol.acl.AclFilter;
 import io.millrace.protocol.acl.AclOperation;
@@ -10,6 +13,7 @@ import io.millrace.protocol.acl.Resource;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.CommandNode.Ended;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -113,6 +117,28 @@ class AclsCommandTest {
   void ruleThatWouldHaveNoEffect_isRefused(String rule, String hint) {
     assertThat(node.run("acls add --user ann " + rule).err()).contains(hint);
     assertThat(acls()).isEmpty();
+  }
+
+  @Test
+  void topicsDescribe_worksWithoutPermissionForConfigs() {
+    node.run("topics create mine");
+    node.run("acls add --user ANONYMOUS --topic mine --producer");
+
+    assertThat(node.run("topics describe mine").out()).contains("LEADER");
+  }
+
+  @Test
+  void consumerAtAnOffsetOfAHiddenTopic_failsInsteadOfWaiting() {
+    node.run("acls add --user ann --topic t --producer");
+    TopicPartition partition = new TopicPartition("t", 0);
+
+    try (var consumer = Consumer.builder().bootstrapServers(node.bootstrap()).build()) {
+      consumer.assign(List.of(partition));
+      consumer.seek(partition, 5);
+
+      assertThatThrownBy(() -> consumer.poll(Duration.ofSeconds(30)))
+          .hasMessageContaining("Read to consume");
+    }
   }
 
   @Test
