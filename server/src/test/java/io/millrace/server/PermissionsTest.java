@@ -26,6 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.metadata.request.ReadMetadata;
 import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.ShareAction;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.acl.Acl;
 import io.millrace.protocol.acl.AclOperation;
@@ -51,6 +52,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The permissions of every API, in each of its versions. */
 class PermissionsTest {
+  private static final String DEAD_LETTERS = "dlq.orders";
   private static final int LAST = Short.MAX_VALUE;
 
   private static GuardedNode broker;
@@ -58,6 +60,7 @@ class PermissionsTest {
   @BeforeAll
   static void start(@TempDir Path directory) {
     broker = new GuardedNode(directory);
+    broker.create(DEAD_LETTERS);
   }
 
   @AfterAll
@@ -103,10 +106,10 @@ class PermissionsTest {
             .needs(cluster(ALTER_CONFIGS))
             .config(8, "1"),
         new Row(ApiKey.ALTER_CONFIGS, ApiKey.INCREMENTAL_ALTER_CONFIGS)
-            .needs(group(ALTER_CONFIGS), allow(WRITE, Resource.topic("dlq.other")))
+            .needs(group(ALTER_CONFIGS), allow(WRITE, Resource.topic(DEAD_LETTERS)))
             .config(32, GROUP)
             .with("name", "errors.deadletterqueue.topic.name")
-            .with("value", "dlq.other")
+            .with("value", DEAD_LETTERS)
             .with("validateOnly", true),
         new Row(ApiKey.FIND_COORDINATOR).needs(group(DESCRIBE)).key(0, GROUP),
         new Row(ApiKey.FIND_COORDINATOR)
@@ -144,6 +147,31 @@ class PermissionsTest {
             .with("forgottenTopicsData", List.of()),
         // Its topics need a session: see AclsTest.
         new Row(ApiKey.SHARE_ACKNOWLEDGE).needs(group(READ)),
+        new Row(ApiKey.DESCRIBE_SHARE_GROUP_OFFSETS)
+            .needs(group(DESCRIBE), topic(DESCRIBE))
+            .or(cluster(CLUSTER_ACTION)),
+        new Row(ApiKey.DESCRIBE_SHARE_GROUP_OFFSETS)
+            .needs(group(DESCRIBE), topic(DESCRIBE))
+            .or(cluster(CLUSTER_ACTION))
+            .with("atLeader", true)
+            .with("peekRecords", 1),
+        new Row(ApiKey.ALTER_SHARE_GROUP_OFFSETS)
+            .needs(group(READ), topic(READ))
+            .or(cluster(CLUSTER_ACTION)),
+        new Row(ApiKey.ALTER_SHARE_GROUP_OFFSETS)
+            .needs(group(READ), topic(READ))
+            .or(cluster(CLUSTER_ACTION))
+            .with("partitions", List.of())
+            .with("operations", List.of()),
+        new Row(ApiKey.ALTER_SHARE_GROUP_OFFSETS)
+            .needs(group(READ), topic(READ), allow(READ, Resource.topic(DEAD_LETTERS)))
+            .or(cluster(CLUSTER_ACTION))
+            .with("partitions", List.of())
+            .with("action", ShareAction.REDRIVE.code())
+            .with("deadLetterTopicId", broker.id(DEAD_LETTERS)),
+        new Row(ApiKey.DELETE_SHARE_GROUP_OFFSETS)
+            .needs(group(DELETE), topic(READ))
+            .or(cluster(CLUSTER_ACTION)),
         new Row(ApiKey.WRITE_SHARE_GROUP_STATE).needs(cluster(CLUSTER_ACTION)),
         new Row(ApiKey.OFFSET_COMMIT).needs(group(READ), topic(READ)),
         new Row(ApiKey.OFFSET_FETCH).needs(group(DESCRIBE), topic(DESCRIBE)),

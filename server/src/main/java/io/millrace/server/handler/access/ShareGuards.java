@@ -9,6 +9,8 @@ import io.millrace.metadata.request.Result;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.acl.AclOperation;
 import io.millrace.protocol.message.AlterShareGroupOffsetsRequest;
+import io.millrace.protocol.message.AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic;
+import io.millrace.protocol.message.AlterShareGroupOffsetsRequest.LeaderOperation;
 import io.millrace.protocol.message.AlterShareGroupOffsetsResponse;
 import io.millrace.protocol.message.AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponsePartition;
 import io.millrace.protocol.message.AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponseTopic;
@@ -73,9 +75,10 @@ final class ShareGuards {
         AclOperation.CLUSTER_ACTION,
         WriteShareGroupStateHandler::refusal);
     guards.add(ShareGroupDescribeRequest.class, ShareGuards::shareGroupDescribe);
-    guards.add(DescribeShareGroupOffsetsRequest.class, ShareGuards::describeShareGroupOffsets);
-    guards.add(AlterShareGroupOffsetsRequest.class, ShareGuards::alterShareGroupOffsets);
-    guards.add(DeleteShareGroupOffsetsRequest.class, ShareGuards::deleteShareGroupOffsets);
+    guards.unlessBroker(
+        DescribeShareGroupOffsetsRequest.class, ShareGuards::describeShareGroupOffsets);
+    guards.unlessBroker(AlterShareGroupOffsetsRequest.class, ShareGuards::alterShareGroupOffsets);
+    guards.unlessBroker(DeleteShareGroupOffsetsRequest.class, ShareGuards::deleteShareGroupOffsets);
   }
 
   private static CompletableFuture<Reply> shareGroupDescribe(
@@ -182,6 +185,11 @@ final class ShareGuards {
   private static CompletableFuture<Reply> alterShareGroupOffsets(
       Call<AlterShareGroupOffsetsRequest> call, AlterShareGroupOffsetsRequest request) {
     Result refusal = call.group(READ, request.groupId());
+    for (AlterShareGroupOffsetsRequestTopic topic : request.topics()) {
+      if (refusal == null && topic.partitions().isEmpty()) {
+        refusal = ownOperations(call, topic);
+      }
+    }
     if (refusal != null) {
       return Call.answer(
           AlterShareGroupOffsetsResponse.builder()
@@ -193,22 +201,38 @@ final class ShareGuards {
         Split.of(
             request.topics(),
             topic -> call.topic(READ, topic.topicName()),
-            (topic, why) ->
-                new AlterShareGroupOffsetsResponseTopic(
-                    topic.topicName(),
-                    Uuid.ZERO,
-                    each(
-                        topic.partitions(),
-                        one ->
-                            AlterShareGroupOffsetsResponsePartition.builder()
-                                .partitionIndex(one.partitionIndex())
-                                .errorCode(why.code())
-                                .errorMessage(why.message())
-                                .build())));
+            ShareGuards::refusedReset);
     return call.pass(
         request.toBuilder().topics(topics.allowed()).build(),
         AlterShareGroupOffsetsResponse.class,
         response -> response.toBuilder().responses(topics.after(response.responses())).build());
+  }
+
+  /**
+   * A topic without partitions registers, purges or redrives a queue. Such a request is refused as
+   * a whole.
+   */
+  private static @Nullable Result ownOperations(
+      Call<?> call, AlterShareGroupOffsetsRequestTopic topic) {
+    Result refusal = call.topic(READ, topic.topicName());
+    for (LeaderOperation operation : topic.operations()) {
+      if (refusal == null && !operation.deadLetterTopicId().equals(Uuid.ZERO)) {
+        refusal = call.topic(READ, "", operation.deadLetterTopicId());
+      }
+    }
+    return refusal;
+  }
+
+  private static AlterShareGroupOffsetsResponseTopic refusedReset(
+      AlterShareGroupOffsetsRequestTopic topic, Result why) {
+    var refused =
+        AlterShareGroupOffsetsResponsePartition.builder()
+            .errorCode(why.code())
+            .errorMessage(why.message());
+    return new AlterShareGroupOffsetsResponseTopic(
+        topic.topicName(),
+        Uuid.ZERO,
+        each(topic.partitions(), one -> refused.partitionIndex(one.partitionIndex()).build()));
   }
 
   private static CompletableFuture<Reply> deleteShareGroupOffsets(
