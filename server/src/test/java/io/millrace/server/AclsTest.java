@@ -385,6 +385,26 @@ class AclsTest {
   }
 
   @Test
+  void viewOfAQueue_needsReadOnItsTopicAndItsGroup() {
+    String view = "__queue.orders..workers";
+    Acl onGroup = allow(READ, Resource.group("workers"));
+    Acl onView = allow(ALL, Resource.topic(view));
+    Map<String, Object> values = Map.of("name", view, "topic", view, "transactionalId", NULL);
+
+    for (ApiKey api : List.of(ApiKey.LIST_OFFSETS, ApiKey.FETCH, ApiKey.PRODUCE)) {
+      Predicate<List<Acl>> allowed =
+          acls -> {
+            broker.grant(acls);
+            return !errorsOf(broker.send(api, 7, values)).contains(REFUSED);
+          };
+
+      assertThat(allowed.test(List.of(onView, onGroup))).as("%s", api).isFalse();
+      assertThat(allowed.test(List.of(onView, topic(ALL)))).as("%s", api).isFalse();
+      assertThat(allowed.test(List.of(onGroup, topic(READ)))).as("%s", api).isTrue();
+    }
+  }
+
+  @Test
   void regexSubscription_followsTheAcls() {
     Acl member = allow(READ, Resource.group("regex"));
     var beat = ConsumerGroupHeartbeatRequest.builder().groupId("regex").memberId("m");
