@@ -45,6 +45,9 @@ public final class FailureReporter implements IExecutionExceptionHandler {
       err.println("millrace: " + explanation(failure));
       if (failure.error() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
         err.println("  To see all topics: millrace topics list");
+      } else if (failure.error() == ErrorCode.SASL_AUTHENTICATION_FAILED) {
+        err.println(
+            "  To see which client settings are used, and test them: millrace secure check");
       } else if (failure.error().name().endsWith("_AUTHORIZATION_FAILED")) {
         err.println(
             "  An administrator can see why with 'millrace acls explain', and allow it with"

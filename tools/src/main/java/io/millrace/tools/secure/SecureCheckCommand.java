@@ -81,7 +81,10 @@ final class SecureCheckCommand implements Callable<Integer> {
           "settings",
           "other users can read the secrets in the file. Run: chmod 600 " + file);
     } else {
-      print(Level.OK, "settings", file.toString());
+      print(
+          Level.OK,
+          "settings",
+          file + " (MILLRACE_CLIENT_CONFIG names another file, or none if it is empty)");
     }
   }
 
