@@ -4,7 +4,7 @@ from kafka import KafkaConsumer, KafkaProducer
 from kafka.errors import KafkaError
 
 bootstrap, view = sys.argv[1:]
-producer = KafkaProducer(bootstrap_servers=bootstrap)
+producer = KafkaProducer(bootstrap_servers=bootstrap, retries=100)
 
 # Without a group id, the consumer reads all partitions.
 for job in KafkaConsumer(view, bootstrap_servers=bootstrap):
