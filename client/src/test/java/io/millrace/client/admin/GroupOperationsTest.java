@@ -27,6 +27,8 @@ import io.millrace.protocol.message.OffsetFetchRequest;
 import io.millrace.protocol.message.OffsetFetchResponse;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
+import io.millrace.protocol.message.ShareGroupDescribeRequest;
+import io.millrace.protocol.message.ShareGroupDescribeResponse;
 import io.millrace.protocol.message.StreamsGroupDescribeRequest;
 import io.millrace.protocol.message.StreamsGroupDescribeResponse;
 import io.millrace.protocol.message.StreamsGroupDescribeResponse.Assignment;
@@ -78,6 +80,8 @@ class GroupOperationsTest {
           DescribeGroupsResponse.builder()
               .groups(describe.groups().stream().map(this::classic).toList())
               .build());
+    } else if (request instanceof ShareGroupDescribeRequest) {
+      return answer(ShareGroupDescribeResponse.builder().build());
     } else if (request instanceof StreamsGroupDescribeRequest describe) {
       return answer(
           StreamsGroupDescribeResponse.builder()
