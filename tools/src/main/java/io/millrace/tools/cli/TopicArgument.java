@@ -11,7 +11,7 @@ import picocli.CommandLine.Spec.Target;
  * The topic of a command: {@code millrace consume orders}, or as in Kafka's tools {@code millrace
  * consume --topic orders}.
  */
-public final class TopicArgument {
+public class TopicArgument {
 
   @Spec(Target.MIXEE)
   private CommandSpec command;

@@ -13,12 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The queue of a command: a topic, and a share group that by default has the topic's name. */
-final class QueueArgument {
-  @Mixin private TopicArgument topic;
+final class QueueArgument extends TopicArgument {
 
   @Option(
       names = {"-g", "--group"},
@@ -27,7 +25,7 @@ final class QueueArgument {
   private @Nullable String group;
 
   String topic() {
-    return topic.name();
+    return name();
   }
 
   String group() {

@@ -127,6 +127,11 @@ class QueueAdministrationTest {
     assertThat(node.run("queue describe tasks").err()).contains("has no queue");
   }
 
+  @Test
+  void missingTopic_isExplainedWithAnExample() {
+    assertThat(node.run("queue peek").err()).contains("Example: millrace queue peek orders");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "share.record.lock.duration.ms=1000, group.share.min.record.lock.duration.ms=15000",
