@@ -166,6 +166,12 @@ final class ConfigDescriber {
       case "transaction.state.log.min.isr" ->
           Integer.toString(
               TopicConfigs.defaultMinInSync(replicasOf(node.transactions().topic(), brokers)));
+      case "share.coordinator.state.topic.replication.factor" ->
+          Integer.toString(replicasOf(node.groups().shareState().topic(), brokers));
+      case "share.coordinator.state.topic.min.isr" ->
+          Integer.toString(
+              TopicConfigs.defaultMinInSync(
+                  replicasOf(node.groups().shareState().topic(), brokers)));
       case "min.insync.replicas" ->
           Integer.toString(
               TopicConfigs.defaultMinInSync(node.topics().replicationFactorFor(brokers)));
