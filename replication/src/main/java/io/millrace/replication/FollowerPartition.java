@@ -42,6 +42,9 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   private final BiConsumer<FollowerPartition, Purpose> onPurpose;
   private volatile RoleSnapshot snapshot;
 
+  /** Whether this replica can be elected although it is not in sync (KIP-966). */
+  private boolean eligible;
+
   /**
    * Where the log ends once all handed over is written; the log's own end is published a little
    * later.
@@ -88,6 +91,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     this.onPurpose = onPurpose;
     this.appendedEnd = logEnd;
     this.snapshot = snapshotOf(state);
+    this.eligible = state.eligible().contains(nodeId);
   }
 
   private FollowerPartition(FollowerPartition before, Purpose purpose) {
@@ -104,6 +108,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     this.leadersHighWatermark = before.leadersHighWatermark;
     this.leadersLogStart = before.leadersLogStart;
     this.snapshot = before.snapshot;
+    this.eligible = before.eligible;
   }
 
   /** The same role for another fetcher. */
@@ -119,6 +124,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   /** Takes a newer state of the same leader epoch. */
   void onState(PartitionImage state) {
     snapshot = snapshotOf(state);
+    eligible = state.eligible().contains(nodeId);
     if (isInSync() && purpose != Purpose.FOLLOW) {
       onPurpose.accept(this, Purpose.FOLLOW);
     }
@@ -334,12 +340,11 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   }
 
   /**
-   * The leader cannot continue this log. That is normal if its own log starts later. It has all
-   * that an in-sync replica has, so otherwise such a replica keeps its records and asks again: it
-   * may be elected next.
+   * The leader cannot continue this log. That is normal if its own log starts later. Otherwise an
+   * in-sync or eligible replica keeps its records and asks again: it may be elected next.
    */
   private void restartAt(long leadersLogStart) {
-    if (isInSync() && leadersLogStart < appendedEnd) {
+    if ((isInSync() || eligible) && leadersLogStart < appendedEnd) {
       refuse(
           "leader "
               + leaderId

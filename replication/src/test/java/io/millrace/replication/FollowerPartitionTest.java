@@ -177,6 +177,22 @@ class FollowerPartitionTest {
   @Test
   void outOfRangeAboveTheLeadersLogStart_inSyncReplicaKeepsItsRecords() {
     node.state(2, 3, 0, 1, 2);
+
+    assertKeepsRecordsWhenOutOfRange();
+  }
+
+  @Test
+  void outOfRangeAboveTheLeadersLogStart_eligibleReplicaKeepsItsRecords() {
+    node.state(2, 3, 0, 1, 2);
+    node.partition.apply(
+        new PartitionImage(0, List.of(1, 2, 3), List.of(2), 2, 3, 1, null, List.of(1)),
+        target -> node.following = target);
+    node.runAll();
+
+    assertKeepsRecordsWhenOutOfRange();
+  }
+
+  private void assertKeepsRecordsWhenOutOfRange() {
     FetchTarget target = Objects.requireNonNull(node.following);
     target.start(listener);
     target.take(data(batch(0, 3, "a", "b"), 1), listener);
