@@ -448,6 +448,28 @@ final class TransactionPropertyTest {
   }
 
   @Test
+  void indexFile_existsOnlyForASegmentWithAnAbortedTransaction() throws IOException {
+    LogFixture fixture = new LogFixture("segment.bytes", "300");
+    String directory = LogFixture.ID.directoryName();
+    String fillsASegment = "a".repeat(200);
+    fixture.append(fillsASegment);
+    fixture.append(Batches.ofProducer(8, 0, 0, 1, fillsASegment));
+    fixture.append(fillsASegment);
+    fixture.stopAndReopen();
+    assertThat(fixture.disk.list(directory)).noneMatch(name -> name.endsWith(".txnindex"));
+
+    fixture.append(transactional(0, 0));
+    fixture.log.appendMarker(
+        new TransactionMarker(9, (short) 0, false, 3, false), LogFixture.EPOCH);
+    fixture.append(fillsASegment);
+    fixture.stopAndReopen();
+
+    assertThat(fixture.disk.list(directory))
+        .filteredOn(name -> name.endsWith(".txnindex"))
+        .hasSize(1);
+  }
+
+  @Test
   void openTransaction_takesItsOwnBatchesOnly() {
     LogFixture fixture = new LogFixture();
     fixture.append(transactional(0, 0));

@@ -135,6 +135,16 @@ class ProduceHandlerTest {
   }
 
   @Test
+  void plainAndIdempotentBatches_doNotAskTheCoordinator() {
+    assertThat(errorOf(produce(12, null, Batches.of(clock.wallMillis(), "a"))))
+        .isEqualTo(ErrorCode.NONE);
+    assertThat(errorOf(produce(12, null, Batches.ofProducer(7, 0, 0, 1, "b"))))
+        .isEqualTo(ErrorCode.NONE);
+
+    assertThat(questions).isEmpty();
+  }
+
+  @Test
   void firstBatchOfATransaction_asksTheCoordinatorOnce() {
     CompletableFuture<Reply> first = produce(11, "t", inTransaction(0));
     CompletableFuture<Reply> second = produce(11, "t", inTransaction(1));
