@@ -402,6 +402,9 @@ class AclsTest {
       assertThat(allowed.test(List.of(onView, topic(ALL)))).as("%s", api).isFalse();
       assertThat(allowed.test(List.of(onGroup, topic(READ)))).as("%s", api).isTrue();
     }
+    assertThat(errorsOf(broker.send(ApiKey.FETCH, 7, Map.of("topic", view, "replicaId", 2))))
+        .as("a replica id, which would escape the quotas")
+        .contains(REFUSED);
   }
 
   @Test

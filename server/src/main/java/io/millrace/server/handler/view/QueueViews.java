@@ -45,7 +45,11 @@ public final class QueueViews implements RequestProcessor {
         && hasView(asked.topicData(), topic -> topic.name())) {
       return acknowledge.handle(context, asked);
     }
-    if (request instanceof FetchRequest asked && hasView(asked.topics(), topic -> topic.topic())) {
+    // Fetches of replicas have no quota, so they must pass the guards.
+    if (request instanceof FetchRequest asked
+        && asked.replicaId() < 0
+        && asked.replicaState().replicaId() < 0
+        && hasView(asked.topics(), topic -> topic.topic())) {
       return fetch.handle(context, asked);
     }
     if (request instanceof MetadataRequest asked

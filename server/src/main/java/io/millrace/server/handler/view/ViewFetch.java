@@ -43,6 +43,17 @@ record ViewFetch(RequestProcessor next, ViewContext broker, Receivers receivers,
                   .errorCode(ErrorCode.FETCH_SESSION_ID_NOT_FOUND.code())
                   .build()));
     }
+    // Taken now: when the plain topics are read, the peer may have the allowance of a later
+    // request.
+    int quota = context.peer().allowance().fetchBytes();
+    if (quota == 0) {
+      return CompletableFuture.completedFuture(Reply.of(FetchResponse.builder().build()));
+    }
+    return fetchAll(
+        context, request.toBuilder().maxBytes(Math.min(request.maxBytes(), quota)).build());
+  }
+
+  private CompletableFuture<Reply> fetchAll(RequestContext context, FetchRequest request) {
     boolean polls = request.topics().size() > 1;
     int maxWaitMs = polls ? 0 : Math.min(request.maxWaitMs(), MAX_WAIT_MS);
     List<FetchTopic> plain = new ArrayList<>();
@@ -121,8 +132,7 @@ record ViewFetch(RequestProcessor next, ViewContext broker, Receivers receivers,
       Map<Source, Long> positions,
       int maxBytes,
       int maxWaitMs) {
-    int quota = context.peer().allowance().fetchBytes();
-    if (positions.isEmpty() || quota == 0) {
+    if (positions.isEmpty()) {
       return CompletableFuture.completedFuture(Map.of());
     }
     Receiver receiver = receivers.of(context, view);
@@ -134,7 +144,7 @@ record ViewFetch(RequestProcessor next, ViewContext broker, Receivers receivers,
         receiver.setupDone();
         setup.prepare(context, view); // in the background: delivery needs no group coordinator
       }
-      return receiver.fetch(positions, Math.min(maxBytes, quota), maxWaitMs);
+      return receiver.fetch(positions, maxBytes, maxWaitMs);
     }
     return setup
         .prepare(context, view)
