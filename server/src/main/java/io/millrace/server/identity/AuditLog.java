@@ -3,7 +3,9 @@ package io.millrace.server.identity;
 import io.millrace.concurrent.Clock;
 import io.millrace.protocol.acl.AuditLine;
 import java.net.InetAddress;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -13,17 +15,22 @@ import org.jspecify.annotations.Nullable;
  * each. Callers pass no secrets. Any thread.
  *
  * <p>Every change is written. Clients can cause the other events as often as they like, so each
- * kind has a limit per minute.
+ * kind has a limit per minute. Otherwise a stranger could roll the changes out of the files. One
+ * address cannot use up the limit for failures or refusals, and so hide those of others.
  */
 public final class AuditLog {
   public static final String LOGGER = AuditLine.LOGGER;
 
   static final int MAX_LINES_PER_MINUTE = 1_000;
+  static final int MAX_LINES_PER_ADDRESS = 100;
+
+  /** A longer line counts as several. Clients choose the names in it. */
+  private static final int USUAL_LINE_LENGTH = 250;
 
   private final Clock clock;
-  private final Limit logins = new Limit(false);
-  private final Limit failures = new Limit(true);
-  private final Limit refusals = new Limit(false);
+  private final Limit logins = new Limit(false, MAX_LINES_PER_MINUTE);
+  private final Limit failures = new Limit(true, MAX_LINES_PER_ADDRESS);
+  private final Limit refusals = new Limit(false, MAX_LINES_PER_ADDRESS);
 
   public AuditLog(Clock clock) {
     this.clock = clock;
@@ -33,7 +40,7 @@ public final class AuditLog {
    * @param mechanism a SASL mechanism, or {@code TLS} for a client certificate
    */
   public void loggedIn(Identity who, String mechanism) {
-    logins.write(line("login", who).with("mechanism", mechanism));
+    logins.write(who.address(), line("login", who).with("mechanism", mechanism));
   }
 
   /**
@@ -42,6 +49,7 @@ public final class AuditLog {
   public void loginFailed(
       InetAddress address, String mechanism, @Nullable String user, String reason) {
     failures.write(
+        address,
         AuditLine.of("login-failed")
             .with("user", user)
             .with("address", address.getHostAddress())
@@ -52,6 +60,7 @@ public final class AuditLog {
   /** A request needed a permission that its client does not have. */
   public void refused(Identity who, String request, String operation, String resource) {
     refusals.write(
+        who.address(),
         line("refused", who)
             .with("request", request)
             .with("operation", operation)
@@ -76,6 +85,8 @@ public final class AuditLog {
   /** The lines of one kind of event. The first line after a gap says how many were dropped. */
   private final class Limit {
     private final boolean repeats;
+    private final int maxPerAddress;
+    private final Map<InetAddress, Integer> byAddress = new HashMap<>();
     private final Set<AuditLine> seen = new HashSet<>();
     private long minuteStartNanos;
     private int written;
@@ -84,21 +95,25 @@ public final class AuditLog {
     /**
      * @param repeats whether an identical line is written again within a minute
      */
-    Limit(boolean repeats) {
+    Limit(boolean repeats, int maxPerAddress) {
       this.repeats = repeats;
+      this.maxPerAddress = maxPerAddress;
     }
 
-    synchronized void write(AuditLine line) {
+    synchronized void write(InetAddress from, AuditLine line) {
       long now = clock.monotonicNanos();
       if (written == 0 || now - minuteStartNanos >= TimeUnit.MINUTES.toNanos(1)) {
         minuteStartNanos = now;
         written = 0;
         seen.clear();
+        byAddress.clear();
       }
-      if (written == MAX_LINES_PER_MINUTE) {
+      if (written >= MAX_LINES_PER_MINUTE || byAddress.getOrDefault(from, 0) >= maxPerAddress) {
         dropped++;
       } else if (repeats || seen.add(line)) {
-        written++;
+        int weight = 1 + line.text().length() / USUAL_LINE_LENGTH;
+        written += weight;
+        byAddress.merge(from, weight, Integer::sum);
         line.with("dropped-before", dropped == 0 ? null : dropped).write();
         dropped = 0;
       }

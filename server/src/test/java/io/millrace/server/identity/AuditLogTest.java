@@ -28,10 +28,25 @@ class AuditLogTest {
   }
 
   @Test
+  void strangersWithLongNames_cannotFillTheFiles_andOneHidesNoOther() throws Exception {
+    try (AuditLines lines = new AuditLines()) {
+      for (int i = 0; i < 1_000; i++) {
+        InetAddress from =
+            InetAddress.getByAddress(new byte[] {10, 0, 0, (byte) (i < 900 ? 0 : i - 899)});
+        audit.loginFailed(from, "PLAIN", "x".repeat(2_500), "unknown user");
+      }
+
+      assertThat(String.join("", lines.all()))
+          .hasSizeLessThan(260_000)
+          .contains("address=10.0.0.1 ");
+    }
+  }
+
+  @Test
   void floodOfRefusals_isLimitedAndCounted_andHidesNoOtherEvent() {
     try (AuditLines lines = new AuditLines()) {
       audit.refused(ALICE, "Fetch", "Read", "Topic:0");
-      for (int i = 0; i < AuditLog.MAX_LINES_PER_MINUTE + 5; i++) {
+      for (int i = 0; i < AuditLog.MAX_LINES_PER_ADDRESS + 5; i++) {
         audit.refused(ALICE, "Fetch", "Read", "Topic:" + i);
       }
       audit.loggedIn(ALICE, "PLAIN");
@@ -39,7 +54,7 @@ class AuditLogTest {
       audit.refused(ALICE, "Fetch", "Read", "Topic:0");
 
       assertThat(lines.all())
-          .hasSize(AuditLog.MAX_LINES_PER_MINUTE + 2)
+          .hasSize(AuditLog.MAX_LINES_PER_ADDRESS + 2)
           .last()
           .asString()
           .endsWith("resource=Topic:0 dropped-before=5");
