@@ -113,7 +113,8 @@ final class NodeSecurity {
         !usesTls || config.listeners().tls().transition().acceptsPlain(),
         new PendingHandshakes(limit, Duration.ofMillis(listener.handshakeTimeoutMs()), clock),
         new IdleThreadExecutor(
-            "handshake@" + config.quorum().nodeId(), config.network().networkThreads(), limit));
+            "handshake@" + config.quorum().nodeId(), config.network().networkThreads(), limit),
+        new IdleThreadExecutor("handshake-nodes@" + config.quorum().nodeId(), 1, limit));
   }
 
   private static <T> T load(String use, Supplier<T> loader) {

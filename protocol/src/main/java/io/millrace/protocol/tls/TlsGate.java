@@ -176,9 +176,8 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
       TlsContext.Loaded used = context.loaded();
       SslContext server = Objects.requireNonNull(used.server());
       SslHandler handler =
-          nodes != null
-              ? server.newHandler(ctx.alloc())
-              : server.newHandler(ctx.alloc(), port.cryptography());
+          server.newHandler(
+              ctx.alloc(), nodes != null ? port.nodeCryptography() : port.cryptography());
       handler.setHandshakeTimeoutMillis(0);
       // Netty completes the future before it passes on any data. After a failure, it sends the
       // alert and closes.

@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param nodes null if nodes cannot prove themselves here
  * @param self null if the node does not connect to itself here
  * @param cryptography runs the slow steps of the handshakes of clients, so that they do not delay
- *     requests. Those of nodes run on the loop and never wait behind them.
+ *     requests
+ * @param nodeCryptography the same for peers that claim to be nodes, so that these do not wait
+ *     behind clients. Anybody can make that claim.
  */
 public record TlsPort(
     @Nullable TlsContext clients,
@@ -21,7 +23,8 @@ public record TlsPort(
     @Nullable SelfPass self,
     boolean acceptsPlain,
     PendingHandshakes pending,
-    Executor cryptography) {
+    Executor cryptography,
+    Executor nodeCryptography) {
 
   /**
    * Receives at most one call for a connection, on its loop. An accepted connection gets its

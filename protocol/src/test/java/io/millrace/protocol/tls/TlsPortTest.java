@@ -49,6 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ValueSource(strings = {"SunJSSE", ""})
 @Timeout(120)
 class TlsPortTest {
+  private static final ForkJoinPool THREADS = ForkJoinPool.commonPool();
   private static final TestAuthority CA = new TestAuthority("ca");
   private static final Duration LONG = Duration.ofMinutes(1);
 
@@ -127,7 +128,7 @@ class TlsPortTest {
         .isTrue();
     listen(CA.trusting(CA.issue("CN=broker", Duration.ofDays(-1))));
     assertRefused("localhost", CA.trusting(), "'CN=broker' expired at");
-    bind(new TlsPort(null, null, null, true, pending, Runnable::run));
+    bind(new TlsPort(null, null, null, true, pending, THREADS, THREADS));
     assertRefused("localhost", CA.trusting(), "the broker does not use TLS on this port");
   }
 
@@ -150,7 +151,7 @@ class TlsPortTest {
 
   @Test
   void portForNodes_refusesOtherCertificatesOfTheSameAuthority() throws Exception {
-    bind(new TlsPort(null, trust(1), null, false, pending, Runnable::run));
+    bind(new TlsPort(null, trust(1), null, false, pending, THREADS, THREADS));
 
     for (var bad :
         Map.of(
@@ -190,7 +191,7 @@ class TlsPortTest {
   @Test
   void revocationOfANode_alsoClosesConnectionsToIt() throws Exception {
     Issued stolen = CA.node("a", 1);
-    bind(new TlsPort(null, trust(1, CA.trusting(stolen)), null, false, pending, Runnable::run));
+    bind(new TlsPort(null, trust(1, CA.trusting(stolen)), null, false, pending, THREADS, THREADS));
     NodeTrust own =
         trust(2, CA.trusting(CA.node("a", 2)).with(TlsKeys.REVOCATIONS, write("crl", CA.revoke())));
     Connection connection = connect("localhost", ConnectionSecurity.of(own));
@@ -311,7 +312,7 @@ class TlsPortTest {
 
   private TlsContext listen(SecuritySettings settings) throws InterruptedException {
     TlsContext context = TlsContext.ofListener(settings.with(TlsKeys.PROVIDER, provider));
-    bind(new TlsPort(context, trust(1), pass, false, pending, ForkJoinPool.commonPool()));
+    bind(new TlsPort(context, trust(1), pass, false, pending, THREADS, THREADS));
     return context;
   }
 

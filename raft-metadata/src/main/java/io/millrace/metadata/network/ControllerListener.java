@@ -1,6 +1,7 @@
 package io.millrace.metadata.network;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.IdleThreadExecutor;
 import io.millrace.concurrent.RateLimitedLog;
 import io.millrace.protocol.network.FrameDecoder;
 import io.millrace.protocol.tls.NodeRule;
@@ -21,6 +22,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -62,11 +64,12 @@ public final class ControllerListener implements AutoCloseable {
     // Peers that have proven nothing get only a part of the connections.
     PendingHandshakes pending =
         new PendingHandshakes(Math.max(1, maxConnections / 4), HANDSHAKE_TIMEOUT, clock);
+    Executor handshakes = new IdleThreadExecutor("handshake-controller");
     NodeTrust trust = network.trust();
     this.tls =
         trust == null
             ? null
-            : new TlsPort(null, trust, null, trust.acceptsPlain(), pending, Runnable::run);
+            : new TlsPort(null, trust, null, trust.acceptsPlain(), pending, handshakes, handshakes);
   }
 
   /** Binds the port. Fails if it is in use. */
