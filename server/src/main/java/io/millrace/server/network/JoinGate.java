@@ -10,6 +10,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.net.InetAddress;
+import java.util.function.BooleanSupplier;
 
 /**
  * Answers the first frame of a connection if it asks for a node's certificate, and then closes the
@@ -19,13 +20,13 @@ import java.net.InetAddress;
 final class JoinGate extends ChannelInboundHandlerAdapter {
   private final JoinService joins;
   private final InetAddress from;
-  private final boolean servesClients;
+  private final BooleanSupplier servesClients;
   private boolean ended;
 
   /**
    * @param servesClients false while the node starts: other connections are then closed
    */
-  JoinGate(JoinService joins, InetAddress from, boolean servesClients) {
+  JoinGate(JoinService joins, InetAddress from, BooleanSupplier servesClients) {
     this.joins = joins;
     this.from = from;
     this.servesClients = servesClients;
@@ -38,7 +39,7 @@ final class JoinGate extends ChannelInboundHandlerAdapter {
         frame.readableBytes() > Integer.BYTES
             && frame.readableBytes() <= JoinMessages.MAX_BYTES
             && frame.getInt(frame.readerIndex()) == JoinMessages.MAGIC;
-    if (!ended && !isJoin && servesClients) {
+    if (!ended && !isJoin && servesClients.getAsBoolean()) {
       ctx.pipeline().remove(this);
       ctx.fireChannelRead(frame);
       return;

@@ -245,7 +245,9 @@ public final class NettyServer implements AutoCloseable {
           .addLast(OutboundFrameWriter.INSTANCE);
       JoinService service = joins;
       if (service != null && transport.protocol().usesTls()) {
-        channel.pipeline().addLast(new JoinGate(service, transport.identity().address(), isOpen));
+        channel
+            .pipeline()
+            .addLast(new JoinGate(service, transport.identity().address(), () -> isOpen));
       } else if (!isOpen) {
         channel.close();
         return;
