@@ -95,6 +95,11 @@ final class NodeFile {
     if (others.isEmpty()) {
       return;
     }
+    if (others.stream().anyMatch(key -> key.startsWith("-----"))) {
+      // Each line of a private key would be reported as an unknown key.
+      throw new ConfigException(
+          "a PEM text spans several lines: end each line but the last with a backslash");
+    }
     Set<String> kafkas = KnownKafkaKeys.names();
     Set<String> ignored = new TreeSet<>();
     Set<String> jmx = new TreeSet<>();

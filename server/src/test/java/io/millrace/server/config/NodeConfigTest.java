@@ -143,6 +143,13 @@ class NodeConfigTest {
   }
 
   @Test
+  void privateKeyWithoutBackslashes_isNotQuoted() {
+    assertThatThrownBy(() -> config("MIGHAgEAMBMG", "", "-----END", "PRIVATE KEY-----"))
+        .hasMessageContaining("backslash")
+        .hasMessageNotContaining("MIGH");
+  }
+
+  @Test
   void allUnknownKeys_areNamedAtOnce() {
     assertThatThrownBy(() -> config("log.dris", "a", "node.ib", "1"))
         .hasMessage(
