@@ -72,6 +72,7 @@ public record AclConfig(boolean enabled, Authorizer authorizer) {
     boolean hasPeers = quorum.voters().size() != 1 || !quorum.controller();
     ListenerConfig listeners = ListenerConfig.from(values);
     if (hasPeers
+        && listeners.tls().nodes() == null
         && listeners.protocol(listeners.interBroker()) == SecurityProtocol.PLAINTEXT
         && !config.authorizer.superUsers().contains(Principal.ANONYMOUS)) {
       warnings.add(
