@@ -275,6 +275,10 @@
           <configuration>
             <argLine>-ea -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx1g -Dio.netty.leakDetection.level=paranoid ${argLine.extra}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <environmentVariables>
+              <!-- Commands must not find the developer's own cluster. -->
+              <MILLRACE_CLIENT_CONFIG/>
+            </environmentVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -284,6 +288,10 @@
           <configuration>
             <argLine>-ea -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx1g ${argLine.extra}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <environmentVariables>
+              <!-- Commands must not find the developer's own cluster. -->
+              <MILLRACE_CLIENT_CONFIG/>
+            </environmentVariables>
           </configuration>
           <executions>
             <execution>
