@@ -123,21 +123,6 @@ enum ForeignClient {
     assumeTrue(there, () -> this + " is not on this machine");
   }
 
-  /** A program that logs in, sends a record and reads it. See {@link SecureClientsIT}. */
-  List<String> loginProgram(Path directory) throws IOException {
-    return switch (this) {
-      case KCAT -> program("sh", "kcat_login.sh", directory);
-      case CONFLUENT_PYTHON -> program(PYTHON, "confluent_login.py", directory);
-      case KAFKA_PYTHON -> program(PYTHON, "kafka_python_login.py", directory);
-      case KAFKAJS -> program("node", "kafkajs_login.js", KAFKAJS_HOME);
-    };
-  }
-
-  private static List<String> program(String interpreter, String resource, Path home)
-      throws IOException {
-    return List.of(interpreter, copy(resource, home.resolve(resource)).toString());
-  }
-
   private static Path copy(String resource, Path file) throws IOException {
     try (InputStream source =
         Objects.requireNonNull(ForeignClient.class.getResourceAsStream(resource), resource)) {

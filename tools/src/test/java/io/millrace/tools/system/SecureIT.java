@@ -113,7 +113,15 @@ class SecureIT {
     client.assumeInstalled();
     List<String> command =
         switch (client) {
-          case KCAT -> List.of("sh", "-c", snippet("kcat").stripTrailing() + " -m 60");
+          case KCAT ->
+              List.of(
+                  "sh",
+                  "-c",
+                  snippet("kcat").stripTrailing()
+                      + " -m 60 && echo x | "
+                      + kcat("-P")
+                      + " && "
+                      + kcat("-C -c 1"));
           case CONFLUENT_PYTHON ->
               List.of(
                   ForeignClient.PYTHON,
@@ -127,7 +135,12 @@ class SecureIT {
                   "-c",
                   "import kafka\n"
                       + snippet("kafka-python")
-                      + "print(producer.send('orders', b'x').get(60))");
+                      + "producer.send('orders', b'x').get(60)\n"
+                      + snippet("kafka-python")
+                          .replace(
+                              "producer = kafka.KafkaProducer(",
+                              "consumer = kafka.KafkaConsumer('orders', auto_offset_reset='earliest', consumer_timeout_ms=60000,")
+                      + "print(next(consumer))");
           case KAFKAJS ->
               List.of(
                   "node",
@@ -226,11 +239,12 @@ class SecureIT {
       ok("secure advance", broker);
       restart(broker);
 
+      // SecuringClusterTest covers the last restart.
       for (Path file : files) {
         ok("secure finish", file);
-        restart(file);
+        assertThat(ConfigFile.load(file, Map.of()).listeners().tls().transition().acceptsPlain())
+            .isFalse();
       }
-      ok("secure check", admin(voter));
     } finally {
       files.forEach(SecureIT::kill);
     }
@@ -292,6 +306,10 @@ class SecureIT {
 
   private static String snippet(String client) {
     return find(client + ".*:\n((?:    .*\n)+)", printed).indent(-4);
+  }
+
+  private static String kcat(String mode) {
+    return snippet("kcat").stripTrailing().replace("kcat -L", "kcat -m 60 -t orders " + mode);
   }
 
   private static String find(String regex, String text) {
