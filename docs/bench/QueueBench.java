@@ -116,11 +116,13 @@ public final class QueueBench {
     percentiles("send to accept", millis.stream().mapToDouble(each -> each).toArray());
   }
 
-  // Messages that become due evenly over a minute. One that never arrives counts as infinitely late.
+  // Messages that become due evenly over a minute. One that never arrives counts as infinitely late. Ten seconds at the same rate
+  // come first, to warm up the JVMs; they have a figure of their own.
 
   private void delay() throws Exception {
-    int count = delayedMessages();
-    int spanMillis = scaled(60_000);
+    int warmUp = delayedMessages() / 6;
+    int count = warmUp + delayedMessages();
+    int spanMillis = scaled(70_000);
     system.create("delay", QueueSystem.Kind.DELAYED, 0);
     double[] late = new double[count];
     Arrays.fill(late, Double.POSITIVE_INFINITY);
@@ -132,18 +134,20 @@ public final class QueueBench {
       return true;
     });
     try (Receivers all = new Receivers("delay", 4, MANY, step)) {
-      long first = System.currentTimeMillis() + scaled(12_000);
+      long first = System.currentTimeMillis() + scaled(30_000); // after the last one is sent
       for (int i = 0; i < count; i++) {
         long due = first + (long) i * spanMillis / count;
         system.send("delay", -1, due, message().putInt(i).putLong(due).array());
       }
       system.flush();
+      figure("delayed: from the last send until the first is due, s", (first - System.currentTimeMillis()) / 1e3);
       await(first + spanMillis + 10_000 - System.currentTimeMillis(), () -> received.sum() >= count);
     }
-    figure("delayed: messages, sent in the order of their times", count);
+    figure("delayed: messages, sent in the order of their times", count - warmUp);
     figure("delayed: early", Arrays.stream(late).filter(each -> each < 0).count());
     figure("delayed: missing 10 s after the last was due", Arrays.stream(late).filter(Double::isInfinite).count());
-    percentiles("delayed: late by", late);
+    percentiles("delayed: late by", Arrays.copyOfRange(late, warmUp, count));
+    percentiles("delayed, while warming up: late by", Arrays.copyOf(late, warmUp));
   }
 
   /** RabbitMQ gets fewer, to keep the series short. */
@@ -154,17 +158,20 @@ public final class QueueBench {
   // Each key has two messages close together, so that receivers would overtake each other without key order.
 
   private void keyOrder() throws Exception {
-    LongAdder outOfOrder = new LongAdder();
-    double one = keyOrderRate(1, scaled(200), outOfOrder);
-    double sixteen = keyOrderRate(16, scaled(10_000), outOfOrder);
-    figure("key order: messages/s, 1 receiver", one);
-    figure("key order: messages/s, 16 receivers", sixteen);
-    figure("key order: 16 receivers to 1", sixteen / one);
-    figure("key order: messages out of order", outOfOrder.sum());
+    for (int perPoll : new int[] {1, 10}) {
+      LongAdder outOfOrder = new LongAdder();
+      double sixteen = keyOrderRate(16, perPoll, scaled(10_000), outOfOrder);
+      double one = keyOrderRate(1, perPoll, scaled(200), outOfOrder);
+      String which = "key order, " + perPoll + " per poll: ";
+      figure(which + "messages/s, 1 receiver", one);
+      figure(which + "messages/s, 16 receivers", sixteen);
+      figure(which + "16 receivers to 1", sixteen / one);
+      figure(which + "messages out of order", outOfOrder.sum());
+    }
   }
 
-  private double keyOrderRate(int receivers, int keys, LongAdder outOfOrder) throws Exception {
-    String queue = "keys-" + receivers;
+  private double keyOrderRate(int receivers, int perPoll, int keys, LongAdder outOfOrder) throws Exception {
+    String queue = "keys-" + receivers + "-" + perPoll;
     system.create(queue, QueueSystem.Kind.KEY_ORDER, receivers);
     List<Integer> order = new ArrayList<>();
     Random random = new Random(1);
@@ -191,7 +198,7 @@ public final class QueueBench {
       accepted.increment();
       return true;
     });
-    try (Receivers all = new Receivers(queue, receivers, 1, step)) {
+    try (Receivers all = new Receivers(queue, receivers, perPoll, step)) {
       require("a first message", () -> accepted.sum() > 0);
       long before = accepted.sum();
       double seconds = await(25_000, () -> accepted.sum() >= order.size());
