@@ -76,15 +76,16 @@ final class LookAhead {
       } else {
         reading = true;
         scan.whenComplete(
-            (result, failure) -> group.execute(() -> onRead(reader, result, failure)));
+            (result, failure) -> group.execute(() -> onRead(reader, from, result, failure)));
       }
     }
   }
 
-  private void onRead(RecordReader reader, Scan scan, @Nullable Throwable failure) {
+  private void onRead(RecordReader reader, long from, Scan scan, @Nullable Throwable failure) {
     reading = false;
     running.touch();
-    if (running.acceptRead(reader, failure)) {
+    // Earlier records that a redrive has reopened meanwhile must join their lines first.
+    if (running.acceptRead(reader, failure) && partition.nextToScan() >= from) {
       partition.onScanned(scan);
       if (next() >= roundEnd) {
         // Before the next round begins; otherwise a busy producer would hold back everything.

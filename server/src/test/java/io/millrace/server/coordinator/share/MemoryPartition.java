@@ -98,7 +98,7 @@ final class MemoryPartition {
     wake();
   }
 
-  /** Removes one record of a batch that has others. */
+  /** Removes one record and keeps its batch. */
   void compact(long offset) {
     RecordBatch batch = byLastOffset.ceilingEntry(offset).getValue();
     IndexedBatch indexed = IndexedBatch.of(batch);

@@ -9,15 +9,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.ErrorCode;
-import io.millrace.protocol.Uuid;
 import io.millrace.server.coordinator.group.Images;
 import io.millrace.server.coordinator.share.QueueWorld.Member;
 import io.millrace.server.coordinator.share.partition.Redrive;
-import io.millrace.server.coordinator.share.state.DeadLetterSource;
 import io.millrace.server.coordinator.share.state.StateRecord;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -185,7 +185,7 @@ class QueueDurabilityTest extends QueueFixture {
     var gone = new Redrive.Letter(0, 0);
     var redrive =
         new Redrive(
-            new DeadLetterSource(new Uuid(3, 3), 0),
+            QueueWorld.DEAD_LETTERS,
             List.of(gone, new Redrive.Letter(1, 1), new Redrive.Letter(2, 2)));
 
     assertThat(world.await(world.admin().redrive(KEY, redrive)))
@@ -211,5 +211,64 @@ class QueueDurabilityTest extends QueueFixture {
     world.await(world.admin().delete(KEY));
     assertThat(world.await(world.admin().describe(KEY))).isEmpty();
     assertThat(restart().drain()).hasSize(3);
+  }
+
+  @Test
+  void deadLetterThatACrashRepeated_doesNotReopenAnAcceptedRecord() {
+    useDeadLetters();
+    log.send(1);
+    ann.fetch(1);
+    ann.acknowledge(REJECT, 0, 0);
+    redrive(0, 0);
+    assertThat(restart().drain()).containsExactly(0L);
+
+    Member cy = restart();
+    redrive(1, 0);
+
+    assertThat(cy.drain()).isEmpty();
+  }
+
+  @Test
+  void recordThatFailsAgain_canBeRedrivenAgain() {
+    useDeadLetters();
+    log.send(1);
+    for (int letter = 0; letter < 3; letter++) {
+      assertThat(ann.fetch(1)).isEqualTo(Map.of(0L, 1));
+      ann.acknowledge(REJECT, 0, 0);
+      redrive(letter, 0);
+    }
+  }
+
+  @Test
+  void redriveDuringAScan_keepsTheOrderOfAKey() {
+    world.set("share.order", "key");
+    useDeadLetters();
+    log.send(Stream.of("a", "b", "a").map(MemoryPartition.Job::withKey).toList());
+    ann.fetch(3);
+    ann.acknowledge(REJECT, 0, 1);
+    ann.fetch(3);
+    ann.acknowledge(REJECT, 2, 2);
+    world.loop.advanceMillis(1_000);
+    List<Runnable> reads = new ArrayList<>();
+    log.onDisk = true;
+    world.disk = reads::add;
+
+    redrive(0, 1);
+    redrive(1, 0);
+    redrive(2, 2);
+    world.disk = world.loop;
+    reads.forEach(world.loop::execute);
+
+    assertThat(ann.drain()).containsExactly(0L, 1L, 2L);
+  }
+
+  private void redrive(long letter, long original) {
+    world.await(
+        world
+            .admin()
+            .redrive(
+                KEY,
+                new Redrive(
+                    QueueWorld.DEAD_LETTERS, List.of(new Redrive.Letter(letter, original)))));
   }
 }

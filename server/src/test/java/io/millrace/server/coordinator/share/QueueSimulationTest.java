@@ -13,6 +13,7 @@ import io.millrace.server.coordinator.share.MemoryPartition.Job;
 import io.millrace.server.coordinator.share.QueueWorld.Member;
 import io.millrace.server.coordinator.share.QueueWorld.Position;
 import io.millrace.server.coordinator.share.partition.Acknowledgement;
+import io.millrace.server.coordinator.share.partition.Redrive;
 import io.millrace.server.coordinator.share.state.SharePartitionKey;
 import io.millrace.server.coordinator.share.state.StateRecord;
 import io.millrace.server.coordinator.share.state.StateStore;
@@ -29,7 +30,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Members work on a queue while the power fails, leaders and coordinators move, and messages are
  * lost, late or repeated. The members crash, oversleep their locks and repeat old verdicts. Each
- * seed has its own mix of delays, priorities, backoff and key order.
+ * seed has its own mix of delays, priorities, backoff, key order, redrives, retention and
+ * compaction.
  */
 class QueueSimulationTest {
   private static final int SEEDS = 100 * Integer.getInteger("millrace.effort", 1);
@@ -61,6 +63,7 @@ class QueueSimulationTest {
     final Job job;
     String holder = "";
     long heldUntil;
+    boolean compacted;
     boolean acceptSent;
     boolean acceptConfirmed;
 
@@ -76,6 +79,8 @@ class QueueSimulationTest {
     final SplittableRandom random;
     final boolean headers;
     final boolean keyOrder;
+    final boolean redrives;
+    final boolean deletes;
     final int limit;
     boolean faulty = true;
 
@@ -83,6 +88,8 @@ class QueueSimulationTest {
       random = new SplittableRandom(seed);
       headers = random.nextBoolean();
       keyOrder = random.nextBoolean();
+      redrives = random.nextInt(3) == 0;
+      deletes = random.nextInt(3) == 0;
       limit = random.nextInt(2, 8);
       world.addPartition().compression = Compression.GZIP;
       world.partitions.forEach(partition -> partition.headers = headers);
@@ -108,6 +115,12 @@ class QueueSimulationTest {
         produce();
         world.loop.advanceMillis(random.nextInt(300));
         disturb();
+        if (redrives) {
+          redrive(random.nextInt(2));
+        }
+        if (deletes && fault(30)) {
+          delete(random.nextInt(2));
+        }
       }
       faulty = false;
       world.loop.advanceMillis(2_000);
@@ -118,8 +131,14 @@ class QueueSimulationTest {
       model.forEach(
           (position, seen) -> {
             boolean dead = world.deadLetters.contains(position);
-            check(seen.acceptSent || dead, "noRecordLost", position);
-            check(!(seen.acceptConfirmed && dead), "noAcceptedRecordIsADeadLetter", position);
+            boolean deleted =
+                seen.compacted
+                    || position.offset() < world.partitions.get(position.partition()).start;
+            check(seen.acceptSent || dead || deleted, "noRecordLost", position);
+            check(
+                redrives || !(seen.acceptConfirmed && dead),
+                "noAcceptedRecordIsADeadLetter",
+                position);
           });
     }
 
@@ -148,6 +167,32 @@ class QueueSimulationTest {
       partition.send(jobs);
       if (fault(20)) {
         partition.sendAborted(random.nextInt(1, 5));
+      }
+    }
+
+    void redrive(int partition) {
+      List<Redrive.Letter> letters = new ArrayList<>();
+      for (int i = 0; i < world.deadLetters.size(); i++) {
+        Position original = world.deadLetters.get(i);
+        if (original.partition() == partition) {
+          letters.add(new Redrive.Letter(i, original.offset()));
+        }
+      }
+      world
+          .admin()
+          .redrive(QueueWorld.key(partition), new Redrive(QueueWorld.DEAD_LETTERS, letters));
+    }
+
+    /** Removes a recent record by compaction, or all before it by retention. */
+    void delete(int index) {
+      MemoryPartition partition = world.partitions.get(index);
+      long offset = Math.max(partition.start, partition.end - random.nextInt(20));
+      Seen seen = model.get(new Position(index, offset));
+      if (fault(30)) {
+        partition.start = offset;
+      } else if (seen != null && !seen.compacted) {
+        seen.compacted = true;
+        partition.compact(offset);
       }
     }
 
@@ -300,12 +345,13 @@ class QueueSimulationTest {
         check(!seen.acceptConfirmed, "noAcceptedRecordComesAgain", position);
         check(seen.heldUntil <= now, "atMostOneHolder", position);
         check(
-            count <= limit && !world.deadLetters.contains(position),
+            count <= limit && (redrives || !world.deadLetters.contains(position)),
             "noDeliveryAfterTheLast",
             position);
         check(!headers || seen.job.dueMillis() <= now, "noRecordEarly", position);
         check(
             !keyOrder
+                || world.deadLetters.contains(position)
                 || lastOfKey.merge(seen.job.key(), position.offset(), Math::max)
                     == position.offset(),
             "keysInOrder",

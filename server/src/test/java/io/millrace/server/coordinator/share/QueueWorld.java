@@ -19,6 +19,7 @@ import io.millrace.server.coordinator.share.partition.Acknowledgement;
 import io.millrace.server.coordinator.share.partition.Reservation;
 import io.millrace.server.coordinator.share.partition.ShareMetric;
 import io.millrace.server.coordinator.share.settings.ShareConfig;
+import io.millrace.server.coordinator.share.state.DeadLetterSource;
 import io.millrace.server.coordinator.share.state.ShareCoordinator;
 import io.millrace.server.coordinator.share.state.SharePartitionKey;
 import io.millrace.server.coordinator.share.state.ShareStateShard;
@@ -48,6 +49,7 @@ final class QueueWorld {
   static final String GROUP = "workers";
   static final Uuid TOPIC = new Uuid(1, 1);
   static final SharePartitionKey KEY = key(0);
+  static final DeadLetterSource DEAD_LETTERS = new DeadLetterSource(new Uuid(3, 3), 0);
 
   /** So small that every longer test goes through snapshots. */
   private static final int MIN_LOG_BYTES = 4_000;

@@ -393,7 +393,10 @@ public final class SharePartition {
     }
   }
 
-  /** Reopens records with no attempts. With key order, each goes to the end of its line. */
+  /**
+   * Reopens records with no attempts, once for each failure even if a crash has repeated its
+   * letter. With key order, each goes to the end of its line.
+   */
   public Redrive.Outcome redrive(Redrive redrive) {
     long next = ledger.redriven().getOrDefault(redrive.source(), 0L);
     List<Redrive.Letter> gone = new ArrayList<>();
@@ -406,8 +409,10 @@ public final class SharePartition {
       next = letter.offset() + 1;
       if (offset < logStart || offset >= Math.max(logEnd, ledger.end())) {
         gone.add(letter);
-      } else if (!taken.contains(offset) && (archiving.remove(offset) || !ledger.isOpen(offset))) {
-        journal.record(new Change.Open(offset, Attempts.NONE));
+      } else if (!taken.contains(offset)
+          && !ledger.wasReopened(offset)
+          && (archiving.remove(offset) || !ledger.isOpen(offset))) {
+        journal.record(new Change.Reopen(offset));
         if (backlog.isScanned(offset)) {
           backlog.scanAgain(offset);
         }

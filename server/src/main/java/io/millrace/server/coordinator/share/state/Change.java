@@ -21,6 +21,7 @@ public sealed interface Change {
       case Open.TYPE -> new Open(in.readLong(), Attempts.read(in));
       case Redriven.TYPE ->
           new Redriven(new DeadLetterSource(in.readUuid(), in.readInt()), in.readLong());
+      case Reopen.TYPE -> new Reopen(in.readLong());
       default -> throw new IllegalArgumentException("unknown change of type " + type);
     };
   }
@@ -97,6 +98,21 @@ public sealed interface Change {
     @Override
     public void write(RecordBytes out) {
       out.putByte(TYPE).putUuid(source.topicId()).putInt(source.partition()).putLong(nextOffset);
+    }
+  }
+
+  /** A redrive has opened the record again, with no attempts. */
+  record Reopen(long offset) implements Change {
+    private static final byte TYPE = 5;
+
+    @Override
+    public void applyTo(Ledger ledger) {
+      ledger.reopen(offset);
+    }
+
+    @Override
+    public void write(RecordBytes out) {
+      out.putByte(TYPE).putLong(offset);
     }
   }
 }

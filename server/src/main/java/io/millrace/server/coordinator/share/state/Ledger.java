@@ -4,9 +4,11 @@ import io.millrace.server.coordinator.RecordBytes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -23,11 +25,18 @@ import java.util.TreeMap;
 public final class Ledger {
   private static final long NOT_STARTED = -1;
 
+  /** A crash repeats only the last few batches of dead letters. */
+  private static final int MAX_REOPENED = 10_000;
+
   /** The open offsets before the end. */
   private final OffsetSet open = new OffsetSet();
 
   private final TreeMap<Long, Attempts> attempts = new TreeMap<>();
   private final Map<DeadLetterSource, Long> redriven = new LinkedHashMap<>();
+
+  /** The records that were redriven last and have not failed since, the oldest first. */
+  private final Set<Long> reopened = new LinkedHashSet<>();
+
   private long end = NOT_STARTED;
 
   /** Whether a start offset has been chosen. Nothing else has a meaning before that. */
@@ -81,6 +90,11 @@ public final class Ledger {
     return Map.copyOf(redriven);
   }
 
+  /** Whether a redrive has already followed the record's last failure. Knows only recent ones. */
+  public boolean wasReopened(long offset) {
+    return reopened.contains(offset);
+  }
+
   void startAt(long offset) {
     truncate(0);
     end = offset;
@@ -109,6 +123,17 @@ public final class Ledger {
     } else {
       attempts.put(offset, soFar);
     }
+    if (soFar.isArchiving()) {
+      reopened.remove(offset);
+    }
+  }
+
+  void reopen(long offset) {
+    open(offset, Attempts.NONE);
+    reopened.add(offset);
+    if (reopened.size() > MAX_REOPENED) {
+      reopened.remove(reopened.iterator().next());
+    }
   }
 
   void markRedriven(DeadLetterSource source, long nextOffset) {
@@ -121,6 +146,7 @@ public final class Ledger {
     attempts.forEach((offset, soFar) -> rest.add(new Change.Open(offset, soFar)));
     redriven.forEach((source, next) -> rest.add(new Change.Redriven(source, next)));
     out.putCompactList(rest, (bytes, change) -> change.write(bytes));
+    out.putCompactList(List.copyOf(reopened), RecordBytes::putLong);
   }
 
   static Ledger read(RecordBytes in) {
@@ -128,6 +154,7 @@ public final class Ledger {
     ledger.end = in.readLong();
     ledger.open.read(in);
     in.readList(true, Change::read).forEach(change -> change.applyTo(ledger));
+    ledger.reopened.addAll(in.readList(true, RecordBytes::readLong));
     return ledger;
   }
 }
