@@ -91,6 +91,7 @@ final class ShareService implements ImageListener {
                 config.groups().rules().share(),
                 clock,
                 metadata::image,
+                metadata::describeQuorum, // any call to the controller waits for its revision
                 key -> ledLog(registry.partition(key.topicId(), key.partition()), settings),
                 new ShareStateRequests(config, metadata::image, brokers, coordinator, creator),
                 new DeadLetterRequests(config, metadata::image, brokers, settings, creator),

@@ -176,11 +176,7 @@ final class PartitionHost {
     } else if (stored == null) {
       sendLoad();
     } else {
-      // In a partition that was added later, all records were sent after the group began.
-      chooseStart(
-          key.partition() >= stored.firstPartitions()
-              ? OffsetReset.EARLIEST
-              : group.settings().offsetReset());
+      chooseStart(key.partition() >= stored.firstPartitions());
     }
   }
 
@@ -200,8 +196,13 @@ final class PartitionHost {
     runAfterCommit();
   }
 
-  private void chooseStart(OffsetReset reset) {
-    findStart(reset)
+  /** The choice is final, so it waits for configs that were just set through another broker. */
+  private void chooseStart(boolean addedLater) {
+    group
+        .context()
+        .refreshImage()
+        .get()
+        .thenComposeAsync(fresh -> findStart(addedLater), group::execute)
         .whenComplete(
             (offset, failure) ->
                 group.execute(
@@ -210,7 +211,7 @@ final class PartitionHost {
                         return;
                       }
                       if (failure != null || offset < 0) {
-                        group.schedule(() -> chooseStart(reset), StateWriter.RETRY_MS);
+                        group.schedule(() -> chooseStart(addedLater), StateWriter.RETRY_MS);
                       } else {
                         journal().record(new Change.Start(offset));
                         runAfterCommit();
@@ -218,7 +219,9 @@ final class PartitionHost {
                     }));
   }
 
-  private CompletableFuture<Long> findStart(OffsetReset reset) {
+  private CompletableFuture<Long> findStart(boolean addedLater) {
+    // In a partition that was added later, all records were sent after the group began.
+    OffsetReset reset = addedLater ? OffsetReset.EARLIEST : group.settings().offsetReset();
     boolean committed = group.settings().readCommitted();
     long since = Math.max(0, group.context().clock().wallMillis() - reset.durationMs());
     return switch (reset.kind()) {

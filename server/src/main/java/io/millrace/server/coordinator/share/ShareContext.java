@@ -8,6 +8,7 @@ import io.millrace.server.coordinator.share.partition.ShareMetric;
 import io.millrace.server.coordinator.share.settings.ShareConfig;
 import io.millrace.server.coordinator.share.state.SharePartitionKey;
 import io.millrace.server.coordinator.share.state.StateStore;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What share partitions need of their broker. Any thread.
  *
+ * @param refreshImage completes when the image has every change that was committed before the call
  * @param logs opens a partition; gives null unless this broker is its leader
  * @param backlogMemoryBytes for the delayed records and the keys of all share partitions
  */
@@ -22,6 +24,7 @@ public record ShareContext(
     ShareConfig config,
     Clock clock,
     Supplier<MetadataImage> image,
+    Supplier<CompletableFuture<?>> refreshImage,
     Function<SharePartitionKey, @Nullable SourceLog> logs,
     StateStore store,
     DeadLetterSink deadLetters,

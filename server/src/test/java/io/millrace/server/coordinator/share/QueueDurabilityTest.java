@@ -160,6 +160,19 @@ class QueueDurabilityTest extends QueueFixture {
   }
 
   @Test
+  void leaderWithAnOldImage_waitsForTheGroupsOffsetReset() {
+    world.set("share.auto.offset.reset", "latest");
+    world.freshImage = new CompletableFuture<>();
+    log.send(2);
+    ann.fetch(2);
+
+    world.set("share.auto.offset.reset", "earliest");
+    world.freshImage.complete(null);
+
+    assertThat(ann.drain()).containsExactly(0L, 1L);
+  }
+
+  @Test
   void coordinatorWithAnOldImage_keepsTheStateOfANewTopic() {
     log.send(1);
     ann.drain();

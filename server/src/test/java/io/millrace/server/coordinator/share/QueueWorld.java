@@ -74,6 +74,7 @@ final class QueueWorld {
   MemoryLog stateLog = new MemoryLog();
   StateStore network = coordinator;
   Executor disk = loop;
+  CompletableFuture<Void> freshImage = CompletableFuture.completedFuture(null);
   Predicate<Position> takesDeadLetter = position -> true;
   long backlogMemoryBytes = 1 << 30;
   private final List<Broker> brokers = new ArrayList<>();
@@ -201,6 +202,7 @@ final class QueueWorld {
                 ShareConfig.DEFAULT,
                 loop,
                 () -> image,
+                () -> freshImage,
                 key -> leader() == this ? partitions.get(key.partition()).lead() : null,
                 records -> network.send(records),
                 (topic, partition, letters) -> writeDeadLetters(partition, letters),
