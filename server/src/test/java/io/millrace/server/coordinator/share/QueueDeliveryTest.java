@@ -14,6 +14,7 @@ import io.millrace.server.coordinator.share.QueueWorld.Member;
 import io.millrace.server.coordinator.share.partition.OpenRecord;
 import io.millrace.server.coordinator.share.partition.ShareMetric;
 import io.millrace.server.coordinator.share.settings.ShareConfig;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -274,5 +275,22 @@ class QueueDeliveryTest extends QueueFixture {
         .containsExactly(
             new OpenRecord(0, OpenRecord.State.ACQUIRED, 1, 0, "ann"),
             new OpenRecord(1, OpenRecord.State.BLOCKED, 0, 0, ""));
+  }
+
+  @Test
+  void scatteredRecords_areNotReadOnTheLoop() {
+    log.headers = true;
+    for (int i = 0; i < 100; i++) {
+      log.send(List.of(new Job(null, 0, i % 2)));
+    }
+    List<Runnable> reads = new ArrayList<>();
+    world.disk = reads::add;
+
+    var fetch = ann.startFetch(100, 100);
+    world.loop.run();
+
+    assertThat(reads).hasSize(1);
+    reads.forEach(world.loop::execute);
+    assertThat(acquired(world.await(fetch), KEY)).hasSize(50);
   }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * a time would otherwise have it read and decompressed for every fetch. One per broker; any thread.
  */
 public final class OpenBatches {
-  private static final long MAX_BYTES = 16 << 20;
+  static final long MAX_BYTES = 16 << 20;
 
   /** The oldest first. */
   private final Map<RecordReader, IndexedBatch> batches = new LinkedHashMap<>();

@@ -27,6 +27,9 @@ public final class RecordReader {
   private static final int MAX_SCAN_RECORDS = 20_000;
   private static final int MAX_RECORDS_TO_SCAN_AT_ONCE = 1_000;
 
+  /** Each range may need a batch of its own to be decompressed. */
+  private static final int MAX_RANGES_TO_SELECT_AT_ONCE = 16;
+
   // 64-bit FNV-1a
   private static final long HASH_START = 0xcbf29ce484222325L;
   private static final long HASH_PRIME = 0x100000001b3L;
@@ -65,7 +68,8 @@ public final class RecordReader {
       selector.takeFrom(open);
     }
     return run(
-        selector.isDone() || log.isInMemory(selector.next()),
+        selector.isDone()
+            || (offsets.size() <= MAX_RANGES_TO_SELECT_AT_ONCE && log.isInMemory(selector.next())),
         () -> {
           while (!selector.isDone()) {
             try (Chunk chunk =
@@ -92,7 +96,9 @@ public final class RecordReader {
       if (!selector.takeWhole(batch)) {
         IndexedBatch indexed = IndexedBatch.of(batch);
         selector.takeFrom(indexed);
-        if (selector.isDone() && batch.recordCount() > 1) {
+        if (selector.isDone()
+            && batch.recordCount() > 1
+            && indexed.sizeInBytes() <= OpenBatches.MAX_BYTES) {
           openBatches.put(this, indexed.copy());
         }
       }
