@@ -48,6 +48,7 @@ final class RunningPartition {
   private long alarmMillis;
   private @Nullable DelayedFetch logWatch;
   private long seenEnd;
+  private long reportedLost;
   private String readProblem = "";
   private boolean hadProblem;
   private boolean paused;
@@ -309,10 +310,24 @@ final class RunningPartition {
           problem);
     }
     hadProblem = !problem.isEmpty();
+    reportLostRecords();
     Map<ShareMetric, Long> gauges = new EnumMap<>(partition.gauges());
     gauges.put(ShareMetric.PARTITIONS, 1L);
     gauges.put(ShareMetric.PARTITIONS_WITH_PROBLEMS, hadProblem ? 1L : 0L);
     publish(gauges);
+  }
+
+  private void reportLostRecords() {
+    long lost = partition.lostToRetention() - reportedLost;
+    if (lost > 0) {
+      reportedLost += lost;
+      LOG.warn(
+          "records were deleted before they were settled; check the topic's retention group={} partition={}-{} records={}",
+          host.key().groupId(),
+          host.log().topic(),
+          host.key().partition(),
+          lost);
+    }
   }
 
   private void publish(Map<ShareMetric, Long> gauges) {

@@ -54,6 +54,7 @@ public final class SharePartition {
   private long wallMillis;
   private long logStart;
   private long logEnd;
+  private long lostToRetention;
 
   /** No offset from here on has been handed out. */
   private long acquiredEnd;
@@ -105,7 +106,9 @@ public final class SharePartition {
       logStart = readable.from();
       long before = ledger.depth(logStart);
       skip(new OffsetRange(0, logStart));
-      metrics.add(ShareMetric.RECORDS_LOST_TO_RETENTION, before - ledger.depth(logStart));
+      long lost = before - ledger.depth(logStart);
+      lostToRetention += lost;
+      metrics.add(ShareMetric.RECORDS_LOST_TO_RETENTION, lost);
     }
     backlog.advanceTo(wallMillis, logStart);
     for (Lock lock : locks.removeExpired(nowMillis)) {
@@ -424,6 +427,11 @@ public final class SharePartition {
   }
 
   // ---- describe
+
+  /** How many open records the start of the log has passed since the load. */
+  public long lostToRetention() {
+    return lostToRetention;
+  }
 
   /** The memory for delayed records and key order. */
   public long backlogBytes() {
