@@ -222,12 +222,15 @@ final class NodeStart {
         AddInitialUser request =
             new AddInitialUser(
                 user.entryId(), user.name(), user.credentials(), CredentialsImage.Setup.random());
+        // After a restart the image can be behind, so only the controller knows if the entry is
+        // new.
+        var answer = metadata.send(request, TimeUnit.DAYS.toNanos(1));
         await(
-            metadata
-                .send(request, TimeUnit.DAYS.toNanos(1))
-                .thenCompose(done -> ImageWait.until(metadata, applied)),
-            "the controller to create user " + user.name());
-        LOG.info("set the password of an initial user, user={}", user.name());
+            answer.thenCompose(done -> ImageWait.until(metadata, applied)),
+            "the controller to confirm user " + user.name());
+        if (answer.join().isOk()) {
+          LOG.info("set the password of an initial user, user={}", user.name());
+        }
       }
     }
   }

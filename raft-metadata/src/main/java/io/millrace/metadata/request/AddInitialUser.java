@@ -5,6 +5,7 @@ import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.LoginSetupRecord;
 import io.millrace.metadata.record.MetadataRecord.UserRecord;
+import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.sasl.ScramCredential;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.List;
 /**
  * Applies an entry of a node's configuration that sets a user's credentials. Each entry is applied
  * once per cluster, so a restart neither resets a changed password nor brings back a removed user.
+ * A repetition is answered with {@code DUPLICATE_RESOURCE}.
  *
  * @param entryId the same on all nodes that have this entry
  * @param setup see {@link AlterUsers}
@@ -23,7 +25,8 @@ public record AddInitialUser(
   public ControlDecision<Result> decide(MetadataImage image, DecisionContext context) {
     CredentialsImage.Setup before = image.credentials().setup();
     if (before.initialUsers().contains(entryId)) {
-      return ControlDecision.answer(Result.OK);
+      return ControlDecision.answer(
+          Result.of(ErrorCode.DUPLICATE_RESOURCE, "The entry was applied before."));
     }
     List<String> applied = new ArrayList<>(before.initialUsers());
     applied.add(entryId);
