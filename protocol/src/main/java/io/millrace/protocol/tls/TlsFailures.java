@@ -22,6 +22,9 @@ public final class TlsFailures {
         || find(failure, CertificateException.class) != null) {
       return true;
     }
+    if (isAbort(failure)) {
+      return false;
+    }
     // In TLS 1.3, a client learns only after its handshake that its certificate was refused.
     return mentions(failure, "certificate|unknown_ca|handshake_failure|protocol|cipher");
   }
@@ -33,6 +36,9 @@ public final class TlsFailures {
   public static String reason(Throwable failure) {
     if (find(failure, NotSslRecordException.class) != null) {
       return "the peer does not use TLS"; // the exception may quote its bytes, such as a password
+    }
+    if (isAbort(failure)) {
+      return "the peer gave up during the handshake";
     }
     Throwable cause = find(failure, CertificateException.class);
     if (cause == null
@@ -68,6 +74,11 @@ public final class TlsFailures {
             + TlsKeys.CIPHERS
             + " and "
             + TlsKeys.KEYSTORE;
+  }
+
+  /** The JDK cannot read the two bytes of an alert that a peer sends before it has the keys. */
+  private static boolean isAbort(Throwable failure) {
+    return mentions(failure, Pattern.quote("AEAD cipher fragment (2)"));
   }
 
   /** Neither the JDK nor BoringSSL has exception types for TLS alerts. */
