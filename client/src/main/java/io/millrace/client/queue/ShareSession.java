@@ -61,6 +61,7 @@ final class ShareSession {
   private static final byte RECORD_LIMIT_MODE = 1;
   private static final int MAX_WAIT_MS = 500;
   private static final int MAX_BYTES = 16 << 20;
+  private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /** A lock survives a renewal that is late or fails. */
   private static final int RENEWALS_PER_LOCK = 3;
@@ -86,6 +87,8 @@ final class ShareSession {
   private int failures;
   private long lockNanos;
   private boolean fetching;
+  private long fetchedAtNanos;
+  private boolean watching;
   private boolean paused;
   private boolean renewalScheduled;
   private boolean renewalDue;
@@ -126,6 +129,21 @@ final class ShareSession {
     inSession = wanted;
     fetching = true;
     exchange(request, response -> fetched((ShareFetchResponse) response));
+    fetchedAtNanos = now();
+    if (!watching) {
+      watchFetch();
+    }
+  }
+
+  /** A broker that loses power closes no connection. Only new metadata shows its successor. */
+  private void watchFetch() {
+    watching = fetching && !cluster.isClosed();
+    if (watching) {
+      if (now() - fetchedAtNanos >= OVERDUE_NANOS) {
+        cluster.refresh();
+      }
+      cluster.loop().schedule(this::watchFetch, OVERDUE_NANOS);
+    }
   }
 
   /** Whether the message is still locked for this receiver. If not, the session forgets it. */

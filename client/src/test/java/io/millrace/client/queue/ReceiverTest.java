@@ -62,6 +62,7 @@ class ReceiverTest {
             return Outcome.ACCEPT;
           });
   private int leader = 1;
+  private int silentBroker = -1;
   private long nextOffset;
   private ErrorCode acknowledgeError = ErrorCode.NONE;
   private ErrorCode nextHeartbeatError = ErrorCode.NONE;
@@ -122,6 +123,20 @@ class ReceiverTest {
   }
 
   @Test
+  void silentLeader_isReplacedBeforeTheRequestTimesOut() {
+    silentBroker = 1;
+    finishHandlers();
+    finishHandlers();
+    loop.advanceMillis(6_000);
+    leader = 2;
+    loop.advanceMillis(4_000);
+
+    finishHandlers();
+
+    assertThat(accepted).containsExactly(3L, 4L);
+  }
+
+  @Test
   void stop_waitsForHandlersAndRepeatsTheirAcknowledgements() {
     acknowledgeError = ErrorCode.COORDINATOR_NOT_AVAILABLE;
     loop.run(receiver::stop);
@@ -163,6 +178,9 @@ class ReceiverTest {
 
   private CompletableFuture<ResponseMessage> handle(
       int port, RequestMessage request, short version) {
+    if (port == silentBroker) {
+      return new CompletableFuture<>();
+    }
     return CompletableFuture.completedFuture(
         switch (request.apiKey()) {
           case SHARE_FETCH -> fetch((ShareFetchRequest) request);
