@@ -316,11 +316,11 @@ final class PartitionLane {
             error,
             "sending "
                 + batch.recordCount()
-                + " records to "
+                + (batch.recordCount() == 1 ? " record to " : " records to ")
                 + partition
                 + " failed after "
                 + batch.attempts()
-                + " attempts: "
+                + (batch.attempts() == 1 ? " attempt: " : " attempts: ")
                 + reason),
         budget);
   }

@@ -86,15 +86,14 @@ final class ProduceMessages {
     if (said != null) {
       reason.append(": ").append(said);
     }
-    partition
-        .recordErrors()
-        .forEach(
-            each ->
-                reason
-                    .append("; record ")
-                    .append(each.batchIndex())
-                    .append(": ")
-                    .append(each.batchIndexErrorMessage()));
+    for (var each : partition.recordErrors()) {
+      String message = each.batchIndexErrorMessage();
+      if (message == null || message.equals(said)) {
+        reason.append(" (record ").append(each.batchIndex()).append(" of the batch)");
+      } else {
+        reason.append("; record ").append(each.batchIndex()).append(": ").append(message);
+      }
+    }
     return new Answer(
         error, reason.toString(), partition.baseOffset(), partition.logAppendTimeMs());
   }
