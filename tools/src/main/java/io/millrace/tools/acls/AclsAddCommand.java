@@ -29,6 +29,7 @@ import picocli.CommandLine.Mixin;
     footer = {
       "  millrace acls add --user shop --topic orders --producer",
       "  millrace acls add --user billing --topic orders --group billing --consumer",
+      "  millrace acls add --user worker --topic jobs --group jobs --consumer      for the queue jobs",
       "  millrace acls add --user team --topic team- --group team- --prefixed --operation All",
       "  millrace acls add --user monitor --cluster --operation Describe --host 10.0.0.0/8",
       "  millrace acls add --user '*' --topic orders --operation Delete --deny"

@@ -43,9 +43,20 @@ final class QueueArgument extends TopicArgument {
       throw new CommandFailure(
           ExitCode.FAILED,
           "group '" + group() + "' has no queue on topic " + topic(),
-          "A queue begins with its first receiver. For another group, use --group. To see all queues: millrace queue list");
+          hintWithoutQueue());
     }
     return new QueueSummary(topic(), group(), partitions);
+  }
+
+  private String hintWithoutQueue() {
+    String prefix = QueueSetup.deadLetterTopicOf("");
+    if (topic().startsWith(prefix)) {
+      return "To read dead letters: millrace consume "
+          + topic()
+          + " --from-beginning. To return them, name their queue: millrace queue redrive "
+          + topic().substring(prefix.length());
+    }
+    return "A queue begins with its first receiver. For another group, use --group. To see all queues: millrace queue list";
   }
 
   /** The configs of the group, by name. */

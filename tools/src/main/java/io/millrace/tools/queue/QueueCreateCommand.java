@@ -87,6 +87,14 @@ final class QueueCreateCommand implements Callable<Integer> {
               + " is ready"
               + (isNew ? "." : ", on the existing topic.")
               + (deadLetterTopic.isEmpty() ? "" : " Dead letters go to " + deadLetterTopic + "."));
+      if (isNew
+          && queue
+              .configs(admin, cluster)
+              .getOrDefault(ShareSettings.DEAD_LETTER_TOPIC.name(), "")
+              .isEmpty()) {
+        console.say(
+            "Messages that are rejected or fail too often are dropped. To keep them, run this again with --dead-letters.");
+      }
     }
     return ExitCode.OK;
   }

@@ -43,7 +43,7 @@ import picocli.CommandLine.Option;
       "  millrace queue receive jobs --group audit --json --idle-timeout-ms 5000",
       "  millrace queue receive jobs --max-messages 1 --outcome reject",
       "",
-      "A message is acknowledged after it was printed. To look at messages without taking them: millrace queue peek jobs"
+      "A message is acknowledged after it is printed. To look at messages without taking them: millrace queue peek jobs"
     })
 final class QueueReceiveCommand implements Callable<Integer> {
 

@@ -123,7 +123,13 @@ final class QueueSendCommand extends SendCommand {
       setup.createDefaultGroup(topic);
     } catch (MillraceException e) { // sending needs only the topic
       console.err().println("millrace: queue " + topic + " is not fully set up: " + e.getMessage());
-      console.err().println("  To finish: millrace queue create " + topic + " --dead-letters");
+      console.err().println("  Receivers that start before it is set up may skip these messages.");
+      console
+          .err()
+          .println(
+              "  An administrator can finish it: millrace queue create "
+                  + topic
+                  + " --dead-letters");
     }
   }
 

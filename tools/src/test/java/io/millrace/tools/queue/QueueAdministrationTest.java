@@ -132,6 +132,20 @@ class QueueAdministrationTest {
     assertThat(node.run("queue peek").err()).contains("Example: millrace queue peek orders");
   }
 
+  @Test
+  void commonMistakes_areExplained() {
+    assertThat(ok("queue create first")).contains("are dropped", "--dead-letters");
+    assertThat(ok("queue create first --dead-letters")).doesNotContain("are dropped");
+    assertThat(node.run("queue redrive dlq.first").err())
+        .contains("consume dlq.first", "queue redrive first");
+    assertThat(node.run("queue delete first").err())
+        .contains("queue purge")
+        .doesNotContain("users remove");
+    assertThat(node.run("queue send first x --delay 30d").err())
+        .contains("1 record to")
+        .containsOnlyOnce("share.delay.max.ms");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "share.record.lock.duration.ms=1000, group.share.min.record.lock.duration.ms=15000",
