@@ -121,8 +121,8 @@ public final class ShareQueue<K, V> implements Queue<K, V> {
       if (failure.error() != ErrorCode.GROUP_AUTHORIZATION_FAILED) {
         throw failure;
       }
-      LOG.warn(
-          "not allowed to check or set {}; unless it is earliest, a new group skips older messages group={}",
+      LOG.info(
+          "not allowed to set {}; a new group skips older messages unless the topic was created as a queue group={}",
           OFFSET_RESET,
           config.groupId());
     } finally {

@@ -123,7 +123,7 @@ final class QueueSendCommand extends SendCommand {
       setup.createDefaultGroup(topic);
     } catch (MillraceException e) { // sending needs only the topic
       console.err().println("millrace: queue " + topic + " is not fully set up: " + e.getMessage());
-      console.err().println("  Receivers that start before it is set up may skip these messages.");
+      console.err().println("  Messages are delivered, but those that keep failing are dropped.");
       console
           .err()
           .println(

@@ -85,6 +85,28 @@ class SecureIT {
   }
 
   @Test
+  void userWhoMayOnlySendAndReceive_getsTheFirstMessageOfANewQueue(@TempDir Path directory)
+      throws Exception {
+    Path password = Files.writeString(directory.resolve("password"), "a-long-password");
+    ok("users add shop --password-file", password, admin(first));
+    ok("acls add --user shop --topic jobs --producer", admin(first));
+    ok("acls add --user shop --topic jobs --group jobs --consumer", admin(first));
+    String settings =
+        Files.readString(security(first, "client.properties"))
+            .replace(Files.readString(security(first, "admin.password")), "a-long-password")
+            .replace("\"admin\"", "\"shop\"");
+    Path file = Files.writeString(directory.resolve("shop.properties"), settings);
+
+    assertThat(run("queue send jobs photo --command-config", file).err())
+        .contains("not fully set up");
+    ok(
+        "queue receive jobs --max-messages 1 --idle-timeout-ms 60000 --outcome release --command-config",
+        file);
+
+    assertThat(ok("queue peek jobs", admin(first))).contains("photo");
+  }
+
+  @Test
   void kafkasJavaClient_usesTheClientFile_andIsMeasuredAsItsUser() throws Exception {
     ok("quotas set --user admin producer_byte_rate=10M", admin(first));
     Properties settings = new Properties();

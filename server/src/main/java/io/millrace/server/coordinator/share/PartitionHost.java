@@ -221,7 +221,8 @@ final class PartitionHost {
 
   private CompletableFuture<Long> findStart(boolean addedLater) {
     // In a partition that was added later, all records were sent after the group began.
-    OffsetReset reset = addedLater ? OffsetReset.EARLIEST : group.settings().offsetReset();
+    OffsetReset reset =
+        addedLater ? OffsetReset.EARLIEST : group.settings().startIn(log.usesHeaders());
     boolean committed = group.settings().readCommitted();
     long since = Math.max(0, group.context().clock().wallMillis() - reset.durationMs());
     return switch (reset.kind()) {

@@ -8,6 +8,7 @@ import io.millrace.metadata.image.PersistentMap;
 import io.millrace.protocol.TopicNames;
 import io.millrace.server.coordinator.share.settings.ShareConfig.Bounded;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of one share group: its own configs, then the defaults of the node. Pure; any
@@ -15,7 +16,7 @@ import java.util.List;
  *
  * @param sessionTimeoutMs {@code share.session.timeout.ms}
  * @param heartbeatIntervalMs {@code share.heartbeat.interval.ms}
- * @param offsetReset {@code share.auto.offset.reset}
+ * @param offsetReset {@code share.auto.offset.reset}; null if it is not set
  * @param readCommitted whether {@code share.isolation.level} is {@code read_committed}
  * @param lockDurationMs {@code share.record.lock.duration.ms}
  * @param deliveryCountLimit {@code share.delivery.count.limit}
@@ -30,7 +31,7 @@ import java.util.List;
 public record ShareSettings(
     int sessionTimeoutMs,
     int heartbeatIntervalMs,
-    OffsetReset offsetReset,
+    @Nullable OffsetReset offsetReset,
     boolean readCommitted,
     int lockDurationMs,
     int deliveryCountLimit,
@@ -61,7 +62,8 @@ public record ShareSettings(
           "share.auto.offset.reset",
           "latest",
           "earliest, latest, or by_duration: with an ISO 8601 duration, such as by_duration:PT1H",
-          "Where a share group starts in a partition that it has not read.",
+          "Where a share group starts in a partition that it has not read. If it is not set,"
+              + " topics with share.headers.enable=true are read from the earliest record.",
           OffsetReset::parse);
   public static final ConfigKey<String> ISOLATION_LEVEL =
       ConfigKey.oneOf(
@@ -154,7 +156,7 @@ public record ShareSettings(
     return new ShareSettings(
         own.get(SESSION_TIMEOUT, node.sessionTimeoutMs()),
         own.get(HEARTBEAT_INTERVAL, node.heartbeatIntervalMs()),
-        own.get(OFFSET_RESET),
+        own.texts().get(OFFSET_RESET.name()) == null ? null : own.get(OFFSET_RESET),
         own.get(ISOLATION_LEVEL).equals("read_committed"),
         own.get(LOCK_DURATION, node.lockDurationMs().byDefault()),
         own.get(DELIVERY_COUNT_LIMIT, node.deliveryCountLimit().byDefault()),
@@ -165,6 +167,19 @@ public record ShareSettings(
         own.get(RETRY_BACKOFF),
         Math.max(own.get(RETRY_BACKOFF), own.get(RETRY_BACKOFF_MAX)),
         own.get(ORDER).equals("key"));
+  }
+
+  /**
+   * Where the group starts in a topic. Kafka's default skips older records, but the messages in a
+   * topic that was created as a queue wait for their first receiver.
+   *
+   * @param queueTopic whether the topic has {@code share.headers.enable=true}
+   */
+  public OffsetReset startIn(boolean queueTopic) {
+    if (offsetReset != null) {
+      return offsetReset;
+    }
+    return queueTopic ? OffsetReset.EARLIEST : OFFSET_RESET.defaultValue();
   }
 
   /**
