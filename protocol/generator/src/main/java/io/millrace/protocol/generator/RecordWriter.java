@@ -27,7 +27,9 @@ final class RecordWriter {
     open();
     constructor();
     builderMethods();
-if (top && schema.isResponse()) { throttled(); }
+    if (top && schema.isResponse()) {
+      throttled();
+    }
     read();
     if (!top && usedInArray()) {
       readList();
@@ -128,16 +130,20 @@ if (top && schema.isResponse()) { throttled(); }
   }
 
   private void throttled() {
-for (Field field : struct.fields()) { if (field.name().equals("throttleTimeMs")) {
- String exists = field.versions().condition(struct.versions());
- String copy = "toBuilder().throttleTimeMs(millis).build()";
- out.line("").line("@Override");
- out.line("public ResponseMessage throttled(int millis, short version) {");
- out.line("return " + (exists.equals("true") ? copy : exists + " ? " + copy + " : this") + ";");
- out.line("}");
-}}}
+    for (Field field : struct.fields()) {
+      if (field.name().equals("throttleTimeMs")) {
+        String exists = field.versions().condition(struct.versions());
+        String copy = "toBuilder().throttleTimeMs(millis).build()";
+        out.line("").line("@Override");
+        out.line("public ResponseMessage throttled(int millis, short version) {");
+        out.line(
+            "return " + (exists.equals("true") ? copy : exists + " ? " + copy + " : this") + ";");
+        out.line("}");
+      }
+    }
+  }
 
-private void read() {
+  private void read() {
     boolean guarded = top && holdsRecords(struct);
     out.line("");
     out.line("public static " + struct.name() + " read(WireReader in, short version) {");

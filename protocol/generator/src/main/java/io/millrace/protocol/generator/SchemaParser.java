@@ -38,7 +38,8 @@ final class SchemaParser {
     for (JsonNode common : root.path("commonStructs")) {
       struct(common.path("name").asText(), common, versions(common, "versions", valid));
     }
-    List<Field> fields = new ArrayList<>(fields(root.path("fields"), valid)); fields.addAll(fields(OWN_FIELDS.path(message), valid));
+    List<Field> fields = new ArrayList<>(fields(root.path("fields"), valid));
+    fields.addAll(fields(OWN_FIELDS.path(message), valid));
     Struct message =
         new Struct(root.path("name").asText(), valid, root.path("about").asText(""), fields);
     List<String> listeners = new ArrayList<>();
