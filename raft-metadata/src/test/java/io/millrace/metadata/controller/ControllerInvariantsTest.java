@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -250,13 +251,22 @@ class ControllerInvariantsTest {
             assertThat(state.partitionEpoch()).isGreaterThan(before.partitionEpoch());
             assertThat(state.leaderEpoch()).isGreaterThanOrEqualTo(before.leaderEpoch());
             if (state.leader() != before.leader() && state.hasLeader()) {
-              assertThat(before.isr()).as("clean election of %s", name).contains(state.leader());
+              assertThat(electable(before))
+                  .as("clean election of %s", name)
+                  .contains(state.leader());
             }
+            assertThat(state.eligible())
+                .as("eligible replicas of %s", name)
+                .isSubsetOf(electable(before));
           }
         }
       }
     }
     assertThat(last).isNotEmpty();
+  }
+
+  private static List<Integer> electable(PartitionImage state) {
+    return Stream.concat(state.isr().stream(), state.eligible().stream()).toList();
   }
 
   private static String key(Uuid topic, int partition) {
