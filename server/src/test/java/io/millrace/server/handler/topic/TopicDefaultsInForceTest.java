@@ -93,6 +93,8 @@ class TopicDefaultsInForceTest {
             "compression.zstd.level",
             s -> recompression(s).level(),
             2),
+        row("share.headers.enable=true", "share.headers.enable", s -> s.shareHeaders(), true),
+        row("share.delay.max.ms=5", "share.delay.max.ms", s -> s.shareDelayMaxMs(), 5L),
         row("min.insync.replicas=3", "min.insync.replicas", s -> s.minInSyncReplicas(), 3),
         row("log.retention.ms=5", "retention.ms", s -> s.log().retentionMs(), 5L),
         row("log.retention.minutes=5", "retention.ms", s -> s.log().retentionMs(), 300_000L),
