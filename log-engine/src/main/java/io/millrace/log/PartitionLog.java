@@ -122,6 +122,9 @@ public interface PartitionLog {
    */
   void advanceLogStart(long offset);
 
+  /** Stores the log start on disk, then runs a task on the append loop; not if the disk fails. */
+  void storeLogStart(Runnable then);
+
   /**
    * Reads good batches from what a rebuild took out of this log. Blocks on the disk.
    *

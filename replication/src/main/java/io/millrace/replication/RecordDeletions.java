@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The deletions of records that clients have asked a leader for. The leader's log starts later at
  * once. The followers learn it from their next fetch, and the client gets its answer when all
- * in-sync replicas have followed.
+ * in-sync replicas have followed and the new start is on the leader's disk.
  */
 @ConfinedTo("the append loop of the partition's log, but isEmpty()")
 final class RecordDeletions {
@@ -29,6 +29,7 @@ final class RecordDeletions {
   private final LongPredicate startsEverywhere;
   private final List<Pending> pending = new ArrayList<>();
   private volatile boolean empty = true;
+  private long storedStart;
 
   /**
    * @param startsEverywhere whether the logs of all in-sync followers start at the offset or later
@@ -64,6 +65,13 @@ final class RecordDeletions {
     Pending added = new Pending(start, done);
     pending.add(added);
     empty = false;
+    if (start > storedStart) {
+      log.storeLogStart(
+          () -> {
+            storedStart = Math.max(storedStart, start);
+            onProgress();
+          });
+    }
     onProgress();
     if (!done.isDone()) {
       EventLoop.Timer timer =
@@ -82,7 +90,9 @@ final class RecordDeletions {
     }
     pending.removeIf(
         one -> {
-          if (!one.done.isDone() && startsEverywhere.test(one.offset)) {
+          if (!one.done.isDone()
+              && one.offset <= storedStart
+              && startsEverywhere.test(one.offset)) {
             one.done.complete(new DeleteRecordsResult(ErrorCode.NONE, log.logStartOffset()));
           }
           return one.done.isDone();

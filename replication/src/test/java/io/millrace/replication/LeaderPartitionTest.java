@@ -78,6 +78,9 @@ class LeaderPartitionTest {
     assertThat(deleted).isNotDone();
 
     node.fetch(2, 2, 0, 0, node.clock.monotonicNanos(), 1);
+    assertThat(deleted).as("before the log start is on disk").isNotDone();
+
+    node.runAll();
     assertThat(deleted).isCompletedWithValue(new DeleteRecordsResult(ErrorCode.NONE, 1));
   }
 

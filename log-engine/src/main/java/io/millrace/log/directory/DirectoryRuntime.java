@@ -19,6 +19,7 @@ import io.millrace.log.storage.LogStorage;
 import io.millrace.log.tail.TailCache;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -59,6 +60,7 @@ final class DirectoryRuntime implements LogHost {
   private final LogScrubber scrubber;
   private final ArrayDeque<SegmentedLog> toWrite = new ArrayDeque<>();
   private boolean writeScheduled;
+  private final List<Runnable> awaitingCheckpoint = new ArrayList<>();
   private boolean stopped;
 
   /** Ends a shutdown whose last flush failed. */
@@ -241,6 +243,26 @@ final class DirectoryRuntime implements LogHost {
   @Override
   public void checkpointNow() throws IOException {
     checkpointer.write(checkpointer.gather(logs()));
+  }
+
+  @Override
+  public void checkpointSoon(Runnable then) {
+    awaitingCheckpoint.add(then);
+    if (awaitingCheckpoint.size() == 1) {
+      // One request often names many partitions. They share the checkpoint.
+      appendLoop.schedule(this::writeAwaitedCheckpoint, 0);
+    }
+  }
+
+  private void writeAwaitedCheckpoint() {
+    List<Runnable> tasks = List.copyOf(awaitingCheckpoint);
+    awaitingCheckpoint.clear();
+    if (isOnline() && !stopped) {
+      Checkpointer.Checkpoint next = checkpointer.gather(logs());
+      disk.runThen(
+          () -> checkpointer.write(next),
+          () -> appendLoop.execute(() -> tasks.forEach(Runnable::run)));
+    }
   }
 
   @Override

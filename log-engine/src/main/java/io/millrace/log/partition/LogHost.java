@@ -23,6 +23,9 @@ public interface LogHost {
    */
   void checkpointNow() throws IOException;
 
+  /** Writes the checkpoint without waiting for the disk, then runs a task on the append loop. */
+  void checkpointSoon(Runnable then);
+
   /** Deletes a renamed segment once its readers had their time. */
   void removeLater(Segment segment, long delayMs);
 

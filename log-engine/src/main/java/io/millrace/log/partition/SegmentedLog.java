@@ -335,6 +335,11 @@ public final class SegmentedLog implements PartitionLog {
     onDisk("advancing the log start", () -> trimmer.advanceLogStart(offset));
   }
 
+  @Override
+  public void storeLogStart(Runnable then) {
+    host.checkpointSoon(then);
+  }
+
   // ---- compaction, on the append loop
 
   @Override
