@@ -75,7 +75,9 @@ public final class BrokerPool {
     if (!connecting.isDone()) {
       EventLoop.Timer patience =
           loop.schedule(
-              () -> answer.completeExceptionally(notConnected(broker, request, timeoutNanos)),
+              () ->
+                  answer.completeExceptionally(
+                      notConnected(broker, request, timeoutNanos, slot.lastFailure)),
               timeoutNanos);
       connecting.whenComplete((link, failure) -> patience.cancel());
     }
@@ -105,11 +107,11 @@ public final class BrokerPool {
   }
 
   private static MillraceException notConnected(
-      BrokerInfo broker, RequestMessage request, long timeoutNanos) {
+      BrokerInfo broker, RequestMessage request, long timeoutNanos, String lastFailure) {
     return Failures.of(
         new ConnectionException(
             ConnectionException.Kind.NOT_CONNECTED,
-            "no connection within " + timeoutNanos / 1_000_000 + " ms"),
+            "no connection within " + timeoutNanos / 1_000_000 + " ms" + lastFailure),
         broker,
         request);
   }
@@ -163,6 +165,9 @@ public final class BrokerPool {
     private int failures;
     private long notBeforeNanos;
 
+    /** The end of an error message: why the last attempt to connect failed, or empty. */
+    private String lastFailure = "";
+
     boolean isBackingOff(long nowNanos) {
       return current == null && failures > 0 && notBeforeNanos - nowNanos > 0;
     }
@@ -177,7 +182,10 @@ public final class BrokerPool {
         return CompletableFuture.failedFuture(
             new ConnectionException(
                 ConnectionException.Kind.NOT_CONNECTED,
-                "no connection after " + failures + " attempts; waiting before the next one"));
+                "no connection after "
+                    + failures
+                    + " attempts; waiting before the next one"
+                    + lastFailure));
       }
       CompletableFuture<BrokerLink> connecting = new CompletableFuture<>();
       current = connecting;
@@ -202,6 +210,7 @@ public final class BrokerPool {
         LOG.debug("connected broker={}", broker);
         firstContact.end();
         failures = 0;
+        lastFailure = "";
         connecting.complete(link);
         return;
       }
@@ -210,6 +219,7 @@ public final class BrokerPool {
       current = null;
       LOG.debug("cannot connect broker={} failures={}", broker, failures, failure);
       Throwable reason = failure == null ? Failures.closed() : failure;
+      lastFailure = " (last attempt: " + Failures.of(reason).getMessage() + ")";
       firstContact.failed(broker, reason);
       connecting.completeExceptionally(reason);
     }
