@@ -297,8 +297,10 @@ class CommandLineTest {
   void quickstartOnATakenPort_asksWhatRunsThere() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("localhost"))) {
       String port = Integer.toString(taken.getLocalPort());
+      // JUnit cannot delete this directory: the other two nodes are still cancelling their starts.
+      Path data = Files.createTempDirectory(Path.of("target"), "quickstart");
 
-      Ended ended = run("quickstart", "--port", port, "--data-dir", directory.toString());
+      Ended ended = run("quickstart", "--port", port, "--data-dir", data.toString());
 
       assertThat(ended.code()).isEqualTo(ExitCode.FAILED);
       assertThat(ended.err()).contains(port, "Is another node or Kafka running here?");
