@@ -12,6 +12,7 @@ package io.millrace.log;
  * @param cleaner limits of compaction
  * @param scrubBytesPerSecond {@code log.scrub.io.max.bytes.per.second}: how much the background
  *     check of stored batches reads in each directory; 0 turns it off
+ * @param journal how small writes are made durable
  */
 public record LogManagerConfig(
     LogConfig defaults,
@@ -20,7 +21,8 @@ public record LogManagerConfig(
     long retentionCheckIntervalMs,
     long checkpointIntervalMs,
     CleanerConfig cleaner,
-    long scrubBytesPerSecond) {
+    long scrubBytesPerSecond,
+    JournalConfig journal) {
 
   public static final LogManagerConfig DEFAULT =
       new LogManagerConfig(
@@ -59,7 +61,8 @@ public record LogManagerConfig(
         retentionCheckIntervalMs,
         checkpointIntervalMs,
         cleaner,
-        0);
+        0,
+        JournalConfig.DEFAULT);
   }
 
   /** Settings with the default limits of compaction. */
@@ -77,5 +80,17 @@ public record LogManagerConfig(
         retentionCheckIntervalMs,
         checkpointIntervalMs,
         CleanerConfig.DEFAULT);
+  }
+
+  public LogManagerConfig with(JournalConfig other) {
+    return new LogManagerConfig(
+        defaults,
+        tailCacheBytes,
+        producers,
+        retentionCheckIntervalMs,
+        checkpointIntervalMs,
+        cleaner,
+        scrubBytesPerSecond,
+        other);
   }
 }

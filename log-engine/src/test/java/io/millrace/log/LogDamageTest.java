@@ -37,7 +37,7 @@ final class LogDamageTest {
   private static LogFixture eight(String... settings) {
     List<String> all = new ArrayList<>(List.of("segment.bytes", "200"));
     all.addAll(List.of(settings));
-    LogFixture fixture = new LogFixture(all.toArray(String[]::new));
+    LogFixture fixture = LogFixture.withoutJournal(all.toArray(String[]::new));
     for (int i = 0; i < 8; i++) {
       fixture.append("v" + i);
     }
@@ -61,7 +61,7 @@ final class LogDamageTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 70, 71, 72, 73, 74, 75, 76, 77, 78, 79, 80, 140, 1000})
   void logCutShortAfterACleanStop_isNotOpened(long bytes) throws IOException {
-    LogFixture fixture = new LogFixture();
+    LogFixture fixture = LogFixture.withoutJournal();
     fixture.append("a");
     fixture.append("b");
     fixture.append("c");
@@ -77,7 +77,7 @@ final class LogDamageTest {
 
   @Test
   void logCutAtTheEndOfABatchAfterAKill_isNotOpened() throws IOException {
-    LogFixture fixture = new LogFixture();
+    LogFixture fixture = LogFixture.withoutJournal();
     fixture.append("a");
     long one = fixture.log.sizeInBytes();
     fixture.append("b");
@@ -92,7 +92,7 @@ final class LogDamageTest {
 
   @Test
   void flushedBatchThatCannotBeReadAfterAKill_isDamage() throws IOException {
-    LogFixture fixture = new LogFixture();
+    LogFixture fixture = LogFixture.withoutJournal();
     fixture.append("a");
     fixture.clock.advanceMillis(10_000); // a checkpoint
     fixture.run();
@@ -148,7 +148,7 @@ final class LogDamageTest {
   @CsvSource({"4,0", "4,1", "5,0", "5,1", "5,2"}) // 4 becomes 5, and 5 becomes 4
   void batchWithAnotherEpochThanTheNext_isCutOffAfterAKill(int leaderEpoch, int batch)
       throws IOException {
-    LogFixture fixture = new LogFixture();
+    LogFixture fixture = LogFixture.withoutJournal();
     long size = three(fixture, leaderEpoch);
     fixture.disk.corrupt(segment(0), batch * size + EPOCH_POSITION);
 
@@ -160,7 +160,7 @@ final class LogDamageTest {
 
   @Test
   void damagedEpochBeforeTheRecoveryPoint_isFoundByReading_andRefusesNoLeader() throws IOException {
-    LogFixture fixture = new LogFixture();
+    LogFixture fixture = LogFixture.withoutJournal();
     long size = three(fixture, 4);
     fixture.clock.advanceMillis(10_000); // a checkpoint
     fixture.run();
@@ -258,7 +258,7 @@ final class LogDamageTest {
 
   /** A log of three batches whose tail is not in memory, and what it should read. */
   private static final class LogDamageFixture {
-    final LogFixture fixture = new LogFixture();
+    final LogFixture fixture = LogFixture.withoutJournal();
     final List<String> original;
 
     LogDamageFixture() {
@@ -307,7 +307,7 @@ final class LogDamageTest {
 
   @Test
   void damagedBaseOffsetBehindLoadedRecords_doesNotPassForTheirEnd() throws IOException {
-    LogFixture fixture = new LogFixture("index.interval.bytes", "1");
+    LogFixture fixture = LogFixture.withoutJournal("index.interval.bytes", "1");
     int size = (int) three(fixture, LogFixture.EPOCH);
     fixture.stopAndReopen();
     fixture.disk.corrupt(segment(0), size + 1); // offset 1 becomes 2^48 + 1

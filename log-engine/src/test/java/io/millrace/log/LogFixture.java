@@ -29,19 +29,33 @@ final class LogFixture {
   final ManualLoop cleanerLoop = new ManualLoop("cleaner", clock);
   Executor readers = Runnable::run;
   LogManagerConfig managerConfig = LogManagerConfig.DEFAULT;
+
+  JournalConfig journal;
+
   LogConfig config;
   LogManager manager;
   PartitionLog log;
 
   private final List<String> settings;
 
+  /** The journal is so small that tests fill it. */
   LogFixture(String... settings) {
+    this(new JournalConfig(40 << 10, 0), settings);
+  }
+
+  LogFixture(JournalConfig journal, String... settings) {
+    this.journal = journal;
     this.settings = List.of(settings);
     config = settings(settings);
     manager = open();
     log = manager.getOrCreate(ID, config);
     log.setAllReplicasInSync(true);
     run();
+  }
+
+  /** For tests that damage segments, which the journal would repair. */
+  static LogFixture withoutJournal(String... settings) {
+    return new LogFixture(JournalConfig.OFF, settings);
   }
 
   /** The log's settings with these changes. */
@@ -72,7 +86,8 @@ final class LogFixture {
             managerConfig.retentionCheckIntervalMs(),
             managerConfig.checkpointIntervalMs(),
             cleaner,
-            scrubBytesPerSecond);
+            scrubBytesPerSecond,
+            journal);
   }
 
   private LogManager open() {

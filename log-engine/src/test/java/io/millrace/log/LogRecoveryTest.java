@@ -60,7 +60,7 @@ final class LogRecoveryTest {
 
   @Test
   void wrongChecksumBeyondTheRecoveryPoint_isCutAndNeverServed() throws IOException {
-    LogFixture fixture = new LogFixture();
+    LogFixture fixture = LogFixture.withoutJournal();
     fixture.append("a");
     fixture.append("b");
     fixture.disk.corrupt(FIRST_SEGMENT, fixture.log.sizeInBytes() - 1);
@@ -72,7 +72,7 @@ final class LogRecoveryTest {
 
   @Test
   void damagedBaseOffsetBeyondTheRecoveryPoint_isCutWithItsBatch() throws IOException {
-    LogFixture fixture = new LogFixture();
+    LogFixture fixture = LogFixture.withoutJournal();
     fixture.append("a");
     long size = fixture.log.sizeInBytes();
     fixture.append("b");
@@ -89,7 +89,7 @@ final class LogRecoveryTest {
   @Test
   void damagedBaseOffsetOfTheLastBatch_isDamageUnlessTheTopicIsCompacted() throws IOException {
     for (String policy : List.of("delete", "compact")) {
-      LogFixture fixture = new LogFixture("cleanup.policy", policy);
+      LogFixture fixture = LogFixture.withoutJournal("cleanup.policy", policy);
       fixture.append("a");
       long size = fixture.log.sizeInBytes();
       fixture.append("b");

@@ -227,7 +227,8 @@ final class BrokerRuntime {
                 .storage()
                 .cleaner()
                 .withIoMax(() -> changeable.get(DynamicBrokerConfigs.CLEANER_IO_MAX)),
-            scrubBytesPerSecond);
+            scrubBytesPerSecond,
+            config.storage().journal());
     EventLoop scrubber = scrubBytesPerSecond > 0 ? loops.start("scrubber") : null;
     List<EventLoop> cleaners = new ArrayList<>();
     int cleanerThreads =

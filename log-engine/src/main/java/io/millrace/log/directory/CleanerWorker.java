@@ -251,6 +251,7 @@ final class CleanerWorker {
     Compaction.Rewritten rewritten = run.compaction.rewritten();
     try {
       rewritten.cleaned().file().force();
+      run.input.log().releaseJournal();
     } catch (IOException e) {
       failedFlush(run, e);
       return;

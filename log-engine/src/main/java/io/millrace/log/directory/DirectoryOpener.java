@@ -110,6 +110,7 @@ final class DirectoryOpener {
       storage.delete(CLEAN_FILE);
       storage.syncDirectory("");
     }
+    runtime.journal().open();
     int count = 0;
     List<String> names = storage.list("");
     for (String name : names) {

@@ -9,6 +9,7 @@ import io.millrace.log.LogManagerConfig;
 import io.millrace.log.LogStorageException;
 import io.millrace.log.ScrubStats;
 import io.millrace.log.TopicPartitionId;
+import io.millrace.log.journal.Journal;
 import io.millrace.log.partition.LogHost;
 import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.partition.SegmentedLog;
@@ -53,6 +54,7 @@ final class DirectoryRuntime implements LogHost {
   private final Clock clock;
   private final BiConsumer<String, String> offlineListener;
   private final TailCache tails;
+  private final Journal journal;
   private final FlushStage flush;
   private final Checkpointer checkpointer;
   private final LogCatalog catalog;
@@ -84,9 +86,11 @@ final class DirectoryRuntime implements LogHost {
     this.clock = clock;
     this.offlineListener = offlineListener;
     this.tails = new TailCache(config.tailCacheBytes());
-    this.flush = new FlushStage(storage, appendLoop, directory.flushLoops(), this::failed);
+
     this.disk = new FlushLoopWork(appendLoop, flushLoop, this);
     this.removals = new FlushLoopWork(appendLoop, flushLoop, this);
+    this.journal = new Journal(storage, config.journal().bytes(), disk::run);
+    this.flush = new FlushStage(directory, journal, config.journal(), clock, this::failed);
     this.checkpointer = new Checkpointer(storage);
     this.catalog = new LogCatalog(storage, clock, appendLoop, this, disk, tails, checkpointer);
     this.cleaner =
@@ -166,6 +170,11 @@ final class DirectoryRuntime implements LogHost {
     return readers;
   }
 
+  @Override
+  public Journal journal() {
+    return journal;
+  }
+
   /** Removes the checkpoint entry of a log that could not be opened. Any thread. */
   void forget(TopicPartitionId unopened) {
     checkpointer.forget(unopened.directoryName());
@@ -231,6 +240,7 @@ final class DirectoryRuntime implements LogHost {
     }
     offlineReason = reason;
     flush.stop();
+    journal.stop();
     scrubber.stop();
     cleaner.stopThen(() -> cleanerIsQuiet = true);
     toWrite.clear();
@@ -379,6 +389,11 @@ final class DirectoryRuntime implements LogHost {
 
   /** Ends the service without writing to the disk. */
   void abandon() {
+    journal.stop();
+    endService();
+  }
+
+  private void endService() {
     stopped = true;
     flush.stop();
     scrubber.stop();
@@ -398,6 +413,7 @@ final class DirectoryRuntime implements LogHost {
   }
 
   private void closeFiles() throws IOException {
+    journal.close();
     for (Collection<SegmentedLog> some : List.of(logs(), catalog.copies())) {
       for (SegmentedLog log : some) {
         log.closeFiles();
@@ -432,11 +448,12 @@ final class DirectoryRuntime implements LogHost {
   private void finishShutdown(
       DirectoryOpener.Hold hold, CompletableFuture<Void> done, boolean clean) {
     Checkpointer.Checkpoint last = checkpointer.gather(logs());
-    abandon();
+    endService();
     flushLoop.execute(
         () -> {
           try (hold) {
             if (clean) {
+              journal.drain();
               checkpointer.write(last);
               // With unopened logs the next start must look at them as after a crash.
               if (!checkpointer.hasUnopened()) {

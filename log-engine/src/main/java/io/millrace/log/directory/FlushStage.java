@@ -1,10 +1,15 @@
 package io.millrace.log.directory;
 
+import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.IndependentTasks;
+import io.millrace.log.JournalConfig;
+import io.millrace.log.LogDirectory;
+import io.millrace.log.journal.Journal;
 import io.millrace.log.partition.FlushUnit;
 import io.millrace.log.partition.SegmentedLog;
+import io.millrace.log.storage.DiskWork;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.log.storage.TooManyOpenFilesException;
 import java.io.IOException;
@@ -22,11 +27,9 @@ import org.slf4j.LoggerFactory;
  * Group flush of a directory. At most one pass is under way; what is written meanwhile gathers for
  * the next, so the slower the disk, the more each flush covers.
  *
- * <pre>
- *   append loop:  write A B | write A C        | publish A B, write ... | publish A C ...
- *   flush loops:             | flush A         | flush A                |
- *                            | flush B         | flush C                |
- * </pre>
+ * <p>Small appends go to the {@link Journal}, which needs one flush for all of them. The files of
+ * the other logs are flushed in parallel. If a pass needs only the journal and the disk is fast,
+ * the append loop flushes it itself, which saves two wake-ups.
  *
  * <p>After a failed flush there is never another: the kernel may have dropped the pages and report
  * success the next time.
@@ -37,12 +40,16 @@ final class FlushStage {
   private static final Logger LOG = LoggerFactory.getLogger(FlushStage.class);
 
   private static final long RETRY_NANOS = 1_000_000;
+  private static final int FLUSHES_IN_AVERAGE = 16;
 
   private record Part(SegmentedLog log, FlushUnit unit) {}
 
   private final LogStorage storage;
   private final EventLoop appendLoop;
   private final List<EventLoop> flushLoops;
+  private final Journal journal;
+  private final long inlineFlushNanos;
+  private final Clock clock;
   private final Consumer<IOException> failure;
   private final Set<SegmentedLog> dirty = new LinkedHashSet<>();
   private final List<Runnable> waitingForIdle = new ArrayList<>();
@@ -50,14 +57,23 @@ final class FlushStage {
   private volatile boolean passUnderWay;
   private volatile boolean stopped;
 
+  /** A moving average. One pass at a time writes it. */
+  private volatile long journalFlushNanos;
+
   FlushStage(
-      LogStorage storage,
-      EventLoop appendLoop,
-      List<EventLoop> flushLoops,
+      LogDirectory directory,
+      Journal journal,
+      JournalConfig config,
+      Clock clock,
       Consumer<IOException> failure) {
-    this.storage = storage;
-    this.appendLoop = appendLoop;
-    this.flushLoops = flushLoops;
+    List<EventLoop> loops = directory.flushLoops();
+    this.storage = directory.storage();
+    this.appendLoop = directory.appendLoop();
+    // The first loop does slow work in the background.
+    this.flushLoops = loops.size() == 1 ? loops : loops.subList(1, loops.size());
+    this.journal = journal;
+    this.inlineFlushNanos = config.inlineFlushNanos();
+    this.clock = clock;
     this.failure = failure;
   }
 
@@ -70,21 +86,48 @@ final class FlushStage {
     if (running || stopped) {
       return;
     }
+    running = true;
+    if (journalFlushNanos < inlineFlushNanos && !dirty.isEmpty()) {
+      // After the queued tasks, which append more, send it to followers and answer the last pass.
+      appendLoop.schedule(() -> beginPass(true), 0);
+    } else {
+      beginPass(false);
+    }
+  }
+
+  private void beginPass(boolean diskIsFast) {
+    if (stopped) {
+      return;
+    }
     List<Part> pass = new ArrayList<>(dirty.size());
+    List<DiskWork> flushes = new ArrayList<>();
     for (SegmentedLog log : dirty) {
       if (log.waitsForFlush() && !log.isDeleted()) {
-        pass.add(new Part(log, log.takeUnit()));
+        boolean journaled = log.tryJournal();
+        Part part = new Part(log, log.takeUnit());
+        pass.add(part);
+        if (!journaled) {
+          flushes.add(() -> flush(part));
+        }
       }
     }
     dirty.clear();
     if (pass.isEmpty()) {
+      running = false;
       waitingForIdle.forEach(Runnable::run);
       waitingForIdle.clear();
       return;
     }
-    running = true;
     passUnderWay = true;
-    deal(pass);
+    boolean inline = diskIsFast && flushes.isEmpty();
+    if (flushes.size() < pass.size()) {
+      flushes.add(this::commitJournal);
+    }
+    if (inline) {
+      new Pass(pass, flushes, List.of(appendLoop)).run(0, 0);
+    } else {
+      deal(pass, flushes);
+    }
   }
 
   /** Runs a task once everything added until then was flushed; never after a failure. */
@@ -104,9 +147,9 @@ final class FlushStage {
   }
 
   /** Deals the parts of a pass out to the loops; the one that ends last reports. */
-  private void deal(List<Part> pass) {
-    int shares = Math.min(flushLoops.size(), pass.size());
-    Pass shared = new Pass(pass, shares);
+  private void deal(List<Part> pass, List<DiskWork> flushes) {
+    int shares = Math.min(flushLoops.size(), flushes.size());
+    Pass shared = new Pass(pass, flushes, flushLoops.subList(0, shares));
     for (int share = 0; share < shares; share++) {
       int first = share;
       flushLoops.get(share).execute(() -> shared.run(first, first));
@@ -116,14 +159,16 @@ final class FlushStage {
   /** One pass. Any flush loop; only {@code left} and {@code broken} are shared. */
   private final class Pass {
     private final List<Part> parts;
-    private final int shares;
+    private final List<DiskWork> flushes;
+    private final List<EventLoop> loops;
     private final AtomicInteger left;
     private volatile boolean broken;
 
-    Pass(List<Part> parts, int shares) {
+    Pass(List<Part> parts, List<DiskWork> flushes, List<EventLoop> loops) {
       this.parts = parts;
-      this.shares = shares;
-      this.left = new AtomicInteger(shares);
+      this.flushes = flushes;
+      this.loops = loops;
+      this.left = new AtomicInteger(loops.size());
     }
 
     /**
@@ -135,16 +180,14 @@ final class FlushStage {
       int part = next;
       boolean ended = true;
       try {
-        for (; part < parts.size(); part += shares) {
-          flush(parts.get(part));
+        for (; part < flushes.size(); part += loops.size()) {
+          flushes.get(part).run();
         }
       } catch (TooManyOpenFilesException e) {
         LOG.warn("{}; trying to flush again", e.getMessage());
         int again = part;
         ended = false;
-        flushLoops
-            .get(share)
-            .schedule(() -> run(share, again), TooManyOpenFilesException.RETRY_NANOS);
+        loops.get(share).schedule(() -> run(share, again), TooManyOpenFilesException.RETRY_NANOS);
       } catch (IOException e) {
         failed(share, e);
       } catch (RuntimeException | Error e) {
@@ -161,7 +204,7 @@ final class FlushStage {
     /** The last loop that ends: makes new logs' names durable, and reports. */
     private void end(int last) {
       IOException failure = null;
-      if (!broken && parts.stream().anyMatch(part -> part.unit().makesRootEntry())) {
+      if (!broken && hasNewLog()) {
         try {
           storage.syncDirectory("");
         } catch (IOException e) {
@@ -174,14 +217,23 @@ final class FlushStage {
       if (failure != null) {
         failed(last, failure);
       } else if (!broken) {
-        report(flushLoops.get(last), () -> completed(parts));
+        report(loops.get(last), () -> completed(parts));
       }
+    }
+
+    private boolean hasNewLog() {
+      for (Part part : parts) {
+        if (part.unit().makesRootEntry()) {
+          return true;
+        }
+      }
+      return false;
     }
 
     private void failed(int share, IOException cause) {
       broken = true;
       report(
-          flushLoops.get(share),
+          loops.get(share),
           () -> {
             stop();
             failure.accept(cause);
@@ -201,6 +253,13 @@ final class FlushStage {
         flushLoop.schedule(() -> report(flushLoop, end), RETRY_NANOS);
       }
     }
+  }
+
+  private void commitJournal() throws IOException {
+    long start = clock.monotonicNanos();
+    journal.commit();
+    long average = journalFlushNanos;
+    journalFlushNanos = average + (clock.monotonicNanos() - start - average) / FLUSHES_IN_AVERAGE;
   }
 
   private void flush(Part part) throws IOException {

@@ -162,10 +162,12 @@ final class LogCatalog {
   private SegmentedLog make(TopicPartitionId id, LogConfig logConfig, boolean isCopy) {
     String name = id.directoryName();
     Occupant occupant = occupantOf(id);
+    releaseJournal(name);
     if (occupant == Occupant.UNMARKED) {
       moveAway(name, id);
     }
     try {
+
       if (occupant == Occupant.LOG) {
         storage.delete(name);
       }
@@ -248,6 +250,7 @@ final class LogCatalog {
     checkRoomToRebuild(name, logConfig.compaction().enabled() ? 0 : damage.offset());
     OffsetsCheckpoint.Entry former = known == null ? OffsetsCheckpoint.Entry.unknown(id) : known;
     checkpointer.remember(former);
+    releaseJournal(name);
     SegmentedLog old = logs.remove(name);
     if (old != null) {
       letGo(old);
@@ -284,6 +287,7 @@ final class LogCatalog {
    */
   @Nullable SegmentedLog resume(SegmentedLog old, LogConfig logConfig) {
     TopicPartitionId id = old.id();
+    releaseJournal(old.directory());
     try {
       LogRecovery.RecoveredLog recovered = recover(old.lastCheckpointEntry(), logConfig);
       LogState state = stateOf(id, logConfig, recovered);
@@ -298,6 +302,16 @@ final class LogCatalog {
     } catch (IOException e) {
       disk.failed(e);
       throw new LogStorageException("cannot open log " + id + " again: " + e.getMessage(), e);
+    }
+  }
+
+  /** Keeps the entries of an earlier log out of the one that gets its name. */
+  private void releaseJournal(String name) {
+    try {
+      host.journal().release(name);
+    } catch (IOException e) {
+      disk.failed(e);
+      throw new LogStorageException("cannot replace log " + path(name) + ": " + e.getMessage(), e);
     }
   }
 

@@ -31,6 +31,7 @@ public final class FlushUnit {
   private byte @Nullable [] epochs;
   private boolean namesChanged;
   private boolean directoryNew;
+  private long appendedBytes;
   private long end = -1;
   private boolean underWay;
   private volatile boolean overtaken;
@@ -41,6 +42,18 @@ public final class FlushUnit {
 
   void segmentWritten(Segment segment) {
     segments.add(segment);
+  }
+
+  void appended(Segment active, int bytes) {
+    segments.add(active);
+    appendedBytes += bytes;
+  }
+
+  /**
+   * How many bytes were appended to the active segment, if nothing else has changed; otherwise 0.
+   */
+  int plainAppendBytes() {
+    return namesChanged ? 0 : (int) appendedBytes;
   }
 
   void segmentSealed(Segment segment, Segment.IndexBytes bytes) {

@@ -277,9 +277,11 @@ final class LogAppender {
     if (active.deleteOldIndex()) {
       state.unit.namesChanged();
     }
-    active.write(chunk.unwritten(), state.nextOffset);
+    ByteBuffer bytes = chunk.unwritten();
+    int size = bytes.remaining();
+    active.write(bytes, state.nextOffset);
     chunk.show();
-    state.unit.segmentWritten(active);
+    state.unit.appended(active, size);
     state.offsets.releaseLogEnd(state.nextOffset);
     return true;
   }

@@ -1,5 +1,6 @@
 package io.millrace.log.partition;
 
+import io.millrace.log.journal.Journal;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.storage.DiskWork;
 import java.io.IOException;
@@ -37,4 +38,7 @@ public interface LogHost {
 
   /** Where reads for clients wait for the disk. */
   Executor readers();
+
+  /** The journal of the directory. Any thread. */
+  Journal journal();
 }

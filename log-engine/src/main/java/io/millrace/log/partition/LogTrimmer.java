@@ -53,6 +53,7 @@ final class LogTrimmer {
     }
     LOG.info("truncating partition={} from={} to={}", state.id, state.nextOffset, offset);
     state.settleSwap();
+    log.releaseJournal();
     List<Segment> kept = new ArrayList<>();
     List<Segment> removed = new ArrayList<>();
     for (Segment segment : state.segments.snapshot()) {
@@ -104,6 +105,7 @@ final class LogTrimmer {
   void truncateFullyAndStartAt(long offset) throws IOException {
     LOG.info("emptying partition={} end={} startAt={}", state.id, state.nextOffset, offset);
     state.settleSwap();
+    log.releaseJournal();
     state.overtakeFlush();
     // Names that go together may leave a gap after a crash. With nothing called flushed, recovery
     // walks every segment and sees it.

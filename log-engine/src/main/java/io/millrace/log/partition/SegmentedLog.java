@@ -15,6 +15,7 @@ import io.millrace.log.TopicPartitionId;
 import io.millrace.log.TransactionMarker;
 import io.millrace.log.compact.Compaction;
 import io.millrace.log.epoch.LeaderEpochs;
+import io.millrace.log.journal.JournalEntry;
 import io.millrace.log.producer.ProducerBatch;
 import io.millrace.log.segment.DamagedSegmentException;
 import io.millrace.log.segment.FormerSegments;
@@ -203,6 +204,23 @@ public final class SegmentedLog implements PartitionLog {
 
   public boolean waitsForFlush() {
     return !state.unit.isEmpty();
+  }
+
+  /** Adds everything that waits for a flush to the journal, if possible. */
+  public boolean tryJournal() {
+    int size = state.unit.plainAppendBytes();
+    if (size == 0 || !state.config.flushBeforeAck()) {
+      return false;
+    }
+    Segment active = state.segments.active();
+    JournalEntry entry =
+        new JournalEntry(state.directory(), active.baseOffset(), active.endPosition() - size, size);
+    return host.journal().tryAdd(new SegmentWrite(state, active, entry));
+  }
+
+  /** Must be called before a segment is cut or replaced. Any thread; may wait for the disk. */
+  public void releaseJournal() throws IOException {
+    host.journal().release(state.directory());
   }
 
   public FlushUnit takeUnit() {

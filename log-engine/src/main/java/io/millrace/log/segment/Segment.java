@@ -75,8 +75,6 @@ public final class Segment {
   private long stagedMaxTimestamp = -1;
   private long lastIndexed;
   private long firstAppendMs = -1;
-  private long allocated; // where the file ends; what is behind the batches is zeros
-  private boolean preallocates = true;
   private boolean hasIndexFiles; // from the last clean stop, while the segment is active
 
   private Segment(LogStorage storage, String directory, long baseOffset) {
@@ -104,7 +102,7 @@ public final class Segment {
       throws IOException {
     Segment segment = new Segment(storage, directory, baseOffset);
     segment.liveIndex = new SparseIndex();
-    segment.preallocates = false;
+
     segment.file = storage.open(segment.path(SegmentFiles.LOG + SegmentFiles.CLEANED), true);
     segment.file().truncate(0);
     return segment;
@@ -137,7 +135,7 @@ public final class Segment {
     segment.maxTimestamp = maxTimestamp;
     segment.stagedMaxTimestamp = maxTimestamp;
     segment.stagedPosition = size;
-    segment.allocated = size;
+
     END.setRelease(segment, size);
     segment.liveIndex = index;
     segment.lastIndexed = size;
@@ -293,7 +291,7 @@ public final class Segment {
   public void visitFrom(long offset, BatchVisitor visitor) throws IOException {
     BatchScanner batches = scanFrom(offset);
     long reached = offset;
-    while (reached < nextOffset) { // behind the last batch may be unused room
+    while (reached < nextOffset) {
       try {
         if (!batches.next()) {
           return;
@@ -560,31 +558,12 @@ public final class Segment {
   /** Writes staged bytes behind what is there, then shows them to readers. */
   public void write(ByteBuffer bytes, long newNextOffset) throws IOException {
     long position = (long) END.get(this);
-    int size = bytes.remaining();
-    long end = position + size;
+    long end = position + bytes.remaining();
     file().write(bytes, position);
-    if (end > allocated) {
-      allocated = end;
-      makeRoom(size);
-    }
+
     maxTimestamp = stagedMaxTimestamp;
     nextOffset = newNextOffset;
     END.setRelease(this, end);
-  }
-
-  private void makeRoom(int written) throws IOException {
-    int room = preallocates ? Preallocation.roomFor(written, allocated) : 0;
-    if (room == 0) {
-      return;
-    }
-    long end = allocated;
-    allocated += room; // whatever comes of it, sealing cuts up to here
-    try {
-      Preallocation.make(file(), end, room);
-    } catch (IOException noSpace) {
-      // The batches themselves may still fit. If not, the next write fails.
-      preallocates = false;
-    }
   }
 
   /**
@@ -597,17 +576,13 @@ public final class Segment {
 
   /**
    * Ends the active role; readers keep the index in memory until it was stored and is not needed.
-   * The file ends with its last batch from now on, which is durable before the index files are.
    */
-  public @Nullable IndexBytes seal() throws IOException {
+  public @Nullable IndexBytes seal() {
     SparseIndex index = liveIndex;
     if (index == null) {
       return null;
     }
-    if (allocated > endPosition()) {
-      allocated = endPosition();
-      file().truncate(allocated);
-    }
+
     IndexBytes bytes =
         new IndexBytes(
             index.encodeOffsets(),

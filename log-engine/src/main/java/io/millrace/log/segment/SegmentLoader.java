@@ -216,8 +216,8 @@ public final class SegmentLoader {
                 + "), below the recovery point "
                 + recoveryPoint);
       }
-      boolean torn = walk.end < size && !Preallocation.isRoom(file, walk.end, size);
-      if (walk.end < size) {
+      boolean torn = walk.end < size;
+      if (torn) {
         file.truncate(walk.end);
       }
       file.force();

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /** A file of the machine. Every failure names its path. */
 final class ChannelLogFile implements LogFile {
@@ -14,6 +15,9 @@ final class ChannelLogFile implements LogFile {
   private final Path path;
   private final FileChannel channel;
   private final Path root;
+
+  /** Guarded by this. */
+  private @Nullable IOException failedFlush;
 
   /**
    * @param root asked for the room that is left when a write fails
@@ -81,12 +85,19 @@ final class ChannelLogFile implements LogFile {
     }
   }
 
+  /**
+   * The kernel reports a lost write only once, so one flush runs at a time and a failure is final.
+   */
   @Override
-  public void force() throws IOException {
+  public synchronized void force() throws IOException {
+    if (failedFlush != null) {
+      throw failedFlush;
+    }
     try {
       channel.force(false);
     } catch (IOException e) {
-      throw new IOException("flush of " + path + " failed: " + e.getMessage(), e);
+      failedFlush = new IOException("flush of " + path + " failed: " + e.getMessage(), e);
+      throw failedFlush;
     }
   }
 

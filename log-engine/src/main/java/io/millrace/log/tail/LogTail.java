@@ -4,6 +4,7 @@ import io.millrace.concurrent.SingleWriter;
 import io.millrace.protocol.record.RecordBatch;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -112,6 +113,16 @@ public final class LogTail {
     }
     chunk.release();
     return true;
+  }
+
+  /** Copies the last bytes that were written to the log; false if they are no longer in memory. */
+  public boolean copyLastWritten(int size, ByteBuffer into) {
+    int missing = size;
+    for (int i = chunks.length - 1; i >= 0 && missing > 0; i--) {
+      missing -= chunks[i].copyLastWritten(missing, into, into.position() + missing);
+    }
+    into.position(into.position() + size);
+    return missing == 0;
   }
 
   /** Whether memory has the batch that holds an offset. Any thread. */

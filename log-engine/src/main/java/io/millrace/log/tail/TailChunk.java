@@ -129,6 +129,13 @@ public final class TailChunk {
     return bytes.slice(written, staged - written);
   }
 
+  /** Copies the last written bytes so that they end at an index, and returns their number. */
+  int copyLastWritten(int atMost, ByteBuffer into, int end) {
+    int size = Math.min(atMost, written);
+    into.put(end - size, bytes, written - size, size);
+    return size;
+  }
+
   /** Lets readers see what was written. */
   public void show() {
     written = staged;

@@ -2,6 +2,7 @@ package io.millrace.replication.simulation;
 
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.CleanerConfig;
+import io.millrace.log.JournalConfig;
 import io.millrace.log.LogConfig;
 import io.millrace.log.LogDirectory;
 import io.millrace.log.LogManager;
@@ -168,7 +169,9 @@ final class SimulatedNode {
     LogManager logs =
         DirectoryLogManager.open(
             new LogManagerConfig(
-                logConfig, tailBytes, ProducerExpiration.DEFAULT, 60_000L, 700L, CLEANER),
+                    logConfig, tailBytes, ProducerExpiration.DEFAULT, 60_000L, 700L, CLEANER)
+                // Small, so that it fills. Every other node flushes it on the append loop.
+                .with(new JournalConfig(64 << 10, id % 2)),
             List.of(new LogDirectory(disk, append, List.of(flush), List.of(clean))),
             time);
     ReplicaContext context =

@@ -3,6 +3,7 @@ package io.millrace.server.config;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.log.CleanerConfig;
+import io.millrace.log.JournalConfig;
 import io.millrace.log.ProducerExpiration;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -18,9 +19,11 @@ public record StorageConfig(
     ProducerExpiration producers,
     boolean cleanerEnabled,
     CleanerConfig cleaner,
-    long scrubBytesPerSecond) {
+    long scrubBytesPerSecond,
+    JournalConfig journal) {
 
   private static final long MIN_BUFFER_PER_THREAD = 1 << 20;
+  private static final long INLINE_FLUSH_NANOS = 2_000_000;
 
   static final ConfigKey<List<String>> LOG_DIRS =
       ConfigKey.list(
@@ -95,6 +98,15 @@ public record StorageConfig(
           "Bytes a second that the background check for damaged data reads in each directory; 0"
               + " turns it off.");
 
+  static final ConfigKey<Long> JOURNAL_BYTES =
+      ConfigKey.bigInteger(
+          "log.journal.bytes",
+          JournalConfig.DEFAULT.bytes(),
+          0,
+          16L << 30,
+          "Size of the journal in each log directory, which makes small writes to many partitions"
+              + " durable with one flush; 0 turns it off.");
+
   public StorageConfig {
     logDirs = List.copyOf(logDirs);
   }
@@ -112,7 +124,8 @@ public record StorageConfig(
         CLEANER_DEDUPE_BUFFER,
         DynamicBrokerConfigs.CLEANER_IO_MAX,
         CLEANER_BACKOFF,
-        SCRUB_IO_MAX);
+        SCRUB_IO_MAX,
+        JOURNAL_BYTES);
   }
 
   /**
@@ -161,7 +174,8 @@ public record StorageConfig(
             values.get(PRODUCER_EXPIRATION_CHECK)),
         values.get(CLEANER_ENABLE) && values.get(CLEANER_THREADS) > 0,
         cleaner(values),
-        values.get(SCRUB_IO_MAX));
+        values.get(SCRUB_IO_MAX),
+        new JournalConfig(values.get(JOURNAL_BYTES), INLINE_FLUSH_NANOS));
   }
 
   private static CleanerConfig cleaner(ConfigValues values) {

@@ -1,0 +1,281 @@
+package io.millrace.log.journal;
+
+import io.millrace.log.storage.DiskWork;
+import io.millrace.log.storage.LogStorage;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes small writes to many logs durable with one flush. It holds copies of bytes that were
+ * written to segments but not flushed there. After a crash, they are written again.
+ *
+ * <p>It uses two files in turn. When one is full, its segments are flushed in the background, and
+ * then it is emptied. Invariants:
+ *
+ * <ol>
+ *   <li>An entry is dropped only after its segment was flushed.
+ *   <li>While a log has entries, its segments only grow or are deleted. Call {@link #release}
+ *       before any other change.
+ *   <li>After a failure, nothing is written any more, so the next start finds all entries.
+ * </ol>
+ *
+ * <p>Thread-safe. {@link #tryAdd} and {@link #stop} never wait; the other methods wait for the
+ * disk.
+ */
+public final class Journal implements Closeable {
+
+  /** For more bytes, the second copy costs more than a flush of the segment. */
+  private static final int MAX_ENTRY_BYTES = 128 << 10;
+
+  /**
+   * Bytes that were written to a segment. All bytes before them are durable, and so is its name.
+   */
+  public interface Write {
+    JournalEntry entry();
+
+    /** Copies the bytes; false if they are no longer in memory, or the log is out of service. */
+    boolean copyTo(ByteBuffer frame);
+
+    /** Any thread. */
+    void flushSegment() throws IOException;
+  }
+
+  /** A file, and one write for each segment that has entries in it, by log and base offset. */
+  private record Half(JournalFile file, Map<String, Map<Long, Write>> writes) {}
+
+  private final LogStorage storage;
+  private final long fileBytes;
+  private final Consumer<DiskWork> background;
+  private final ReentrantLock lock = new ReentrantLock();
+  private volatile boolean stopped;
+
+  // Guarded by the lock.
+  private final ArrayDeque<Half> halves = new ArrayDeque<>(); // the first gets new entries
+  private final ByteBuffer frame =
+      JournalFile.begin(ByteBuffer.allocateDirect(JournalFile.MAX_FRAME_BYTES));
+  private boolean emptying;
+  private @Nullable IOException failure;
+
+  /**
+   * @param bytes about how large both files get together; with 0, no entry is accepted
+   * @param background runs work later, on a thread that may wait for the disk
+   */
+  public Journal(LogStorage storage, long bytes, Consumer<DiskWork> background) {
+    this.storage = storage;
+    this.fileBytes = bytes / 2;
+    this.background = background;
+  }
+
+  /** Restores what the last run has left, and starts empty. Call it before a log is opened. */
+  public void open() throws IOException {
+    change(
+        () -> {
+          for (String name : List.of("journal.0", "journal.1")) {
+            halves.add(new Half(new JournalFile(storage, name), new HashMap<>()));
+            halves.getLast().file.readHeader();
+          }
+          try (JournalReplay replay = new JournalReplay(storage)) {
+            replay.run(oldestFirst().stream().map(Half::file).toList());
+          }
+          resetFiles();
+          storage.syncDirectory("");
+        });
+  }
+
+  /**
+   * Adds a write to the next {@link #commit}.
+   *
+   * @return false if the caller must flush the segment instead
+   */
+  // hot: LogBenchmark
+  public boolean tryAdd(Write write) {
+    JournalEntry entry = write.entry();
+    if (entry.size() > MAX_ENTRY_BYTES || !lock.tryLock()) {
+      return false;
+    }
+    try {
+      if (isFull() || entry.bytesInFrame() > frame.remaining()) {
+        return false;
+      }
+      int start = frame.position();
+      entry.write(frame);
+      if (!write.copyTo(frame)) {
+        frame.position(start);
+        return false;
+      }
+      halves
+          .getFirst()
+          .writes
+          .computeIfAbsent(entry.directory(), log -> new HashMap<>(2))
+          .putIfAbsent(entry.segment(), write);
+      return true;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Makes all added writes durable. */
+  public void commit() throws IOException {
+    change(
+        () -> {
+          writeFrame();
+          switchIfFull();
+        });
+  }
+
+  /** Flushes the segments of a log and cancels its entries. Does nothing if it has none. */
+  public void release(String directory) throws IOException {
+    List<Write> known = writesOf(directory);
+    if (known.isEmpty()) {
+      return;
+    }
+    flushSegments(known); // most of the work, while others can commit
+    change(
+        () -> {
+          flushSegments(writesOf(directory));
+          writeFrame();
+          // Twice, because with a damaged release, old entries would overwrite newer records.
+          for (int copy = 0; copy < 2; copy++) {
+            JournalEntry.release(directory).write(frame);
+            writeFrame();
+          }
+          halves.forEach(half -> half.writes.remove(directory));
+          switchIfFull();
+        });
+  }
+
+  /** Flushes all segments and empties both files, at a clean stop. */
+  public void drain() throws IOException {
+    change(
+        () -> {
+          for (Half half : halves) {
+            flushSegments(writesIn(half));
+          }
+          resetFiles();
+          stop();
+        });
+  }
+
+  /** From now on, no change of the files begins. */
+  public void stop() {
+    stopped = true;
+  }
+
+  @Override
+  public void close() throws IOException {
+    stop();
+    for (Half half : locked(() -> List.copyOf(halves))) {
+      half.file.close();
+    }
+  }
+
+  private boolean isFull() {
+    return halves.getFirst().file.usedBytes() >= fileBytes;
+  }
+
+  private void writeFrame() throws IOException {
+    if (!JournalFile.isEmpty(frame)) {
+      halves.getFirst().file.append(frame);
+      JournalFile.begin(frame);
+    }
+  }
+
+  private void switchIfFull() {
+    if (isFull() && !emptying) {
+      emptying = true;
+      Half full = halves.removeFirst();
+      halves.addLast(full);
+      background.accept(() -> empty(full));
+    }
+  }
+
+  private void empty(Half full) throws IOException {
+    if (stopped) {
+      return;
+    }
+    flushSegments(locked(() -> writesIn(full)));
+    change(
+        () -> {
+          reset(full);
+          emptying = false;
+          switchIfFull();
+        });
+  }
+
+  /** The older file first, because the newer one has releases for its entries. */
+  private void resetFiles() throws IOException {
+    for (Half half : oldestFirst()) {
+      reset(half);
+      half.file.shrink();
+    }
+    if (halves.getFirst().file.generation() > halves.getLast().file.generation()) {
+      halves.addLast(halves.removeFirst());
+    }
+  }
+
+  private void reset(Half half) throws IOException {
+    half.file.reset(oldestFirst().get(1).file.generation() + 1);
+    half.writes.clear();
+  }
+
+  private List<Half> oldestFirst() {
+    return halves.stream()
+        .sorted(Comparator.comparingLong(half -> half.file.generation()))
+        .toList();
+  }
+
+  private List<Write> writesOf(String directory) {
+    return locked(
+        () ->
+            halves.stream()
+                .flatMap(half -> half.writes.getOrDefault(directory, Map.of()).values().stream())
+                .toList());
+  }
+
+  private static List<Write> writesIn(Half half) {
+    return half.writes.values().stream().flatMap(log -> log.values().stream()).toList();
+  }
+
+  private static void flushSegments(List<Write> writes) throws IOException {
+    for (Write write : writes) {
+      write.flushSegment();
+    }
+  }
+
+  private <T> T locked(Supplier<T> read) {
+    lock.lock();
+    try {
+      return read.get();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void change(DiskWork work) throws IOException {
+    lock.lock();
+    try {
+      if (failure != null) {
+        throw failure; // the same one, so that a full disk is known as such
+      }
+      if (stopped) {
+        throw new IOException("the journal of " + storage.describe() + " is closed");
+      }
+      work.run();
+    } catch (IOException e) {
+      failure = e;
+      throw e;
+    } finally {
+      lock.unlock();
+    }
+  }
+}

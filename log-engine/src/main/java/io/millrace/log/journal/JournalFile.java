@@ -1,0 +1,160 @@
+package io.millrace.log.journal;
+
+import io.millrace.log.storage.LogFile;
+import io.millrace.log.storage.LogStorage;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.util.zip.CRC32C;
+
+/**
+ * One of the two files of a {@link Journal}. It is overwritten again and again, so a flush rarely
+ * has to change its size.
+ *
+ * <pre>
+ *   frame:        crc32c:4 | length:4 | stamp:8 | content | padding to the end of a block
+ *   first frame:  its content is version:4 | generation:8
+ * </pre>
+ *
+ * <p>No two frames share a block, so a torn write cannot damage an earlier frame. Only frames with
+ * the stamp of the first one count. The stamp is random, so a producer cannot put bytes into a
+ * record that would later pass for a frame.
+ *
+ * <p>One thread at a time. Methods wait for the disk.
+ */
+final class JournalFile implements Closeable {
+
+  static final int MAX_FRAME_BYTES = 1 << 20;
+
+  private static final int BLOCK_BYTES = 4096;
+  private static final int LENGTH_AT = 4;
+  private static final int STAMP_AT = 8;
+  private static final int CONTENT_AT = 16;
+  private static final int VERSION = 1;
+  private static final SecureRandom STAMPS = new SecureRandom();
+
+  /** Gets the content of a frame, which is valid during the call. */
+  interface FrameVisitor {
+    void visit(ByteBuffer content) throws IOException;
+  }
+
+  private final LogFile file;
+  private final String path;
+  private long generation = -1;
+  private long stamp;
+  private long end;
+
+  JournalFile(LogStorage storage, String name) throws IOException {
+    this.file = storage.open(name, true);
+    this.path = storage.describe() + "/" + name;
+  }
+
+  /** Prepares a buffer for the content of a frame. */
+  static ByteBuffer begin(ByteBuffer frame) {
+    return frame.clear().position(CONTENT_AT);
+  }
+
+  static boolean isEmpty(ByteBuffer frame) {
+    return frame.position() == CONTENT_AT;
+  }
+
+  /** The file with the larger generation has the later frames; -1 if the file is not in use. */
+  long generation() {
+    return generation;
+  }
+
+  long usedBytes() {
+    return end;
+  }
+
+  /** Drops all frames, durably. */
+  void reset(long nextGeneration) throws IOException {
+    generation = nextGeneration;
+    stamp = STAMPS.nextLong();
+    end = 0;
+    append(begin(ByteBuffer.allocate(BLOCK_BYTES)).putInt(VERSION).putLong(generation));
+  }
+
+  /** Gives unused space back to the file system. */
+  void shrink() throws IOException {
+    file.truncate(end);
+  }
+
+  /** Writes the buffer up to its position as a frame, and flushes it. */
+  void append(ByteBuffer frame) throws IOException {
+    int length = frame.position();
+    frame.putInt(LENGTH_AT, length).putLong(STAMP_AT, stamp);
+    frame.putInt(0, checksum(frame, length));
+    // Whole blocks, because the kernel would first read the rest of a block that is not in memory.
+    file.write(frame.position(0).limit(padded(length)), end);
+    file.force();
+    end += padded(length);
+  }
+
+  /** Reads the first frame. A file without a valid one was being reset, so it is empty. */
+  void readHeader() throws IOException {
+    ByteBuffer frame = ByteBuffer.allocate(BLOCK_BYTES);
+    file.read(frame, 0);
+    stamp = frame.getLong(STAMP_AT);
+    if (read(frame, 0)) {
+      int version = frame.getInt();
+      if (version != VERSION) {
+        throw new IOException(
+            path + " has version " + version + ", but this release reads only version " + VERSION);
+      }
+      generation = frame.getLong();
+    }
+  }
+
+  /** Visits the other frames in order, and skips damaged ones. */
+  void forEachFrame(FrameVisitor visitor) throws IOException {
+    long size = file.size();
+    if (generation < 0 || size <= BLOCK_BYTES) {
+      return;
+    }
+    ByteBuffer frame = ByteBuffer.allocate((int) Math.min(size, MAX_FRAME_BYTES));
+    long position = BLOCK_BYTES;
+    while (position < size) {
+      if (read(frame, position)) {
+        position += padded(frame.limit());
+        visitor.visit(frame);
+      } else {
+        position += BLOCK_BYTES;
+      }
+    }
+  }
+
+  /**
+   * Whether a valid frame begins at a position. If so, the buffer's remaining bytes are its
+   * content.
+   */
+  private boolean read(ByteBuffer frame, long position) throws IOException {
+    if (file.read(frame.clear().limit(CONTENT_AT), position) < CONTENT_AT) {
+      return false;
+    }
+    int length = frame.getInt(LENGTH_AT);
+    if (frame.getLong(STAMP_AT) != stamp || length <= CONTENT_AT || length > frame.capacity()) {
+      return false;
+    }
+    file.read(frame.limit(length), position + CONTENT_AT);
+    boolean valid = !frame.hasRemaining() && frame.getInt(0) == checksum(frame, length);
+    frame.position(CONTENT_AT);
+    return valid;
+  }
+
+  private static int checksum(ByteBuffer frame, int length) {
+    CRC32C crc = new CRC32C();
+    crc.update(frame.slice(LENGTH_AT, length - LENGTH_AT));
+    return (int) crc.getValue();
+  }
+
+  private static int padded(int length) {
+    return (length + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
+  }
+
+  @Override
+  public void close() throws IOException {
+    file.close();
+  }
+}

@@ -1,0 +1,109 @@
+package io.millrace.log.journal;
+
+import io.millrace.log.segment.SegmentFiles;
+import io.millrace.log.storage.AtomicFile;
+import io.millrace.log.storage.LogFile;
+import io.millrace.log.storage.LogStorage;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the entries of a journal to their segments again, before the logs are recovered. It can be
+ * interrupted and repeated. Confined to the thread that opens the logs.
+ */
+final class JournalReplay implements Closeable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(JournalReplay.class);
+
+  private interface EntryVisitor {
+    void visit(JournalEntry entry, ByteBuffer bytes) throws IOException;
+  }
+
+  private final LogStorage storage;
+
+  /** By log. Only the entries after its last release count. */
+  private final Map<String, Integer> releasesAhead = new HashMap<>();
+
+  private final Map<String, LogFile> segments = new LinkedHashMap<>();
+  private long restoredBytes;
+
+  JournalReplay(LogStorage storage) {
+    this.storage = storage;
+  }
+
+  /** When this returns, the segments are flushed and the journal is no longer needed. */
+  void run(List<JournalFile> oldestFirst) throws IOException {
+    forEachEntry(
+        oldestFirst,
+        (entry, bytes) -> {
+          if (entry.isRelease()) {
+            releasesAhead.merge(entry.directory(), 1, Integer::sum);
+          }
+        });
+    forEachEntry(
+        oldestFirst,
+        (entry, bytes) -> {
+          if (entry.isRelease()) {
+            releasesAhead.merge(entry.directory(), -1, Integer::sum);
+          } else if (releasesAhead.getOrDefault(entry.directory(), 0) == 0) {
+            restore(entry, bytes);
+          }
+        });
+    for (LogFile segment : segments.values()) {
+      segment.force();
+    }
+    if (restoredBytes > 0) {
+      LOG.info(
+          "replayed the journal after an unclean stop path={} segments={} bytes={}",
+          storage.describe(),
+          segments.size(),
+          restoredBytes);
+    }
+  }
+
+  private static void forEachEntry(List<JournalFile> files, EntryVisitor visitor)
+      throws IOException {
+    for (JournalFile file : files) {
+      file.forEachFrame(
+          frame -> {
+            while (frame.hasRemaining()) {
+              JournalEntry entry = JournalEntry.read(frame);
+              visitor.visit(entry, frame.slice(frame.position(), entry.size()));
+              frame.position(frame.position() + entry.size());
+            }
+          });
+    }
+  }
+
+  /** Also writes bytes that seem to be there. After a failed flush, they are only in memory. */
+  private void restore(JournalEntry entry, ByteBuffer bytes) throws IOException {
+    String path =
+        AtomicFile.join(entry.directory(), SegmentFiles.name(entry.segment(), SegmentFiles.LOG));
+    LogFile segment = segments.get(path);
+    if (segment == null) {
+      if (!storage.exists(path)) {
+        return; // deleted by retention, or with its log
+      }
+      segment = storage.open(path, false);
+      segments.put(path, segment);
+    }
+    if (entry.position() <= segment.size()) { // otherwise it is damaged, and recovery decides
+      segment.write(bytes, entry.position());
+      restoredBytes += entry.size();
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (LogFile segment : segments.values()) {
+      segment.close();
+    }
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * The journal of a log directory. It makes small writes to many logs durable with one flush; see
+ * decision 162.
+ */
+@NullMarked
+package io.millrace.log.journal;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,167 @@
+package io.millrace.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.concurrent.ManualLoop;
+import io.millrace.log.simulated.Batches;
+import io.millrace.log.storage.LogFile;
+import io.millrace.protocol.Uuid;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Small writes are durable through the journal, and old entries never replace newer records. */
+final class JournalTest {
+
+  private static final String SEGMENT = "orders-3/00000000000000000000.log";
+  private static final int BLOCK = 4096;
+
+  /** The first record is flushed with the log's files. Each of the others gets a frame. */
+  private static LogFixture with(String... values) {
+    LogFixture fixture = new LogFixture(JournalConfig.DEFAULT);
+    for (String value : values) {
+      fixture.append(value);
+    }
+    return fixture;
+  }
+
+  private static long size(LogFixture fixture, String path) throws IOException {
+    try (LogFile file = fixture.disk.open(path, false)) {
+      return file.size();
+    }
+  }
+
+  @Test
+  void appendsToManyLogs_needOneFlush_andSurviveAPowerCut() {
+    LogFixture fixture = with();
+    List<PartitionLog> logs =
+        IntStream.range(0, 50)
+            .mapToObj(
+                partition ->
+                    fixture.manager.getOrCreate(
+                        new TopicPartitionId(new Uuid(7, 7), "many", partition), fixture.config))
+            .toList();
+    logs.forEach(log -> log.appendAsLeader(Batches.of(1, "first"), 1));
+    fixture.run();
+    long before = fixture.disk.forces();
+
+    logs.forEach(log -> log.appendAsLeader(Batches.of(1, "second"), 1));
+    fixture.run();
+
+    assertThat(fixture.disk.forces() - before).isEqualTo(1);
+    assertThat(logs).allMatch(log -> log.durableEndOffset() == 2);
+    fixture.crashAndReopen();
+    assertThat(logs)
+        .allMatch(log -> fixture.manager.getOrCreate(log.id(), fixture.config).logEndOffset() == 2);
+  }
+
+  @Test
+  void largeAppend_isNotWrittenTwice() throws IOException {
+    LogFixture fixture = with("a", "x".repeat(200_000));
+
+    assertThat(size(fixture, "journal.0")).isEqualTo(BLOCK);
+    fixture.crashAndReopen();
+    assertThat(fixture.values()).hasSize(2);
+  }
+
+  @Test
+  void fullJournal_isReused_andLosesNothing() throws IOException {
+    LogFixture fixture = new LogFixture(new JournalConfig(10 * BLOCK, 0));
+    List<String> values = IntStream.range(0, 103).mapToObj(i -> i + "x".repeat(1000)).toList();
+
+    values.forEach(fixture::append);
+
+    assertThat(size(fixture, "journal.0") + size(fixture, "journal.1")).isEqualTo(10 * BLOCK);
+    fixture.crashAndReopen();
+    assertThat(fixture.values()).isEqualTo(values);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4})
+  void truncatedRecords_doNotComeBack_whicheverFrameIsDamaged(int frame) throws IOException {
+    LogFixture fixture = with("a", "b", "c");
+    fixture.log.truncateTo(1);
+    fixture.append("new");
+
+    fixture.disk.corrupt("journal.0", (long) frame * BLOCK + 20);
+    fixture.crashAndReopen();
+
+    assertThat(fixture.values()).containsExactly("a", "new");
+  }
+
+  @Test
+  void truncationDuringAFlush_cancelsTheEntryThatIsNotWrittenYet() {
+    LogFixture fixture = with("a");
+    fixture.log.appendAsLeader(Batches.of(1, "b"), LogFixture.EPOCH);
+    ManualLoop.runAll(fixture.appendLoop);
+
+    fixture.log.truncateTo(1);
+    fixture.append("new");
+    fixture.crashAndReopen();
+
+    assertThat(fixture.values()).containsExactly("a", "new");
+  }
+
+  @Test
+  void logThatIsCreatedAgain_getsNoRecordsOfTheDeletedOne() {
+    LogFixture fixture = with("a", "b", "c");
+    fixture.manager.delete(LogFixture.ID);
+    fixture.log = fixture.manager.getOrCreate(LogFixture.ID, fixture.config);
+
+    fixture.append("z");
+    fixture.crashAndReopen();
+
+    assertThat(fixture.values()).containsExactly("z");
+  }
+
+  @Test
+  void replay_repairsDamageInTheSegment() throws IOException {
+    LogFixture fixture = with("a", "b", "c");
+
+    fixture.disk.corrupt(SEGMENT, fixture.log.sizeInBytes() - 2);
+    fixture.killAndReopen();
+
+    assertThat(fixture.values()).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void afterACleanStop_theJournalIsNotNeeded() throws IOException {
+    LogFixture fixture = with("a", "b", "c");
+    fixture.manager.shutdown();
+    fixture.run();
+
+    assertThat(size(fixture, "journal.0")).isEqualTo(BLOCK);
+    fixture.disk.crash();
+    fixture.disk.delete("journal.0");
+    fixture.reopen();
+    assertThat(fixture.values()).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void journalThatWasTurnedOff_isStillReplayed() {
+    LogFixture fixture = with("a", "b");
+
+    fixture.journal = JournalConfig.OFF;
+    fixture.crashAndReopen();
+
+    assertThat(fixture.values()).containsExactly("a", "b");
+  }
+
+  @Test
+  void failedFlushOnTheAppendLoop_acknowledgesNothing() {
+    LogFixture fixture = new LogFixture(new JournalConfig(1 << 20, 1));
+    fixture.append("a");
+    fixture.log.appendAsLeader(Batches.of(1, "b"), LogFixture.EPOCH);
+    ManualLoop.runAll(fixture.appendLoop);
+    assertThat(fixture.log.durableEndOffset()).isEqualTo(2);
+
+    fixture.disk.failForces(true);
+    fixture.append("c");
+
+    assertThat(fixture.log.durableEndOffset()).isEqualTo(2);
+    assertThat(fixture.log.isOffline()).isTrue();
+  }
+}
