@@ -1,5 +1,6 @@
 package io.millrace.concurrent;
 
+import java.lang.invoke.VarHandle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +53,7 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
   private final MpscArrayQueue<Runnable> queue;
   private final int tryExecuteMark;
   private final WakeUp wakeUp = new WakeUp();
+  private final Runnable wakeIfAsleep = this::wakeIfAsleep;
   private final TimerHeap timers = new TimerHeap(); // confined to the loop
   private final Thread thread;
   private final CompletableFuture<Void> terminated = new CompletableFuture<>();
@@ -186,10 +188,17 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
    * @return false when the task will not run
    */
   private boolean settleAfterOffer(Runnable task) {
-    if (wakeUp.takesWakeUp()) { // has the full fence that the read of the state below needs too
-      LockSupport.unpark(thread);
+    if (!inEventLoop()) {
+      DeferredWakeUps.wake(wakeIfAsleep);
+      VarHandle.fullFence(); // between the offer and the read of the state
     }
     return state != State.CLOSED || ranInLastDrain(task);
+  }
+
+  private void wakeIfAsleep() {
+    if (wakeUp.takesWakeUp()) {
+      LockSupport.unpark(thread);
+    }
   }
 
   private boolean ranInLastDrain(Runnable task) {

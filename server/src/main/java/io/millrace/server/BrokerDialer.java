@@ -37,6 +37,11 @@ record BrokerDialer(
         new Security(ConnectionSecurity.NONE, ConnectionSecurity.NONE, null);
   }
 
+  /** A dialer whose connections are all on one network thread. */
+  BrokerDialer pinned() {
+    return new BrokerDialer(nodeId, listener, image, network.pinned(), security);
+  }
+
   /** Fails if the broker is unknown or cannot be reached. */
   CompletableFuture<Connection> connect(int id, ConnectionConfig config) {
     InetSocketAddress own = security.ownAddress();

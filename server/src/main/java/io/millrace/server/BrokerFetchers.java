@@ -8,28 +8,31 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Gives each source broker's fetcher its thread and its connections. Called on the registry's loop.
+ * Puts the fetchers of each leader and their connections on one network thread. Called on the
+ * registry's loop.
  */
 final class BrokerFetchers implements FetcherSource {
   private final BrokerDialer brokers;
   private final Duration timeout;
-  private final Loops loops;
-  private final Map<Integer, EventLoop> byLeader = new HashMap<>();
 
-  BrokerFetchers(BrokerDialer brokers, Duration timeout, Loops loops) {
+  private final Map<Integer, BrokerDialer> byLeader = new HashMap<>();
+
+  BrokerFetchers(BrokerDialer brokers, Duration timeout) {
     this.brokers = brokers;
     this.timeout = timeout;
-    this.loops = loops;
   }
 
   @Override
   public EventLoop loopFor(int leaderId) {
-    // Kept when the fetcher goes: the same broker leads again sooner or later.
-    return byLeader.computeIfAbsent(leaderId, id -> loops.start("fetcher-" + id));
+    return dialerFor(leaderId).network().nextLoop();
   }
 
   @Override
   public LeaderEndpoint connect(int leaderId) {
-    return new BrokerEndpoint(leaderId, brokers, timeout);
+    return new BrokerEndpoint(leaderId, dialerFor(leaderId), timeout);
+  }
+
+  private BrokerDialer dialerFor(int leaderId) {
+    return byLeader.computeIfAbsent(leaderId, id -> brokers.pinned());
   }
 }

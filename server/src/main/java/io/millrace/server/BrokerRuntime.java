@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.DeferredWakeUps;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.log.LogDirectory;
@@ -56,7 +57,6 @@ import java.util.function.Predicate;
  * has its own threads.
  */
 final class BrokerRuntime {
-  private static final int FETCH_NETWORK_THREADS = 2;
 
   private final NodeConfig config;
   private final MetadataClient metadata;
@@ -64,7 +64,7 @@ final class BrokerRuntime {
   private final LogManager logs;
   private final Clock clock;
   private final LongSupplier waitingReads;
-  private final NetworkLoops fetchNetwork;
+
   private final PartitionRegistry registry;
   private final GroupService groups;
   private final TransactionService transactions;
@@ -76,6 +76,7 @@ final class BrokerRuntime {
 
   private BrokerRuntime(
       NodeConfig config,
+      NetworkLoops network,
       BrokerDialer.Security security,
       MetadataClient metadata,
       TopicSettings settings,
@@ -92,13 +93,12 @@ final class BrokerRuntime {
     this.clock = clock;
     this.waitingReads = loops::waitingReads;
     int nodeId = config.quorum().nodeId();
-    this.fetchNetwork = new NetworkLoops("fetch-network@" + nodeId, FETCH_NETWORK_THREADS);
+
     BrokerDialer brokers =
         new BrokerDialer(
-            nodeId, config.listeners().interBroker(), metadata::image, fetchNetwork, security);
+            nodeId, config.listeners().interBroker(), metadata::image, network, security);
     BrokerFetchers fetchers =
-        new BrokerFetchers(
-            brokers, Duration.ofMillis(config.replication().requestTimeoutMs()), loops);
+        new BrokerFetchers(brokers, Duration.ofMillis(config.replication().requestTimeoutMs()));
     ReplicaContext context =
         new ReplicaContext(
             nodeId,
@@ -163,7 +163,6 @@ final class BrokerRuntime {
             producerIds,
             transactions.coordinator(),
             new TransactionQuestions(brokers),
-            timers,
             clock,
             random);
     this.dispatcher =
@@ -191,6 +190,7 @@ final class BrokerRuntime {
    */
   static BrokerRuntime open(
       NodeConfig config,
+      NetworkLoops network,
       BrokerDialer.Security security,
       DataDirectories directories,
       MetadataClient metadata,
@@ -201,7 +201,8 @@ final class BrokerRuntime {
     TopicSettings settings =
         new TopicSettings(config.quorum().nodeId(), metadata::image, config.topicConfigDefaults());
     LogManager logs = openLogs(config, directories, settings, changeable, loops, clock);
-    return new BrokerRuntime(config, security, metadata, settings, logs, loops, clock, random);
+    return new BrokerRuntime(
+        config, network, security, metadata, settings, logs, loops, clock, random);
   }
 
   private static LogManager openLogs(
@@ -239,6 +240,7 @@ final class BrokerRuntime {
     List<LogDirectory> served = new ArrayList<>();
     for (int i = 0; i < directories.size(); i++) {
       EventLoop append = loops.start("append-" + i);
+      DeferredWakeUps.enableOn(append);
       List<EventLoop> flush = new ArrayList<>();
       for (int j = 0; j < LogDirectory.RECOMMENDED_FLUSH_LOOPS; j++) {
         flush.add(loops.start("flush-" + i + "-" + j));
@@ -409,9 +411,5 @@ final class BrokerRuntime {
   /** Closes the files as if the process was killed. */
   void abandonLogs() {
     logs.abandon();
-  }
-
-  void closeNetwork() {
-    fetchNetwork.close();
   }
 }

@@ -1,7 +1,6 @@
 package io.millrace.server;
 
 import io.millrace.concurrent.Clock;
-import io.millrace.concurrent.EventLoop;
 import io.millrace.log.LogManager;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.replication.PartitionRegistry;
@@ -43,7 +42,6 @@ final class Handlers {
    * @param groups this broker's group coordinator
    * @param transactions this broker's transaction coordinator
    * @param guard asks the coordinators of all brokers
-   * @param timers ends fetches after their maximum wait
    * @param random creates the ids of fetch sessions
    */
   static RequestDispatcher create(
@@ -58,7 +56,6 @@ final class Handlers {
       ProducerIds producerIds,
       TransactionCoordinator transactions,
       TransactionGuard guard,
-      EventLoop timers,
       Clock clock,
       SplittableRandom random) {
     ControllerCalls controller = new ControllerCalls(metadata);
@@ -70,7 +67,6 @@ final class Handlers {
             metadata,
             registry,
             settings,
-            timers,
             clock,
             random,
             new CoordinatorLinks(guard, groups::endTransaction)));

@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.metadata.MetadataNode;
+import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.server.config.Endpoint;
 import io.millrace.server.coordinator.group.GroupCoordinator;
 import io.millrace.server.metrics.ServerMetrics;
@@ -54,6 +55,10 @@ final class NodeParts {
 
   void server(NettyServer newServer) {
     server = newServer;
+  }
+
+  NetworkLoops network() {
+    return Objects.requireNonNull(server, "the ports are bound first").loops();
   }
 
   void bound(List<Endpoint> endpoints) {
@@ -113,11 +118,13 @@ final class NodeParts {
       handOver();
     }
     if (server != null) {
-      server.close();
+      server.disconnect();
     }
     if (broker != null) {
       await("end roles", broker.endRoles());
-      broker.closeNetwork();
+    }
+    if (server != null) {
+      server.close();
     }
     // The logs are marked as clean first, so that a slow quorum does not cause a recovery.
     if (broker != null) {
@@ -141,7 +148,7 @@ final class NodeParts {
       server.close();
     }
     if (broker != null) {
-      broker.closeNetwork();
+
       await("end roles", broker.endRoles());
       broker.abandonLogs();
     }

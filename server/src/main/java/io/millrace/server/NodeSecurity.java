@@ -113,7 +113,9 @@ final class NodeSecurity {
         !usesTls || config.listeners().tls().transition().acceptsPlain(),
         new PendingHandshakes(limit, Duration.ofMillis(listener.handshakeTimeoutMs()), clock),
         new IdleThreadExecutor(
-            "handshake@" + config.quorum().nodeId(), config.network().networkThreads(), limit),
+            "handshake@" + config.quorum().nodeId(),
+            Math.max(2, config.network().networkThreads()),
+            limit),
         new IdleThreadExecutor("handshake-nodes@" + config.quorum().nodeId(), 1, limit));
   }
 

@@ -163,6 +163,7 @@ final class NodeStart {
     BrokerRuntime broker =
         BrokerRuntime.open(
             config,
+            parts.network(),
             security.ofBrokerConnections(parts.bound()),
             directories,
             metadata.client(),

@@ -1,5 +1,6 @@
 package io.millrace.protocol.network;
 
+import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.IdleThreadExecutor;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
@@ -15,9 +16,14 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -37,16 +43,44 @@ public final class NetworkLoops implements AutoCloseable {
 
   private final EventLoopGroup group;
   private final IdleThreadExecutor resolver;
+  private final Map<EventExecutor, EventLoop> loops =
+      new HashMap<>(); // only constructors change it
 
   /**
    * @param name in front of the threads' numbers
-   * @param threads one serves a client well, two a broker's fetchers
+   * @param threads one is enough for a client
    */
   public NetworkLoops(String name, int threads) {
     IoHandlerFactory handlers = EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
     this.group =
         new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), handlers);
     this.resolver = new IdleThreadExecutor(name + "-resolver", RESOLVER_THREADS, MAX_WAITING_NAMES);
+    group.forEach(
+        thread -> loops.put(thread, new NetworkLoop(name, (SingleThreadEventExecutor) thread)));
+  }
+
+  private NetworkLoops(NetworkLoops all, io.netty.channel.EventLoop thread) {
+    this.group = thread;
+    this.resolver = all.resolver;
+    loops.put(thread, all.loopOf(thread));
+  }
+
+  /**
+   * A view with only the next of the threads, for connections that belong together. Do not close
+   * it.
+   */
+  public NetworkLoops pinned() {
+    return new NetworkLoops(this, group.next());
+  }
+
+  /** The loop of the next thread; always the same one in a {@link #pinned} view. */
+  public EventLoop nextLoop() {
+    return loopOf(group.next());
+  }
+
+  /** The loop of one of these threads. */
+  public EventLoop loopOf(EventExecutor thread) {
+    return Objects.requireNonNull(loops.get(thread));
   }
 
   public EventLoopGroup group() {

@@ -24,10 +24,11 @@ public record NetworkConfig(
   static final ConfigKey<Integer> THREADS =
       ConfigKey.integer(
               "num.network.threads",
-              3,
+              Math.max(1, Math.min(8, Runtime.getRuntime().availableProcessors() / 2)),
               1,
               Integer.MAX_VALUE,
-              "Event loops that serve client connections.")
+              "Threads that serve the connections of clients and brokers. By default, one for every"
+                  + " two processors, at most 8.")
           .usable(1, 1024);
   static final ConfigKey<Integer> MAX_REQUEST =
       ConfigKey.integer(

@@ -52,6 +52,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   private final ReadPause pause;
   private boolean reading;
   private boolean unflushed;
+  private boolean flushScheduled;
   private boolean waitsForMemory;
   private boolean usesMemory;
   private boolean fetches;
@@ -156,7 +157,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
       return;
     }
     try {
-      ctx.executor().execute(() -> deliver(ctx, slot, reply, failure));
+      peer.loop().execute(() -> deliver(ctx, slot, reply, failure));
     } catch (RejectedExecutionException stopping) {
       // The network of the node has stopped, so the answer cannot be sent.
       if (reply != null) {
@@ -186,9 +187,16 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     sequencer.complete(slot, reply);
     sequencer.drain((ready, answer) -> send(ctx, ready, answer));
     // While data is being read, its end flushes the answers to all of its requests.
-    if (!reading) {
-      flush(ctx);
-      applyBackPressure(ctx);
+    if (!reading && !flushScheduled) {
+      flushScheduled = true;
+      // Behind the answers that are queued by now, so that one write sends them all.
+      ctx.executor()
+          .execute(
+              () -> {
+                flushScheduled = false;
+                flush(ctx);
+                applyBackPressure(ctx);
+              });
     }
   }
 
@@ -226,7 +234,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     unflushed = true;
     answered(slot, bytes);
     if (reply.closes()) {
-      flush(ctx);
       close(ctx);
     }
   }
@@ -449,6 +456,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   /** Closes the connection from this side, so actions for a broken connection do not run. */
   private void close(ChannelHandlerContext ctx) {
     peer.forget();
+    flush(ctx);
     ctx.close();
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.server.network;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.DeferredWakeUps;
 import io.millrace.concurrent.RateLimitedLog;
 import io.millrace.protocol.codec.FrameLimits;
 import io.millrace.protocol.network.FrameDecoder;
@@ -73,11 +74,17 @@ public final class NettyServer implements AutoCloseable {
             metrics,
             clock);
     this.loops = new NetworkLoops("network@" + nodeId, config.networkThreads());
+    loops.group().forEach(DeferredWakeUps::enableOn);
     this.logins = logins;
     this.pendingLogins = new PendingLogins(logins.config().maxUnauthenticated());
     metrics.gauge("connections-unauthenticated", pendingLogins::size);
     metrics.gauge("request-bytes-in-memory", shared.budget()::used);
     metrics.gauges(shared.quotas()::metrics);
+  }
+
+  /** The network threads, which also serve the connections to other brokers. */
+  public NetworkLoops loops() {
+    return loops;
   }
 
   /** The quotas that the connections of this server obey. */
@@ -150,11 +157,18 @@ public final class NettyServer implements AutoCloseable {
     listeners.clear();
   }
 
-  /** Closes all connections and stops the event loops. Answers that were not sent are lost. */
-  @Override
-  public void close() {
+  /**
+   * Closes the ports and the connections that they accepted. Answers that were not sent are lost.
+   */
+  public void disconnect() {
     stopAccepting();
     connections.close().awaitUninterruptibly(STOP_MILLIS);
+  }
+
+  /** Disconnects, and stops the network threads. */
+  @Override
+  public void close() {
+    disconnect();
     loops
         .shutdown()
         .orTimeout(STOP_MILLIS, TimeUnit.MILLISECONDS)
@@ -232,7 +246,7 @@ public final class NettyServer implements AutoCloseable {
           new Peer(
               String.valueOf(channel.remoteAddress()),
               transport.identity().address(),
-              channel.eventLoop());
+              loops.loopOf(channel.eventLoop()));
       peer.identify(transport.identity());
       if (security.requiresProofOfReplicas()) {
         peer.requireProofOfReplica();

@@ -1,6 +1,7 @@
 package io.millrace.server.network;
 
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.concurrent.EventLoop;
 import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.tls.NodeRule;
 import io.millrace.server.identity.Identity;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ public final class Peer {
 
   private final long id = IDS.incrementAndGet();
   private final String remote;
-  private final Executor loop;
+  private final EventLoop loop;
   private final Map<Object, Runnable> watches = new LinkedHashMap<>();
   private @Nullable Consumer<ApiKey> onNextRequest;
   private Identity identity;
@@ -46,7 +46,7 @@ public final class Peer {
   private volatile boolean open = true;
 
   /** A peer on this machine. */
-  public Peer(String remote, Executor loop) {
+  public Peer(String remote, EventLoop loop) {
     this(remote, InetAddress.getLoopbackAddress(), loop);
   }
 
@@ -54,7 +54,7 @@ public final class Peer {
    * @param remote the peer's address and port, for logs
    * @param loop the connection's event loop
    */
-  public Peer(String remote, InetAddress address, Executor loop) {
+  public Peer(String remote, InetAddress address, EventLoop loop) {
     this.remote = remote;
     this.identity = Identity.anonymous(address);
     this.loop = loop;
@@ -86,7 +86,7 @@ public final class Peer {
     mustProveReplica = true;
   }
 
-  public Executor loop() {
+  public EventLoop loop() {
     return loop;
   }
 

@@ -1,9 +1,9 @@
 package io.millrace.server.network;
 
+import io.millrace.concurrent.EventLoop;
 import io.millrace.protocol.ApiKey;
 import io.millrace.server.acl.Permissions;
 import io.millrace.server.identity.Identity;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,7 +68,7 @@ public record RequestContext(
   }
 
   /** The connection's event loop, for work that continues after a wait. */
-  public Executor connectionLoop() {
+  public EventLoop connectionLoop() {
     return peer.loop();
   }
 }

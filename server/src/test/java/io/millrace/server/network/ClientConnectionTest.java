@@ -3,6 +3,7 @@ package io.millrace.server.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.ManualLoop;
 import io.millrace.concurrent.RateLimitedLog;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.ConfigsImage;
@@ -260,7 +261,7 @@ class ClientConnectionTest {
         frames,
         new ClientConnection(
             shared,
-            new Peer("a test", Runnable::run),
+            new Peer("a test", new ManualLoop()),
             new RequestDecoder(never, FrameLimits.DEFAULT, "CLIENTS"),
             frames));
   }

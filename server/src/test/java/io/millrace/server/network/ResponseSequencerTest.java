@@ -2,6 +2,7 @@ package io.millrace.server.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.concurrent.ManualLoop;
 import io.millrace.protocol.ApiKey;
 import io.millrace.server.network.ResponseSequencer.Slot;
 import java.util.ArrayList;
@@ -15,7 +16,13 @@ class ResponseSequencerTest {
   private Slot open(int id) {
     return sequencer.open(
         new RequestContext(
-            ApiKey.FETCH, (short) 4, false, id, null, "PLAINTEXT", new Peer("test", Runnable::run)),
+            ApiKey.FETCH,
+            (short) 4,
+            false,
+            id,
+            null,
+            "PLAINTEXT",
+            new Peer("test", new ManualLoop())),
         10,
         0);
   }

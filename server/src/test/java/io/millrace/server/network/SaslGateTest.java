@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.millrace.concurrent.ManualClock;
+import io.millrace.concurrent.ManualLoop;
 import io.millrace.concurrent.RateLimitedLog;
 import io.millrace.metadata.image.CredentialsImage;
 import io.millrace.metadata.image.PersistentMap;
@@ -285,7 +286,7 @@ class SaslGateTest {
       ListenerContext shared =
           new ListenerContext(
               handlers, new MemoryBudget(1 << 20), new Quotas(clock), 100, log, metrics, clock);
-      Peer peer = new Peer("a test", channel.eventLoop());
+      Peer peer = new Peer("a test", new ManualLoop());
       FrameDecoder frames = new FrameDecoder(FrameLimits.DEFAULT);
       channel.freezeTime();
       channel

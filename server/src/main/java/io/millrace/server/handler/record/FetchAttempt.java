@@ -135,7 +135,7 @@ final class FetchAttempt {
     this.rack = replicaId >= 0 ? "" : request.rackId();
   }
 
-  CompletableFuture<Reply> start(EventLoop timers) {
+  CompletableFuture<Reply> start() {
     List<Outcome> outcomes = read();
     long bytes = 0;
     boolean notable = false;
@@ -149,12 +149,12 @@ final class FetchAttempt {
             : notable || bytes >= Math.max(1, request.minBytes());
     if (mustAwaitDisks()) {
       release(outcomes);
-      awaitDisks(timers);
+      awaitDisks();
     } else if (enough) {
       answer(outcomes);
     } else {
       release(outcomes);
-      await(outcomes, request.minBytes() - bytes, timers);
+      await(outcomes, request.minBytes() - bytes);
     }
     return done;
   }
@@ -171,18 +171,18 @@ final class FetchAttempt {
     return late && !awaitedDisks && !loading.isEmpty();
   }
 
-  private void awaitDisks(EventLoop timers) {
+  private void awaitDisks() {
     awaitedDisks = true;
-    DelayedFetch delayed = new DelayedFetch(1, () -> onReady(timers));
-    delayed.startTimer(timers, TimeUnit.MILLISECONDS.toNanos(MIN_DISK_WAIT_MS));
+    DelayedFetch delayed = new DelayedFetch(1, this::onReady);
+    delayed.startTimer(context.connectionLoop(), TimeUnit.MILLISECONDS.toNanos(MIN_DISK_WAIT_MS));
     CompletableFuture.allOf(
             loading.values().stream().flatMap(List::stream).toArray(CompletableFuture<?>[]::new))
         .whenComplete((nothing, failure) -> delayed.complete());
   }
 
-  private void await(List<Outcome> outcomes, long missingBytes, EventLoop timers) {
+  private void await(List<Outcome> outcomes, long missingBytes) {
     awaitedDisks = !loading.isEmpty();
-    DelayedFetch delayed = new DelayedFetch(missingBytes, () -> onReady(timers));
+    DelayedFetch delayed = new DelayedFetch(missingBytes, this::onReady);
     for (Outcome outcome : outcomes) {
       ReplicatedPartition partition = outcome.partition();
       if (partition != null && !outcome.throttled()) {
@@ -191,7 +191,8 @@ final class FetchAttempt {
     }
     int waitMs =
         loading.isEmpty() ? request.maxWaitMs() : Math.max(request.maxWaitMs(), MIN_DISK_WAIT_MS);
-    delayed.startTimer(timers, Math.min(throttleNanos, TimeUnit.MILLISECONDS.toNanos(waitMs)));
+    delayed.startTimer(
+        context.connectionLoop(), Math.min(throttleNanos, TimeUnit.MILLISECONDS.toNanos(waitMs)));
     for (List<CompletableFuture<Void>> directory : loading.values()) {
       CompletableFuture.allOf(directory.toArray(CompletableFuture<?>[]::new))
           .whenComplete(
@@ -205,20 +206,20 @@ final class FetchAttempt {
   }
 
   /** Whatever thread noticed that there is something to read. */
-  private void onReady(EventLoop timers) {
+  private void onReady() {
     try {
-      context.connectionLoop().execute(() -> readAgain(timers));
+      context.connectionLoop().execute(this::readAgain);
     } catch (RejectedExecutionException stopping) {
       done.completeExceptionally(stopping);
     }
   }
 
-  private void readAgain(EventLoop timers) {
+  private void readAgain() {
     try {
       List<Outcome> outcomes = read();
       if (mustAwaitDisks()) {
         release(outcomes);
-        awaitDisks(timers);
+        awaitDisks();
       } else {
         answer(outcomes);
       }

@@ -1,7 +1,6 @@
 package io.millrace.server.handler.record;
 
 import io.millrace.concurrent.Clock;
-import io.millrace.concurrent.EventLoop;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchRequest.FetchPartition;
@@ -25,19 +24,15 @@ final class FetchHandler implements RequestHandler<FetchRequest> {
 
   private final PartitionLookup partitions;
   private final FetchSessions sessions;
-  private final EventLoop timers;
+
   private final Clock clock;
   private final int maxBytes;
 
-  FetchHandler(
-      PartitionLookup partitions,
-      FetchSessions sessions,
-      EventLoop timers,
-      Clock clock,
-      int maxBytes) {
+  FetchHandler(PartitionLookup partitions, FetchSessions sessions, Clock clock, int maxBytes) {
+
     this.partitions = partitions;
     this.sessions = sessions;
-    this.timers = timers;
+
     this.clock = clock;
     this.maxBytes = maxBytes;
   }
@@ -125,7 +120,7 @@ final class FetchHandler implements RequestHandler<FetchRequest> {
             partitions,
             limit,
             clock);
-    return attempt.start(timers);
+    return attempt.start();
   }
 
   /** An answer without partitions. It continues a session, but clients do not start one with it. */

@@ -1,7 +1,6 @@
 package io.millrace.server.handler.record;
 
 import io.millrace.concurrent.Clock;
-import io.millrace.concurrent.EventLoop;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.message.DeleteRecordsRequest;
@@ -30,7 +29,6 @@ public final class RecordRoutes {
   private RecordRoutes() {}
 
   /**
-   * @param timers ends fetches after their maximum wait
    * @param random creates the ids of fetch sessions
    * @param coordinators what leaders need of the coordinators
    */
@@ -39,7 +37,6 @@ public final class RecordRoutes {
       MetadataClient metadata,
       PartitionRegistry registry,
       TopicSettings settings,
-      EventLoop timers,
       Clock clock,
       SplittableRandom random,
       CoordinatorLinks coordinators) {
@@ -60,7 +57,7 @@ public final class RecordRoutes {
         Route.of(
             ApiKey.FETCH,
             FetchRequest.class,
-            new FetchHandler(partitions, sessions, timers, clock, config.maxFetchBytes())),
+            new FetchHandler(partitions, sessions, clock, config.maxFetchBytes())),
         Route.of(ApiKey.LIST_OFFSETS, ListOffsetsRequest.class, new ListOffsetsHandler(partitions)),
         Route.of(
             ApiKey.DELETE_RECORDS,

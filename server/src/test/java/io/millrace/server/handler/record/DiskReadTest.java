@@ -48,7 +48,7 @@ class DiskReadTest {
   private final ManualLoop otherDisk = new ManualLoop("read-1", clock);
   private final ManualLoop registryLoop = new ManualLoop("registry", clock);
   private final ManualLoop connection = new ManualLoop("connection", clock);
-  private final ManualLoop timers = new ManualLoop("timers", clock);
+
   private final SimulatedStorage diskOfOld = new SimulatedStorage("disk-0");
   private final SimulatedStorage diskOfFresh = new SimulatedStorage("disk-1");
   private final Peer peer = new Peer("test", connection);
@@ -106,7 +106,7 @@ class DiskReadTest {
     FetchRequest request = FetchRequest.builder().maxWaitMs(maxWaitMs).minBytes(minBytes).build();
     return new FetchAttempt(
             request(ApiKey.FETCH, 12), request, -1, wishes, null, true, partitions, 1 << 20, clock)
-        .start(timers);
+        .start();
   }
 
   private static List<String> values(CompletableFuture<Reply> answer) {
@@ -154,7 +154,7 @@ class DiskReadTest {
 
     CompletableFuture<Reply> answer = fetch(OLD, FRESH);
     clock.advanceMillis(1_000);
-    ManualLoop.runAll(timers, connection);
+    ManualLoop.runAll(connection);
 
     assertThat(values(answer)).containsExactly("c");
   }
@@ -167,7 +167,7 @@ class DiskReadTest {
     assertThat(answer).isNotDone();
 
     clock.advanceMillis(5_000);
-    ManualLoop.runAll(timers, connection, slowDisk);
+    ManualLoop.runAll(connection, slowDisk);
 
     assertThat(values(answer)).containsExactly("a", "b");
   }
@@ -211,7 +211,7 @@ class DiskReadTest {
     ManualLoop.runAll(connection);
     assertThat(answer).isNotDone();
     clock.advanceMillis(1_000);
-    ManualLoop.runAll(timers, connection);
+    ManualLoop.runAll(connection);
     assertThat(values(answer)).isEmpty();
 
     slowDisk.room(Integer.MAX_VALUE);

@@ -2,6 +2,7 @@ package io.millrace.server.handler.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.concurrent.ManualLoop;
 import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
@@ -35,7 +36,7 @@ class ShareRequestTest {
             1,
             "test",
             "PLAINTEXT",
-            new Peer("test", Runnable::run));
+            new Peer("test", new ManualLoop()));
     ShareRequest request = new ShareRequest(context, "workers", "ann", false);
     SharePartitionKey good = request.name(new Uuid(1, 1), 0);
     SharePartitionKey bad = request.name(new Uuid(1, 1), 1);

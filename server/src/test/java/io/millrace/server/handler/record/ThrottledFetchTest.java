@@ -39,7 +39,7 @@ class ThrottledFetchTest {
   private final ManualLoop readers = new ManualLoop("read", clock);
   private final ManualLoop registry = new ManualLoop("registry", clock);
   private final ManualLoop connection = new ManualLoop("connection", clock);
-  private final ManualLoop timers = new ManualLoop("timers", clock);
+
   private final SimulatedStorage disk = new SimulatedStorage("disk");
   private final Peer peer = new Peer("test", connection);
 
@@ -91,7 +91,7 @@ class ThrottledFetchTest {
         new RequestContext(ApiKey.FETCH, (short) 12, false, 1, "broker-2", "PLAINTEXT", peer);
     return new FetchAttempt(
             context, request, 2, List.of(wish), null, true, partitions, 1 << 20, clock)
-        .start(timers);
+        .start();
   }
 
   private static int bytes(CompletableFuture<Reply> answer) {
@@ -123,11 +123,11 @@ class ThrottledFetchTest {
     assertThat(readers.runOne()).as("reads the disk").isFalse();
     Objects.requireNonNull(partitions.find("orders", Uuid.ZERO, 0).partition())
         .append(Batches.of(clock.wallMillis(), "new"), (short) 1, 1_000, -1);
-    ManualLoop.runAll(append, flush, timers, connection);
+    ManualLoop.runAll(append, flush, connection);
     assertThat(second).as("woken by new data").isNotDone();
 
     clock.advanceMillis(1_000);
-    ManualLoop.runAll(timers, connection);
+    ManualLoop.runAll(connection);
     assertThat(second).isDone();
     CompletableFuture<Reply> third = fetch(partitions, 1);
     ManualLoop.runAll(readers, connection);

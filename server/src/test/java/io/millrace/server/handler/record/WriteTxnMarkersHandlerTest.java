@@ -34,7 +34,7 @@ class WriteTxnMarkersHandlerTest {
   private final ManualClock clock = new ManualClock(1_700_000_000_000L);
   private final ManualLoop append = new ManualLoop("append", clock);
   private final ManualLoop flush = new ManualLoop("flush", clock);
-  private final Peer peer = new Peer("test", Runnable::run);
+  private final Peer peer = new Peer("test", new ManualLoop());
   private final WriteTxnMarkersHandler handler = start();
 
   private WriteTxnMarkersHandler start() {

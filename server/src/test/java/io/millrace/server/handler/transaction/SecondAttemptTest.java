@@ -2,6 +2,7 @@ package io.millrace.server.handler.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.concurrent.ManualLoop;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.server.network.ClosedPeer;
 import io.millrace.server.network.Peer;
@@ -12,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class SecondAttemptTest {
-  private final Peer peer = new Peer("test", Runnable::run);
+  private final Peer peer = new Peer("test", new ManualLoop());
   private final ArrayDeque<ErrorCode> answers = new ArrayDeque<>();
 
   private ErrorCode send(ErrorCode... inTurn) {

@@ -1,0 +1,71 @@
+package io.millrace.concurrent;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+
+/**
+ * Lets a loop wake other loops once, after the tasks that it has now. A thread that is woken for
+ * the first of many tasks often takes the core of its waker, runs this one task, and goes back to
+ * sleep.
+ *
+ * <p>Only the wake-up is deferred. A loop that is awake sees the tasks at once, and other threads
+ * can wake it.
+ */
+@ConfinedTo("the loop that defers its wake-ups")
+public final class DeferredWakeUps {
+
+  private static final ThreadLocal<DeferredWakeUps> OF_THREAD = new ThreadLocal<>();
+
+  private final Executor loop;
+  private final List<Runnable> pending = new ArrayList<>();
+  private final Runnable wakeAll = this::wakeAll;
+
+  private DeferredWakeUps(Executor loop) {
+    this.loop = loop;
+  }
+
+  /**
+   * Defers the wake-ups by a loop from now on. Its tasks must never wait for another loop. Any
+   * thread.
+   */
+  public static void enableOn(Executor loop) {
+    loop.execute(() -> OF_THREAD.set(new DeferredWakeUps(loop)));
+  }
+
+  /**
+   * Wakes another loop, at once unless the calling thread defers its wake-ups. Any thread.
+   *
+   * @param wakeUp always the same object for a loop; it must not throw
+   */
+  public static void wake(Runnable wakeUp) {
+    DeferredWakeUps deferred = OF_THREAD.get();
+    if (deferred == null) {
+      wakeUp.run();
+    } else {
+      deferred.add(wakeUp);
+    }
+  }
+
+  private void add(Runnable wakeUp) {
+    if (pending.contains(wakeUp)) {
+      return;
+    }
+    pending.add(wakeUp);
+    if (pending.size() == 1) {
+      try {
+        loop.execute(wakeAll);
+      } catch (RejectedExecutionException fullOrClosed) {
+        wakeAll();
+      }
+    }
+  }
+
+  private void wakeAll() {
+    for (int i = 0; i < pending.size(); i++) {
+      pending.get(i).run();
+    }
+    pending.clear();
+  }
+}

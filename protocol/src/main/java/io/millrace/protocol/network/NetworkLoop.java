@@ -1,0 +1,86 @@
+package io.millrace.protocol.network;
+
+import io.millrace.concurrent.DeferredWakeUps;
+import io.millrace.concurrent.EventLoop;
+import io.netty.util.concurrent.SingleThreadEventExecutor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A network thread as an {@link EventLoop}. Work that runs here uses the thread's connections
+ * without waking another thread. The queue has no limit of its own, because requests in flight are
+ * limited.
+ */
+final class NetworkLoop implements EventLoop {
+
+  private static final Logger LOG = LoggerFactory.getLogger(NetworkLoop.class);
+
+  private final String name;
+  private final SingleThreadEventExecutor thread;
+  private final Runnable wakeUp = this::wakeUp;
+
+  NetworkLoop(String name, SingleThreadEventExecutor thread) {
+    this.name = name;
+    this.thread = thread;
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public boolean inEventLoop() {
+    return thread.inEventLoop();
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    thread.lazyExecute(task);
+    if (!inEventLoop()) {
+      DeferredWakeUps.wake(wakeUp);
+    }
+  }
+
+  private void wakeUp() {
+    try {
+      thread.execute(() -> {});
+    } catch (RejectedExecutionException ended) {
+      // It ran its tasks before it ended.
+    }
+  }
+
+  @Override
+  public boolean tryExecute(Runnable task) {
+    try {
+      execute(task);
+      return true;
+    } catch (RejectedExecutionException closed) {
+      return false;
+    }
+  }
+
+  @Override
+  public Timer schedule(Runnable task, long delayNanos) {
+    Future<?> scheduled = thread.schedule(() -> runTimer(task), delayNanos, TimeUnit.NANOSECONDS);
+    return () -> {
+      try {
+        scheduled.cancel(false);
+      } catch (RejectedExecutionException ended) {
+        // Its timers have ended with it.
+      }
+    };
+  }
+
+  /** Netty would keep a failure in the future, where nobody sees it. */
+  private void runTimer(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException | Error e) {
+      LOG.error("a task failed on loop {}", name, e);
+    }
+  }
+}
