@@ -32,6 +32,9 @@ final class FetcherPool {
   private final Map<Source, ReplicaFetcher> fetchers = new HashMap<>();
   private final Map<TopicPartitionId, Assignment> assignments = new HashMap<>();
 
+  /** How many targets each fetcher has. */
+  private final Map<Source, Integer> targets = new HashMap<>();
+
   FetcherPool(ReplicaContext context, EventLoop loop, FetcherSource connections) {
     this.loop = loop;
     this.connections = connections;
@@ -55,6 +58,7 @@ final class FetcherPool {
     unassign(target.id());
     Source source = new Source(target.leaderId(), target.purpose());
     assignments.put(target.id(), new Assignment(source, target));
+    targets.merge(source, 1, Integer::sum);
     fetchers.computeIfAbsent(source, this::start).add(target);
   }
 
@@ -87,9 +91,7 @@ final class FetcherPool {
       return;
     }
     fetcher.remove(assignment.target());
-    boolean unused =
-        assignments.values().stream().noneMatch(a -> a.source().equals(assignment.source()));
-    if (unused) {
+    if (targets.merge(assignment.source(), -1, Integer::sum) == 0) {
       fetchers.remove(assignment.source());
       fetcher.close();
     }

@@ -2,6 +2,9 @@ package io.millrace.server;
 
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
+import io.millrace.protocol.message.OffsetForLeaderEpochRequest;
+import io.millrace.protocol.message.RequestMessage;
+import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.network.Connection;
 import io.millrace.protocol.network.ConnectionConfig;
 import io.millrace.replication.follower.LeaderEndpoint;
@@ -21,13 +24,21 @@ import org.jspecify.annotations.Nullable;
 final class BrokerEndpoint implements LeaderEndpoint {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
+  /** Any request behind a follower's fetch ends its wait. This one asks for nothing. */
+  private static final RequestMessage END_WAIT = OffsetForLeaderEpochRequest.builder().build();
+
   /** One connection, used by one fetch at a time. */
   private static final class Line {
-    private CompletableFuture<Connection> connection;
-    private boolean busy = true;
+    private final CompletableFuture<Connection> connection;
+
+    /** Completes when the fetch has been sent. Only the fetcher's loop uses it. */
+    private CompletableFuture<?> sent;
+
+    private @Nullable FetchRequest fetch;
 
     Line(CompletableFuture<Connection> connection) {
       this.connection = connection;
+      this.sent = connection;
     }
 
     boolean isBroken() {
@@ -50,40 +61,53 @@ final class BrokerEndpoint implements LeaderEndpoint {
     this.config =
         ConnectionConfig.withClientId("broker-" + brokers.nodeId() + "-fetcher")
             .withConnectTimeout(CONNECT_TIMEOUT)
-            .withMaxInFlight(1)
+            .withMaxInFlight(3) // a fetch, and an END_WAIT before and after it
             .withSharedFrames();
   }
 
   @Override
   public CompletableFuture<FetchResponse> fetch(FetchRequest request) {
-    Line line = take();
+    Line line = take(request);
     if (line == null) {
       return CompletableFuture.failedFuture(new IllegalStateException("closed"));
     }
-    return line.connection
-        .thenCompose(connection -> connection.send(request, timeout))
+    CompletableFuture<CompletableFuture<ResponseMessage>> sent =
+        line.connection.thenApply(connection -> connection.send(request, timeout));
+    line.sent = sent;
+    return sent.thenCompose(answer -> answer)
         .thenApply(FetchResponse.class::cast)
         .whenComplete((response, failure) -> giveBack(line, failure != null));
   }
 
-  private synchronized @Nullable Line take() {
+  @Override
+  @SuppressWarnings("ReferenceEquality") // equal requests can be different fetches
+  public synchronized void endWait(FetchRequest inFlight) {
+    for (Line line : List.copyOf(lines)) {
+      if (line.fetch == inFlight) {
+        line.sent.thenRun(() -> line.connection.join().send(END_WAIT, timeout));
+      }
+    }
+  }
+
+  private synchronized @Nullable Line take(FetchRequest request) {
     if (closed) {
       return null;
     }
-    lines.removeIf(line -> !line.busy && line.isBroken());
+    lines.removeIf(line -> line.fetch == null && line.isBroken());
     for (Line line : lines) {
-      if (!line.busy) {
-        line.busy = true;
+      if (line.fetch == null) {
+        line.fetch = request;
         return line;
       }
     }
     Line line = new Line(brokers.connect(leaderId, config));
+    line.fetch = request;
     lines.add(line);
     return line;
   }
 
   private synchronized void giveBack(Line line, boolean failed) {
-    line.busy = false;
+    line.fetch = null;
     if (failed || closed) {
       lines.remove(line);
       line.connection.thenAccept(Connection::close);
@@ -94,7 +118,7 @@ final class BrokerEndpoint implements LeaderEndpoint {
   public synchronized void close() {
     closed = true;
     // This also fails the fetches in flight, which then return their lines.
-    lines.forEach(line -> line.connection.thenAccept(Connection::close));
-    lines.removeIf(line -> !line.busy);
+    List.copyOf(lines).forEach(line -> line.connection.thenAccept(Connection::close));
+    lines.removeIf(line -> line.fetch == null);
   }
 }

@@ -32,8 +32,11 @@ final class FetchLane {
   /** Whether the fetcher still asks for this target. */
   boolean isHere;
 
-  /** The number of the fetch that asked for it last. */
-  long lastFetch;
+  /** Whether anything has happened since the last check for idle lanes. */
+  boolean hadNews = true;
+
+  /** How long it rested after the last error. */
+  long backoffNanos;
 
   FetchPosition position = new FetchPosition(0, -1, 0, 0);
 

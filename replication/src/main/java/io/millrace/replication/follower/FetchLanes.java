@@ -1,6 +1,7 @@
 package io.millrace.replication.follower;
 
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.log.TopicPartitionId;
 import io.millrace.protocol.Uuid;
 import io.millrace.replication.follower.FetchLane.State;
 import java.util.ArrayList;
@@ -41,6 +42,28 @@ final class FetchLanes {
       lanes.remove(Key.of(target));
       leave(lane);
     }
+  }
+
+  /** Lets a partition go, whatever its target. */
+  void remove(TopicPartitionId id) {
+    leave(lanes.remove(new Key(id.topicId(), id.partition())));
+  }
+
+  /** Moves the ready lanes that had no news since the last call; true if there were any. */
+  boolean moveSilentTo(FetchLanes others) {
+    int before = size();
+    for (FetchLane lane : List.copyOf(lanes.values())) {
+      if (lane.state == State.READY && !lane.hadNews) {
+        remove(lane.target);
+        others.add(lane);
+      }
+      lane.hadNews = false;
+    }
+    return size() < before;
+  }
+
+  int size() {
+    return lanes.size();
   }
 
   @Nullable FetchLane find(Uuid topicId, int partition) {

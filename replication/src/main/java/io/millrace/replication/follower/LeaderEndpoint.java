@@ -14,10 +14,13 @@ import java.util.concurrent.CompletableFuture;
 public interface LeaderEndpoint extends AutoCloseable {
 
   /**
-   * Sends one fetch, of version 15 or later. At most two are in flight: the second one asks for
-   * partitions that are new, and must not wait behind the first, which the leader may be holding.
+   * Sends one fetch, of version 15 or later. At most two are in flight, and neither may wait behind
+   * the other.
    */
   CompletableFuture<FetchResponse> fetch(FetchRequest request);
+
+  /** Asks the leader to answer a fetch now. Does nothing if it has been answered. */
+  void endWait(FetchRequest inFlight);
 
   /** Closes the connection; what is in flight fails. */
   @Override

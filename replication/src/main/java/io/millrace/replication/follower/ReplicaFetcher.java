@@ -32,10 +32,11 @@ import org.slf4j.LoggerFactory;
  * and not more frequent.
  *
  * <p>A partition is not asked for while its data is being flushed. The others wait for it a moment,
- * to go together; a disk that takes longer holds up only its own partitions. What becomes ready
- * while a fetch waits at the leader for news goes with a second, brief one, again and again until
- * the first is back; then all go together as before. So no partition waits for the silence of
- * another.
+ * to go together; a disk that takes longer holds up only its own partitions. If a partition becomes
+ * ready while a fetch waits at the leader, that wait is ended.
+ *
+ * <p>Partitions that had no news for a second or two are idle. They wait in a fetch of their own,
+ * so a round costs the same however many of them there are.
  *
  * <p>Owned by its loop. {@link #add}, {@link #remove} and {@link #close} may be called from any
  * thread.
@@ -51,11 +52,29 @@ public final class ReplicaFetcher {
    */
   private static final int WARN_AFTER_FAILURES = 3;
 
-  /**
-   * How long partitions that are ready wait for others: for their data to be flushed, and at the
-   * leader in a brief fetch, which others are to join when it is back.
-   */
+  /** How long partitions that are ready wait for the flush of others. */
   private static final int GRACE_MS = 20;
+
+  private static final long IDLE_CHECK_NANOS = 1_000_000_000;
+
+  /** Limits the CPU that idle partitions use when they wake up one after the other. */
+  private static final long IDLE_PAUSE_NANOS_PER_PARTITION = 20_000;
+
+  private static final long MAX_IDLE_PAUSE_NANOS = 50_000_000;
+
+  /** Most errors end as soon as the leader has the same metadata. */
+  private static final long FIRST_BACKOFF_NANOS = 10_000_000;
+
+  /** Partitions that are fetched together, with one fetch at a time. */
+  private static final class Group {
+    final FetchLanes lanes = new FetchLanes();
+    @Nullable FetchRequest inFlight;
+
+    /** Whether a partition has become ready since the last fetch was sent. */
+    boolean hasNewcomer;
+
+    boolean waitEnded;
+  }
 
   private final int leaderId;
   private final EventLoop loop;
@@ -64,12 +83,10 @@ public final class ReplicaFetcher {
   private final CopyLimit limit;
 
   private final FetcherInbox inbox;
-  private final FetchLanes lanes = new FetchLanes();
-  private long fetches;
-  private int inFlight;
-
-  /** How many of those in flight are brief; nothing else is sent while there is one. */
-  private int briefInFlight;
+  private final Group active = new Group();
+  private final Group idle = new Group();
+  private boolean idleCheckDue = true;
+  private boolean idlePaused;
 
   /** Set while partitions wait because of the limit. */
   private EventLoop.@Nullable Timer limitTimer;
@@ -106,14 +123,19 @@ public final class ReplicaFetcher {
     inbox.offer(
         () -> {
           FetchLane lane = new FetchLane(target);
-          lanes.add(lane);
+          idle.lanes.remove(target.id());
+          active.lanes.add(lane);
           handOver(target.appendLoop(), List.of(() -> target.start(listenerFor(lane))));
         });
   }
 
   /** Ends fetching for a partition, if it still is for this target. Any thread. */
   public void remove(FetchTarget target) {
-    inbox.offer(() -> lanes.remove(target));
+    inbox.offer(
+        () -> {
+          active.lanes.remove(target);
+          idle.lanes.remove(target);
+        });
   }
 
   /** Ends all fetching and closes the endpoint. Any thread. */
@@ -126,7 +148,8 @@ public final class ReplicaFetcher {
 
   private void end() {
     closed = true;
-    lanes.clear();
+    active.lanes.clear();
+    idle.lanes.clear();
     endpoint.close();
     inbox.end();
   }
@@ -134,18 +157,58 @@ public final class ReplicaFetcher {
   // ---- asking
 
   private void sendIfWorthwhile() {
-    if (closed || resting || inFlight == 2 || briefInFlight > 0) {
+    if (closed || resting) {
       return;
     }
-    if (!lanes.anyReady()) {
-      return;
+    if (idleCheckDue && active.inFlight == null && limit == CopyLimit.NONE) {
+      setIdleLanesAside();
     }
-    if (lanes.anyBusy() && !graceOver) {
-      startGrace();
-      return;
+    if (active.lanes.anyReady()) {
+      if (active.lanes.anyBusy() && !graceOver) {
+        startGrace();
+      } else if (active.inFlight == null) {
+        endGrace();
+        send(active);
+      } else {
+        endWait(active);
+      }
     }
-    endGrace();
-    send(lanes.anyBusy() || inFlight > 0);
+    if (idle.lanes.anyReady() && !idlePaused) {
+      if (idle.inFlight == null) {
+        send(idle);
+        pauseIdleLanes();
+      } else {
+        endWait(idle);
+      }
+    }
+  }
+
+  private void endWait(Group group) {
+    if (group.inFlight != null && group.hasNewcomer && !group.waitEnded) {
+      group.waitEnded = true;
+      endpoint.endWait(group.inFlight);
+    }
+  }
+
+  private void setIdleLanesAside() {
+    idle.hasNewcomer |= active.lanes.moveSilentTo(idle.lanes);
+    idleCheckDue = false;
+    loop.schedule(() -> idleCheckDue = true, IDLE_CHECK_NANOS);
+  }
+
+  private void pauseIdleLanes() {
+    idlePaused = true;
+    loop.schedule(
+        () -> {
+          idlePaused = false;
+          sendIfWorthwhile();
+        },
+        Math.min(MAX_IDLE_PAUSE_NANOS, IDLE_PAUSE_NANOS_PER_PARTITION * idle.lanes.size()));
+  }
+
+  private void becomeReady(FetchLane lane) {
+    active.lanes.become(lane, State.READY);
+    active.hasNewcomer = true;
   }
 
   private void startGrace() {
@@ -170,10 +233,10 @@ public final class ReplicaFetcher {
     }
   }
 
-  private void send(boolean brief) {
+  private void send(Group group) {
     long[] shortestWait = {Long.MAX_VALUE};
     List<FetchLane> asked =
-        lanes.askReady(
+        group.lanes.askReady(
             target -> {
               long waitNanos = limit.waitNanos(target.id());
               if (waitNanos > 0) {
@@ -187,14 +250,13 @@ public final class ReplicaFetcher {
     if (asked.isEmpty()) {
       return;
     }
-    long number = ++fetches;
-    asked.forEach(lane -> lane.lastFetch = number);
-    inFlight++;
-    briefInFlight += brief ? 1 : 0;
-    ask(requestFor(asked, brief))
+    FetchRequest request = requestFor(asked);
+    group.inFlight = request;
+    group.hasNewcomer = false;
+    group.waitEnded = false;
+    ask(request)
         .whenComplete(
-            (response, failure) ->
-                inbox.offer(new FetchEnd(number, asked, brief, response, failure)));
+            (response, failure) -> inbox.offer(new FetchEnd(group, asked, response, failure)));
   }
 
   private void sendAfter(long nanos) {
@@ -203,13 +265,14 @@ public final class ReplicaFetcher {
           loop.schedule(
               () -> {
                 limitTimer = null;
+                active.hasNewcomer = true;
                 sendIfWorthwhile();
               },
               nanos);
     }
   }
 
-  private FetchRequest requestFor(List<FetchLane> asked, boolean brief) {
+  private FetchRequest requestFor(List<FetchLane> asked) {
     Map<Uuid, List<FetchPartition>> byTopic = new LinkedHashMap<>();
     int maxBytes = config.responseMaxBytes();
     for (FetchLane lane : asked) {
@@ -225,7 +288,7 @@ public final class ReplicaFetcher {
     return FetchRequest.builder()
         .replicaState(
             new FetchRequest.ReplicaState(config.nodeId(), config.brokerEpoch().getAsLong()))
-        .maxWaitMs(brief ? Math.min(GRACE_MS, config.maxWaitMs()) : config.maxWaitMs())
+        .maxWaitMs(config.maxWaitMs())
         .minBytes(config.minBytes())
         .maxBytes(maxBytes)
         .topics(topics)
@@ -244,38 +307,37 @@ public final class ReplicaFetcher {
 
   /** What became of a fetch. */
   private final class FetchEnd implements FetcherInbox.Message {
-    private final long number;
+    private final Group group;
     private final List<FetchLane> asked;
-    private final boolean brief;
+
     private final @Nullable FetchResponse response;
     private final @Nullable Throwable failure;
 
     FetchEnd(
-        long number,
+        Group group,
         List<FetchLane> asked,
-        boolean brief,
         @Nullable FetchResponse response,
         @Nullable Throwable failure) {
-      this.number = number;
+      this.group = group;
       this.asked = asked;
-      this.brief = brief;
+
       this.response = response;
       this.failure = failure;
     }
 
     @Override
     public void take() {
-      inFlight--;
-      briefInFlight -= brief ? 1 : 0;
+      group.inFlight = null;
       try {
         if (response == null || response.errorCode() != ErrorCode.NONE.code()) {
-          restAll(asked, String.valueOf(why()));
+          restAll(group, asked, String.valueOf(why()));
           drop();
         } else {
-          onResponse(number, asked, response);
+          onResponse(group, asked, response);
         }
       } catch (RuntimeException | Error e) {
-        restAll(asked, e.toString()); // whatever it is: who is not asked for again stays behind
+        restAll(
+            group, asked, e.toString()); // whatever it is: who is not asked for again stays behind
         throw e;
       }
     }
@@ -292,7 +354,7 @@ public final class ReplicaFetcher {
     }
   }
 
-  private void onResponse(long number, List<FetchLane> asked, FetchResponse response) {
+  private void onResponse(Group group, List<FetchLane> asked, FetchResponse response) {
     if (failures > 0) {
       failures = 0;
       LOG.info("fetching again leader={}", leaderId);
@@ -301,18 +363,18 @@ public final class ReplicaFetcher {
     try {
       for (FetchableTopicResponse topic : response.responses()) {
         for (PartitionData data : topic.partitions()) {
-          FetchLane lane = lanes.find(topic.topicId(), data.partitionIndex());
-          if (lane == null || lane.state != State.ASKED || lane.lastFetch != number) {
+          FetchLane lane = group.lanes.find(topic.topicId(), data.partitionIndex());
+          if (lane == null || lane.state != State.ASKED) {
             FetchAnswer.release(data.records()); // removed meanwhile, or not asked for
           } else {
-            onPartition(lane, data, work);
+            onPartition(group, lane, data, work);
           }
         }
       }
     } finally {
       work.forEach((appendLoop, tasks) -> handOver(appendLoop, tasks));
     }
-    askAgain(asked); // the leader leaves out partitions without news
+    askAgain(group, asked); // the leader leaves out partitions without news
   }
 
   /** The tasks hold records and the lanes wait for their answers, so each of them must run. */
@@ -331,27 +393,34 @@ public final class ReplicaFetcher {
   }
 
   private void onPartition(
-      FetchLane lane, PartitionData data, Map<EventLoop, List<Runnable>> work) {
+      Group group, FetchLane lane, PartitionData data, Map<EventLoop, List<Runnable>> work) {
     FetchedData fetched = FetchAnswer.read(leaderId, lane.target.id(), lane.position, data);
     if (fetched != null) {
       limit.copied(lane.target.id(), fetched.records().sizeInBytes());
     }
+    if (fetched != null && fetched.isNoNews()) {
+      fetched.records().release();
+      return;
+    }
+    lane.hadNews = true;
+    if (group == idle) {
+      idle.lanes.remove(lane.target);
+      active.lanes.add(lane);
+    }
     if (fetched == null
         && data.errorCode() == ErrorCode.KAFKA_STORAGE_ERROR.code()
         && lane.target.mayHaveOwnCopy()) {
-      lanes.become(lane, State.BUSY);
+      active.lanes.become(lane, State.BUSY);
       FetchTarget.Listener listener = listenerFor(lane);
       work.computeIfAbsent(lane.target.appendLoop(), l -> new ArrayList<>())
           .add(() -> lane.target.takeOwnCopy(listener));
     } else if (fetched == null) {
       rest(lane);
-    } else if (fetched.isNoNews()) {
-      fetched.records().release();
-      lanes.become(lane, State.READY);
+
     } else {
-      lanes.become(lane, State.BUSY);
+      active.lanes.become(lane, State.BUSY);
       if (limit.takesTurns()) {
-        lanes.moveToTheEnd(lane);
+        active.lanes.moveToTheEnd(lane);
       }
       FetchTarget.Listener listener = listenerFor(lane);
       work.computeIfAbsent(lane.target.appendLoop(), l -> new ArrayList<>())
@@ -368,7 +437,8 @@ public final class ReplicaFetcher {
         inbox.offer(
             () -> {
               lane.position = position;
-              lanes.become(lane, State.READY);
+              lane.backoffNanos = 0;
+              becomeReady(lane);
             });
       }
 
@@ -379,7 +449,7 @@ public final class ReplicaFetcher {
               if (lane.isHere) {
                 LOG.warn("fetched data refused partition={} because={}", lane.target.id(), reason);
                 // Ask the log for its end again.
-                lanes.become(lane, State.BUSY);
+                active.lanes.become(lane, State.BUSY);
                 loop.schedule(
                     () ->
                         handOver(lane.target.appendLoop(), List.of(() -> lane.target.start(this))),
@@ -391,15 +461,15 @@ public final class ReplicaFetcher {
   }
 
   private void rest(FetchLane lane) {
-    lanes.become(lane, State.RESTING);
+    active.lanes.become(lane, State.RESTING);
+    lane.backoffNanos =
+        Math.min(backoffNanos(), Math.max(FIRST_BACKOFF_NANOS, 2 * lane.backoffNanos));
     loop.schedule(
         () -> {
-          if (lane.state == State.RESTING) {
-            lanes.become(lane, State.READY);
-            sendIfWorthwhile();
-          }
+          // Through the inbox, so that the lanes of one answer are sent together again.
+          inbox.offer(() -> becomeReady(lane));
         },
-        backoffNanos());
+        lane.backoffNanos);
   }
 
   private static @Nullable Throwable unwrapped(@Nullable Throwable failure) {
@@ -408,7 +478,7 @@ public final class ReplicaFetcher {
         : failure;
   }
 
-  private void restAll(List<FetchLane> asked, String why) {
+  private void restAll(Group group, List<FetchLane> asked, String why) {
     failures++;
     if (failures == 1) {
       LOG.info("fetch failed, retrying leader={} because={}", leaderId, why);
@@ -419,7 +489,7 @@ public final class ReplicaFetcher {
           asked.size(),
           why);
     }
-    askAgain(asked);
+    askAgain(group, asked);
     resting = true;
     loop.schedule(
         () -> {
@@ -430,10 +500,10 @@ public final class ReplicaFetcher {
   }
 
   /** Makes the lanes ready that got no answer. */
-  private void askAgain(List<FetchLane> asked) {
+  private static void askAgain(Group group, List<FetchLane> asked) {
     for (FetchLane lane : asked) {
       if (lane.state == State.ASKED) {
-        lanes.become(lane, State.READY);
+        group.lanes.become(lane, State.READY);
       }
     }
   }

@@ -48,6 +48,7 @@ class ReplicaFetcherTest {
 
     boolean breaks;
     boolean closed;
+    int endedWaits;
 
     @Override
     public CompletableFuture<FetchResponse> fetch(FetchRequest request) {
@@ -58,6 +59,11 @@ class ReplicaFetcherTest {
       answer = new CompletableFuture<>();
       answers.add(answer);
       return answer;
+    }
+
+    @Override
+    public void endWait(FetchRequest inFlight) {
+      endedWaits++;
     }
 
     @Override
@@ -226,10 +232,13 @@ class ReplicaFetcherTest {
     copied[0] = 0;
     clock.advanceMillis(699);
     run();
-    assertThat(leader.asked).hasSize(2);
+    assertThat(leader.endedWaits).isZero();
     clock.advanceMillis(1);
     run();
-    assertThat(leader.lastAsked()).containsExactly(0);
+    assertThat(leader.endedWaits).isEqualTo(1);
+    leader.answer.complete(NO_NEWS);
+    run();
+    assertThat(leader.lastAsked()).containsExactly(0, 1);
   }
 
   @Test
@@ -478,40 +487,62 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void partitionThatIsReady_isNotHeldUpByAFetchThatWaitsForNewsOfOthers() {
-    fetcher.add(new Target(0));
-    run();
-    assertThat(lastWaitMs()).isEqualTo(500); // and nothing happens to partition 0
-    fetcher.add(new Target(1));
-    run();
-    assertThat(leader.lastAsked()).containsExactly(1);
-
-    for (int highWatermark = 1; highWatermark < 5; highWatermark++) {
-      leader.answer.complete(newsOf(1, highWatermark));
+  void newPartitions_endTheWaitOfTheFetchOnce_andJoinTheNext() {
+    for (int partition = 0; partition < 3; partition++) {
+      fetcher.add(new Target(partition));
       run();
-
-      assertThat(leader.asked).hasSize(2 + highWatermark);
-      assertThat(leader.lastAsked()).containsExactly(1);
     }
+    assertThat(leader.endedWaits).isEqualTo(1);
+
+    leader.answer.complete(NO_NEWS);
+    run();
+
+    assertThat(leader.asked).hasSize(2);
+    assertThat(leader.lastAsked()).containsExactly(0, 1, 2);
+  }
+
+  /** Leaves a fetch of partition 0 in flight, and returns the answer to that of the 49 others. */
+  private CompletableFuture<FetchResponse> onlyFirstHasNews() {
+    run();
+    for (int second = 1; second <= 2 && leader.lastAsked().size() == 50; second++) {
+      clock.advanceMillis(1_000);
+      run();
+      leader.answer.complete(newsOf(0, second));
+      run();
+    }
+    assertThat(leader.lastAsked()).containsExactly(0);
+    return leader.answers.get(leader.answers.size() - 2);
   }
 
   @Test
-  void partitionsOfTwoFetches_goTogetherAgainOnceTheLongerOneIsBack() {
-    fetcher.add(new Target(0));
+  void idlePartitions_stayOutOfTheRounds_untilTheyHaveNews() {
+    List<Target> targets = fifty();
+    CompletableFuture<FetchResponse> idle = onlyFirstHasNews();
+
+    idle.complete(newsOf(7, 1));
     run();
-    fetcher.add(new Target(1));
+    assertThat(targets.get(7).taken).isEqualTo(1);
+    assertThat(leader.endedWaits).isEqualTo(1);
+    leader.answer.complete(NO_NEWS);
+    run();
+    assertThat(leader.lastAsked()).containsExactly(0, 7);
+
+    clock.advanceMillis(5);
+    run();
+    assertThat(leader.lastAsked()).hasSize(48).doesNotContain(0, 7);
+  }
+
+  @Test
+  void answerForAnIdlePartition_isDroppedIfItHasANewTarget() {
+    List<Target> targets = fifty();
+    CompletableFuture<FetchResponse> idle = onlyFirstHasNews();
+    Target next = new Target(7);
+
+    fetcher.add(next);
+    idle.complete(newsOf(7, 1));
     run();
 
-    leader.answers.get(0).complete(NO_NEWS);
-    run();
-    assertThat(leader.asked).hasSize(2);
-    assertThat(lastWaitMs()).isEqualTo(20);
-    leader.answers.get(1).complete(NO_NEWS);
-    run();
-
-    assertThat(leader.asked).hasSize(3);
-    assertThat(leader.lastAsked()).containsExactlyInAnyOrder(0, 1);
-    assertThat(lastWaitMs()).isEqualTo(500);
+    assertThat(targets.get(7).taken + next.taken).isZero();
   }
 
   @Test

@@ -61,6 +61,7 @@ final class FetchService {
         new DelayedFetch(
             request.minBytes() - first.bytes,
             () -> network.loop().execute(() -> finish(node, request, sentAfter, answer)));
+    connection.endWait = wait::complete;
     for (Read read : first.reads) {
       if (read.partition != null) {
         read.partition.awaitData(wait, ReadIsolation.LOG_END, read.result.readableEnd());

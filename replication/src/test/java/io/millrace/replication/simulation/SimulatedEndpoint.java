@@ -9,6 +9,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -25,6 +26,8 @@ final class SimulatedEndpoint implements LeaderEndpoint {
   private final List<SimulatedNetwork.Connection> idle = new ArrayList<>();
 
   private final List<SimulatedNetwork.Connection> busy = new ArrayList<>();
+  private final IdentityHashMap<FetchRequest, SimulatedNetwork.Connection> inFlight =
+      new IdentityHashMap<>();
 
   SimulatedEndpoint(SimulatedNetwork network, int from, SimulatedNode leader) {
     this.network = network;
@@ -38,6 +41,7 @@ final class SimulatedEndpoint implements LeaderEndpoint {
     SimulatedNetwork.Connection used =
         idle.isEmpty() ? network.connect(from, leader.id) : idle.remove(0);
     busy.add(used);
+    inFlight.put(request, used);
     WireWriter out = new WireWriter(UnpooledByteBufAllocator.DEFAULT);
     request.write(out, VERSION);
     byte[] bytes = bytesOf(out.finishBare());
@@ -45,10 +49,23 @@ final class SimulatedEndpoint implements LeaderEndpoint {
         .whenComplete(
             (answer, failure) -> {
               busy.remove(used);
+              inFlight.remove(request);
               idle.add(used);
             })
         .thenApply(
             answer -> FetchResponse.read(new WireReader(Unpooled.wrappedBuffer(answer)), VERSION));
+  }
+
+  @Override
+  public void endWait(FetchRequest request) {
+    SimulatedNetwork.Connection used = inFlight.get(request);
+    if (used != null) {
+      used.send(
+          () -> {
+            used.endWait.run();
+            return CompletableFuture.completedFuture(request);
+          });
+    }
   }
 
   static byte[] bytesOf(ByteBuf buffer) {

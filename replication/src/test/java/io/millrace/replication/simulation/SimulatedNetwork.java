@@ -104,6 +104,9 @@ final class SimulatedNetwork {
     /** What the serving side keeps of this connection: when its last answer left. */
     long answeredNanos = ReadRequest.SENT_UNKNOWN;
 
+    /** Ends the wait of the last fetch on the serving side. */
+    Runnable endWait = () -> {};
+
     private Connection(int from, int to) {
       this.from = from;
       this.to = to;

@@ -57,7 +57,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   private boolean usesMemory;
   private boolean fetches;
 
-  /** When the last answer was sent, if it was for a fetch. */
+  /** When the last answer to a fetch was sent. */
   private long fetchAnsweredNanos = Peer.NEVER;
 
   /** When the last request arrived, or the connection was opened. */
@@ -261,7 +261,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
   private void answered(Slot slot, long bytes) {
     long now = shared.clock().monotonicNanos();
-    fetchAnsweredNanos = slot.context.apiKey() == ApiKey.FETCH ? now : Peer.NEVER;
+    if (slot.context.apiKey() == ApiKey.FETCH) {
+      fetchAnsweredNanos = now;
+    }
     shared.metrics().requestAnswered(slot.context.apiKey(), bytes, now - slot.arrivedNanos);
   }
 

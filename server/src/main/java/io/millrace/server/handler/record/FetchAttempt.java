@@ -183,6 +183,9 @@ final class FetchAttempt {
   private void await(List<Outcome> outcomes, long missingBytes) {
     awaitedDisks = !loading.isEmpty();
     DelayedFetch delayed = new DelayedFetch(missingBytes, this::onReady);
+    if (replicaId >= 0) { // this is how a follower ends the wait, to add partitions
+      context.peer().whenNextRequestArrives(api -> delayed.complete());
+    }
     for (Outcome outcome : outcomes) {
       ReplicatedPartition partition = outcome.partition();
       if (partition != null && !outcome.throttled()) {

@@ -147,4 +147,16 @@ class ThrottledFetchTest {
           .hasSize(known < 2 ? 1 : 0);
     }
   }
+
+  @Test
+  void waitingFetchOfAFollower_endsWithItsNextRequest() {
+    CompletableFuture<Reply> answer = fetch(partitionsAfterRestart(2, 10), 2);
+    ManualLoop.runAll(connection);
+    assertThat(answer).isNotDone();
+
+    peer.requestArrived(ApiKey.OFFSET_FOR_LEADER_EPOCH);
+    ManualLoop.runAll(connection);
+
+    assertThat(bytes(answer)).isZero();
+  }
 }
