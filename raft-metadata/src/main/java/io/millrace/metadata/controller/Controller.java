@@ -315,7 +315,10 @@ public final class Controller implements AutoCloseable {
     long now = clock.monotonicNanos();
     for (BrokerImage broker : image.cluster().brokers().values()) {
       if (!broker.fenced()) {
-        sessions.assume(broker.id(), broker.epoch(), config.takeoverGrace().toNanos(), now);
+        // The broker in the process of a dead controller has died with it.
+        boolean dead = broker.id() == log.deadLeaderOf(term - 1);
+        sessions.assume(
+            broker.id(), broker.epoch(), dead ? 0 : config.takeoverGrace().toNanos(), now);
       }
     }
     balancing.clear();

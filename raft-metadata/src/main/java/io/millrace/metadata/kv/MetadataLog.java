@@ -48,6 +48,14 @@ public interface MetadataLog {
         new UnsupportedOperationException("the voters of this log cannot be changed"));
   }
 
+  /**
+   * The leader of a term if this node has seen its process end; otherwise {@link
+   * QuorumStatus#NO_LEADER}.
+   */
+  default int deadLeaderOf(long term) {
+    return QuorumStatus.NO_LEADER;
+  }
+
   /** Whether this node leads and has applied everything that earlier terms committed. */
   default boolean isLeader() {
     QuorumStatus status = status();

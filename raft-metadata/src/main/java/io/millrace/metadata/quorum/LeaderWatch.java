@@ -20,7 +20,8 @@ final class LeaderWatch implements AutoCloseable {
 
   static final long STAGGER_MILLIS = 500;
   private static final Logger LOG = LoggerFactory.getLogger(LeaderWatch.class);
-  private static final long NEVER = -1;
+
+  private record Death(int leader, long term) {}
 
   private final int nodeId;
   private final VoterDirectory directory;
@@ -28,7 +29,7 @@ final class LeaderWatch implements AutoCloseable {
   private @Nullable Raft raft;
   private int watched = QuorumStatus.NO_LEADER;
   private VoterDirectory.@Nullable Line line;
-  private long stoodAfterTerm = NEVER;
+  private volatile Death lastDeath = new Death(QuorumStatus.NO_LEADER, -1);
 
   LeaderWatch(int nodeId, VoterDirectory directory, Maintenance maintenance) {
     this.nodeId = nodeId;
@@ -81,10 +82,19 @@ final class LeaderWatch implements AutoCloseable {
     }
   }
 
+  /**
+   * The leader of a term if its port refused connections, or {@link QuorumStatus#NO_LEADER}. Any
+   * thread.
+   */
+  int deadLeaderOf(long term) {
+    Death death = lastDeath;
+    return death.term == term ? death.leader : QuorumStatus.NO_LEADER;
+  }
+
   private void gone(Raft running, int leader) {
     long term = running.term();
-    if (watched == leader && running.leaderId() == leader && stoodAfterTerm != term) {
-      stoodAfterTerm = term;
+    if (watched == leader && running.leaderId() == leader && lastDeath.term != term) {
+      lastDeath = new Death(leader, term);
       long wait = running.membersBefore(leader) * STAGGER_MILLIS;
       maintenance.run(() -> stand(running, leader, term), wait);
     }

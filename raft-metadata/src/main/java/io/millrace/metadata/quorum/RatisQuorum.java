@@ -343,6 +343,11 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
     return leadership.isReady();
   }
 
+  @Override
+  public int deadLeaderOf(long term) {
+    return leaderWatch.deadLeaderOf(term);
+  }
+
   private int leaderId() {
     RaftNode running = node;
     return running == null ? QuorumStatus.NO_LEADER : running.leaderId();

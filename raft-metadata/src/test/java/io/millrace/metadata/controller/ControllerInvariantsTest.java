@@ -129,6 +129,25 @@ class ControllerInvariantsTest {
     assertThat(cluster.time.monotonicNanos() - since).isLessThan(2 * SECOND);
   }
 
+  @Test
+  void newController_givesNoGraceToTheBrokerOfItsDeadPredecessor() {
+    SimulatedControllers cluster = new SimulatedControllers(5, Weather.FAIR);
+    cluster.quorum.elect(1);
+    for (int id = 1; id <= 3; id++) {
+      cluster.startBroker(id);
+    }
+    cluster.awaitActive(1, 2, 3);
+
+    cluster.stopBroker(1);
+    cluster.quorum.reportDead(1);
+    cluster.quorum.elect(2);
+    long since = cluster.time.monotonicNanos();
+    awaitFenced(cluster, 1);
+
+    assertThat(cluster.time.monotonicNanos() - since).isLessThan(SECOND);
+    assertThat(cluster.image().cluster().isActive(3)).isTrue();
+  }
+
   private static void awaitFenced(SimulatedControllers cluster, int id) {
     cluster.time.runUntil(
         "broker " + id + " fenced", () -> !cluster.image().cluster().isActive(id), 30 * SECOND);

@@ -39,6 +39,8 @@ class LeaderWatchTest {
 
     // then voter 2 was let go first
     assertThat(steps.log).containsExactly("line to 1", "in 0", "in 0", "in 500", "stand for 1");
+    assertThat(watch.deadLeaderOf(steps.term)).isEqualTo(1);
+    assertThat(watch.deadLeaderOf(steps.term + 1)).isEqualTo(QuorumStatus.NO_LEADER);
   }
 
   @Test

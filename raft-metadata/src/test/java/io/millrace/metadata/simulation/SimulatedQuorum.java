@@ -51,6 +51,7 @@ public final class SimulatedQuorum {
   private final Weather weather;
   private final List<Entry> entries = new ArrayList<>();
   private final Map<Integer, Node> nodes = new TreeMap<>();
+  private int deadLeader = QuorumStatus.NO_LEADER;
   private long term;
   private int leader = QuorumStatus.NO_LEADER;
 
@@ -137,6 +138,11 @@ public final class SimulatedQuorum {
 
   private void later(Runnable event) {
     network.schedule(event, random.nextLong(weather.minDelayNanos, weather.maxDelayNanos + 1));
+  }
+
+  /** The voters have seen the process of this leader end. */
+  public void reportDead(int nodeId) {
+    deadLeader = nodeId;
   }
 
   private final class Node implements MetadataLog {
@@ -240,6 +246,11 @@ public final class SimulatedQuorum {
     @Override
     public KvView view() {
       return applied.view();
+    }
+
+    @Override
+    public int deadLeaderOf(long ofTerm) {
+      return deadLeader;
     }
 
     @Override
