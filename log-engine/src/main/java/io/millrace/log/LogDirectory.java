@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param appendLoop owns every log of the directory
  * @param flushLoops where flushing waits for the disk, each on a thread of its own in production:
  *     flushes of several files at once cost the disk hardly more than one (docs/decisions/020). The
- *     first also deletes and writes checkpoints
+ *     first is for background work, such as deletions and checkpoints
  * @param cleanerLoops where compaction reads and writes; directories may share them, and without
  *     any no log is compacted
  * @param scrubLoop where stored batches are checked in the background; directories may share it,

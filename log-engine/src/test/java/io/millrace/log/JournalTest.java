@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.ManualLoop;
 import io.millrace.log.simulated.Batches;
+import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.log.storage.LogFile;
 import io.millrace.protocol.Uuid;
 import java.io.IOException;
@@ -62,7 +63,7 @@ final class JournalTest {
   void largeAppend_isNotWrittenTwice() throws IOException {
     LogFixture fixture = with("a", "x".repeat(200_000));
 
-    assertThat(size(fixture, "journal.0")).isEqualTo(BLOCK);
+    assertThat(size(fixture, "journal.0")).isEqualTo(2 * BLOCK);
     fixture.crashAndReopen();
     assertThat(fixture.values()).hasSize(2);
   }
@@ -80,7 +81,7 @@ final class JournalTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4})
+  @ValueSource(ints = {0, 1, 2, 3, 4, 5})
   void truncatedRecords_doNotComeBack_whicheverFrameIsDamaged(int frame) throws IOException {
     LogFixture fixture = with("a", "b", "c");
     fixture.log.truncateTo(1);
@@ -133,7 +134,7 @@ final class JournalTest {
     fixture.manager.shutdown();
     fixture.run();
 
-    assertThat(size(fixture, "journal.0")).isEqualTo(BLOCK);
+    assertThat(size(fixture, "journal.0")).isEqualTo(2 * BLOCK);
     fixture.disk.crash();
     fixture.disk.delete("journal.0");
     fixture.reopen();
@@ -163,5 +164,55 @@ final class JournalTest {
 
     assertThat(fixture.log.durableEndOffset()).isEqualTo(2);
     assertThat(fixture.log.isOffline()).isTrue();
+  }
+
+  @Test
+  void logThatCannotBeRestored_keepsItsEntries_whileTheOthersWork() {
+    LogFixture fixture = with("a", "b", "c");
+    TopicPartitionId id = new TopicPartitionId(new Uuid(7, 7), "locked", 0);
+    for (String value : List.of("first", "second")) {
+      fixture.manager.getOrCreate(id, fixture.config).appendAsLeader(Batches.of(1, value), 1);
+      fixture.run();
+    }
+
+    fixture.disk.deny("locked-0");
+    fixture.crashAndReopen();
+    assertThat(fixture.manager.log("locked", 0)).isNull();
+    fixture.log.truncateTo(1);
+    fixture.append("new");
+    fixture.disk.deny(null);
+    fixture.stopAndReopen();
+
+    assertThat(fixture.manager.getOrCreate(id, fixture.config).logEndOffset()).isEqualTo(2);
+    assertThat(fixture.values()).containsExactly("a", "new");
+  }
+
+  @Test
+  void killAtAnyStepOfAReuse_thenAPowerCutAtAnyStepOfTheStart_bringNothingBack() {
+    for (int kill = 0; kill < 8; kill++) {
+      for (int cut = 0; cut < 20; cut++) {
+        LogFixture fixture = new LogFixture(new JournalConfig(12 * BLOCK, 1));
+        List.of("a", "b", "c", "d").forEach(fixture::append);
+        fixture.log.appendAsLeader(Batches.of(1, "fills the first file"), LogFixture.EPOCH);
+        ManualLoop.runAll(fixture.appendLoop);
+        fixture.log.truncateTo(1); // the release goes to the second file
+
+        dieDuring(fixture, kill, fixture::run);
+        fixture.disk.kill();
+        dieDuring(fixture, cut, fixture::reopen);
+        fixture.crashAndReopen();
+
+        assertThat(fixture.values()).as("kill %d, cut %d", kill, cut).containsExactly("a");
+      }
+    }
+  }
+
+  private static void dieDuring(LogFixture fixture, int changes, Runnable work) {
+    fixture.disk.dieAfter(changes);
+    try {
+      work.run();
+    } catch (SimulatedStorage.Dead expected) {
+      // It can also end before that many changes.
+    }
   }
 }

@@ -26,10 +26,7 @@ public final class DeferredWakeUps {
     this.loop = loop;
   }
 
-  /**
-   * Defers the wake-ups by a loop from now on. Its tasks must never wait for another loop. Any
-   * thread.
-   */
+  /** Makes a loop defer its wake-ups. Its tasks must never wait for another loop. Any thread. */
   public static void enableOn(Executor loop) {
     loop.execute(() -> OF_THREAD.set(new DeferredWakeUps(loop)));
   }
@@ -45,6 +42,14 @@ public final class DeferredWakeUps {
       wakeUp.run();
     } else {
       deferred.add(wakeUp);
+    }
+  }
+
+  /** Does the wake-ups that the calling thread has deferred, because it is about to wait. */
+  public static void wakeNow() {
+    DeferredWakeUps deferred = OF_THREAD.get();
+    if (deferred != null) {
+      deferred.wakeAll();
     }
   }
 

@@ -54,6 +54,7 @@ final class DirectoryOpener {
   private final Clock clock;
   private final Map<TopicPartitionId, Unopened> unopened = new HashMap<>();
   private final Set<String> unreadable = new HashSet<>();
+  private Map<String, IOException> unrestored = Map.of();
 
   DirectoryOpener(LogStorage storage, LogManagerConfig config, Clock clock) {
     this.storage = storage;
@@ -105,12 +106,13 @@ final class DirectoryOpener {
     boolean clean = storage.exists(CLEAN_FILE);
     boolean isNew = !storage.exists(OffsetsCheckpoint.FILE);
     Map<String, OffsetsCheckpoint.Entry> checkpoint = new OffsetsCheckpoint(storage).read();
+    unrestored = runtime.journal().open(clean);
     if (clean) {
       // Gone before the first append: a crash from now on must not find it.
       storage.delete(CLEAN_FILE);
       storage.syncDirectory("");
     }
-    runtime.journal().open();
+
     int count = 0;
     List<String> names = storage.list("");
     for (String name : names) {
@@ -145,12 +147,11 @@ final class DirectoryOpener {
       throws IOException {
     for (OffsetsCheckpoint.Entry known : checkpoint) {
       TopicPartitionId id = known.id();
-      boolean wasMoved =
-          names.contains(deletedName(id))
-              || names.stream().anyMatch(name -> name.startsWith(strayPrefix(id)));
+
       if (known.recoveryPoint() > known.logStart()
-          && !wasMoved
-          && !storage.exists(id.directoryName())) {
+          && !storage.exists(id.directoryName())
+          && !names.contains(deletedName(id))
+          && names.stream().noneMatch(name -> name.startsWith(strayPrefix(id)))) {
         refuse(runtime, id, known, "the directory is missing", 0);
       }
     }
@@ -191,6 +192,10 @@ final class DirectoryOpener {
     TopicPartitionId id = null;
     Occupant occupant = Occupant.FOREIGN;
     try {
+      IOException notRestored = unrestored.get(name);
+      if (notRestored != null) {
+        throw notRestored;
+      }
       if (storage.isDirectory(name)) {
         id = PartitionMetadata.read(storage, name);
         occupant = id == null ? Occupant.of(storage, name) : Occupant.LOG;

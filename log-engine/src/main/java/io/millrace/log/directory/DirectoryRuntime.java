@@ -453,10 +453,10 @@ final class DirectoryRuntime implements LogHost {
         () -> {
           try (hold) {
             if (clean) {
-              journal.drain();
+
               checkpointer.write(last);
               // With unopened logs the next start must look at them as after a crash.
-              if (!checkpointer.hasUnopened()) {
+              if (journal.clear() && !checkpointer.hasUnopened()) {
                 DirectoryOpener.markClean(storage);
               }
             }

@@ -2,6 +2,7 @@ package io.millrace.log.directory;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.concurrent.DeferredWakeUps;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.IndependentTasks;
 import io.millrace.log.JournalConfig;
@@ -88,7 +89,7 @@ final class FlushStage {
     }
     running = true;
     if (journalFlushNanos < inlineFlushNanos && !dirty.isEmpty()) {
-      // After the queued tasks, which append more, send it to followers and answer the last pass.
+      // After the queued tasks: they append more records, tell followers, and send answers.
       appendLoop.schedule(() -> beginPass(true), 0);
     } else {
       beginPass(false);
@@ -124,6 +125,7 @@ final class FlushStage {
       flushes.add(this::commitJournal);
     }
     if (inline) {
+      DeferredWakeUps.wakeNow();
       new Pass(pass, flushes, List.of(appendLoop)).run(0, 0);
     } else {
       deal(pass, flushes);
@@ -146,7 +148,7 @@ final class FlushStage {
     return !passUnderWay;
   }
 
-  /** Deals the parts of a pass out to the loops; the one that ends last reports. */
+  /** Deals the flushes of a pass out to the loops; the one that ends last reports. */
   private void deal(List<Part> pass, List<DiskWork> flushes) {
     int shares = Math.min(flushLoops.size(), flushes.size());
     Pass shared = new Pass(pass, flushes, flushLoops.subList(0, shares));
@@ -156,7 +158,7 @@ final class FlushStage {
     }
   }
 
-  /** One pass. Any flush loop; only {@code left} and {@code broken} are shared. */
+  /** One pass, on the given loops; only {@code left} and {@code broken} are shared. */
   private final class Pass {
     private final List<Part> parts;
     private final List<DiskWork> flushes;
@@ -172,9 +174,9 @@ final class FlushStage {
     }
 
     /**
-     * Flushes a share of the parts.
+     * Does a share of the flushes.
      *
-     * @param next the first part that is not flushed yet
+     * @param next the first flush that is not done yet
      */
     void run(int share, int next) {
       int part = next;

@@ -6,6 +6,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -14,6 +15,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes small writes to many logs durable with one flush. It holds copies of bytes that were
@@ -33,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * disk.
  */
 public final class Journal implements Closeable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
 
   /** For more bytes, the second copy costs more than a flush of the segment. */
   private static final int MAX_ENTRY_BYTES = 128 << 10;
@@ -58,6 +63,7 @@ public final class Journal implements Closeable {
   private final Consumer<DiskWork> background;
   private final ReentrantLock lock = new ReentrantLock();
   private volatile boolean stopped;
+  private volatile boolean suspended;
 
   // Guarded by the lock.
   private final ArrayDeque<Half> halves = new ArrayDeque<>(); // the first gets new entries
@@ -76,20 +82,49 @@ public final class Journal implements Closeable {
     this.background = background;
   }
 
-  /** Restores what the last run has left, and starts empty. Call it before a log is opened. */
-  public void open() throws IOException {
-    change(
-        () -> {
-          for (String name : List.of("journal.0", "journal.1")) {
-            halves.add(new Half(new JournalFile(storage, name), new HashMap<>()));
-            halves.getLast().file.readHeader();
-          }
-          try (JournalReplay replay = new JournalReplay(storage)) {
-            replay.run(oldestFirst().stream().map(Half::file).toList());
-          }
-          resetFiles();
-          storage.syncDirectory("");
-        });
+  /**
+   * Restores what the last run has left. Call it before a log is opened. If a log cannot be
+   * restored, the journal keeps its entries for the next start and accepts no new ones.
+   *
+   * @param clean whether the last stop was clean, so that no entry counts
+   * @return the logs that must not be opened, by directory, with the reason
+   */
+  public Map<String, IOException> open(boolean clean) throws IOException {
+    try (JournalReplay replay = new JournalReplay(storage)) {
+      change(
+          () -> {
+            for (String name : List.of("journal.0", "journal.1")) {
+              halves.add(new Half(new JournalFile(storage, name), new HashMap<>()));
+              halves.getLast().file.open();
+            }
+            if (!clean) {
+              replay.run(oldestFirst().stream().map(Half::file).toList());
+            }
+            if (replay.failures().isEmpty()) {
+              resetFiles();
+            } else {
+              keepEntries(replay);
+            }
+            storage.syncDirectory("");
+          });
+      return replay.failures();
+    } catch (IOException e) {
+      close();
+      throw e;
+    }
+  }
+
+  private void keepEntries(JournalReplay replay) throws IOException {
+    LOG.warn(
+        "the journal is off until the next start, because it has records for logs that cannot be"
+            + " written path={} logs={}",
+        storage.describe(),
+        replay.failures().keySet());
+    suspended = true;
+    Half newest = oldestFirst().get(1);
+    use(newest);
+    replay.failures().keySet().forEach(log -> newest.writes.put(log, Map.of()));
+    writeReleases(replay.restored());
   }
 
   /**
@@ -100,7 +135,7 @@ public final class Journal implements Closeable {
   // hot: LogBenchmark
   public boolean tryAdd(Write write) {
     JournalEntry entry = write.entry();
-    if (entry.size() > MAX_ENTRY_BYTES || !lock.tryLock()) {
+    if (suspended || entry.size() > MAX_ENTRY_BYTES || !lock.tryLock()) {
       return false;
     }
     try {
@@ -135,38 +170,52 @@ public final class Journal implements Closeable {
 
   /** Flushes the segments of a log and cancels its entries. Does nothing if it has none. */
   public void release(String directory) throws IOException {
-    List<Write> known = writesOf(directory);
-    if (known.isEmpty()) {
+    if (locked(() -> halves.stream().noneMatch(half -> half.writes.containsKey(directory)))) {
       return;
     }
-    flushSegments(known); // most of the work, while others can commit
+    flushSegments(writesOf(directory)); // most of the work, while others can commit
     change(
         () -> {
           flushSegments(writesOf(directory));
           writeFrame();
-          // Twice, because with a damaged release, old entries would overwrite newer records.
-          for (int copy = 0; copy < 2; copy++) {
-            JournalEntry.release(directory).write(frame);
-            writeFrame();
-          }
+          writeReleases(List.of(directory));
           halves.forEach(half -> half.writes.remove(directory));
           switchIfFull();
         });
   }
 
-  /** Flushes all segments and empties both files, at a clean stop. */
-  public void drain() throws IOException {
+  /** Twice, because with a damaged release, old entries would overwrite newer records. */
+  private void writeReleases(Collection<String> directories) throws IOException {
+    for (int copy = 0; copy < 2; copy++) {
+      for (String directory : directories) {
+        JournalEntry release = JournalEntry.release(directory);
+        if (release.bytesInFrame() > frame.remaining()) {
+          writeFrame();
+        }
+        release.write(frame);
+      }
+      writeFrame();
+    }
+  }
+
+  /**
+   * Empties both files at a clean stop, after all segments were flushed.
+   *
+   * @return false if the next start needs the journal
+   */
+  public boolean clear() throws IOException {
+    if (suspended) {
+      return false;
+    }
     change(
         () -> {
-          for (Half half : halves) {
-            flushSegments(writesIn(half));
-          }
           resetFiles();
           stop();
         });
+    return true;
   }
 
-  /** From now on, no change of the files begins. */
+  /** Rejects further writes. */
   public void stop() {
     stopped = true;
   }
@@ -191,7 +240,7 @@ public final class Journal implements Closeable {
   }
 
   private void switchIfFull() {
-    if (isFull() && !emptying) {
+    if (isFull() && !emptying && !suspended) {
       emptying = true;
       Half full = halves.removeFirst();
       halves.addLast(full);
@@ -218,9 +267,12 @@ public final class Journal implements Closeable {
       reset(half);
       half.file.shrink();
     }
-    if (halves.getFirst().file.generation() > halves.getLast().file.generation()) {
-      halves.addLast(halves.removeFirst());
-    }
+    use(oldestFirst().get(0));
+  }
+
+  private void use(Half half) {
+    halves.remove(half);
+    halves.addFirst(half);
   }
 
   private void reset(Half half) throws IOException {

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One of the two files of a {@link Journal}. It is overwritten again and again, so a flush rarely
@@ -14,20 +16,23 @@ import java.util.zip.CRC32C;
  *
  * <pre>
  *   frame:        crc32c:4 | length:4 | stamp:8 | content | padding to the end of a block
- *   first frame:  its content is version:4 | generation:8
+ *   header:       two equal frames with the content version:4 | generation:8
  * </pre>
  *
  * <p>No two frames share a block, so a torn write cannot damage an earlier frame. Only frames with
- * the stamp of the first one count. The stamp is random, so a producer cannot put bytes into a
- * record that would later pass for a frame.
+ * the stamp of the header count. The stamp is random, so a producer cannot put bytes into a record
+ * that would later pass for a frame.
  *
  * <p>One thread at a time. Methods wait for the disk.
  */
 final class JournalFile implements Closeable {
 
+  private static final Logger LOG = LoggerFactory.getLogger(JournalFile.class);
+
   static final int MAX_FRAME_BYTES = 1 << 20;
 
   private static final int BLOCK_BYTES = 4096;
+  private static final int HEADER_BYTES = 2 * BLOCK_BYTES;
   private static final int LENGTH_AT = 4;
   private static final int STAMP_AT = 8;
   private static final int CONTENT_AT = 16;
@@ -72,8 +77,14 @@ final class JournalFile implements Closeable {
   void reset(long nextGeneration) throws IOException {
     generation = nextGeneration;
     stamp = STAMPS.nextLong();
+    writeHeader();
+  }
+
+  private void writeHeader() throws IOException {
     end = 0;
-    append(begin(ByteBuffer.allocate(BLOCK_BYTES)).putInt(VERSION).putLong(generation));
+    while (end < HEADER_BYTES) {
+      append(begin(ByteBuffer.allocate(BLOCK_BYTES)).putInt(VERSION).putLong(generation));
+    }
   }
 
   /** Gives unused space back to the file system. */
@@ -92,32 +103,46 @@ final class JournalFile implements Closeable {
     end += padded(length);
   }
 
-  /** Reads the first frame. A file without a valid one was being reset, so it is empty. */
-  void readHeader() throws IOException {
+  /** Reads the header. A file without a valid one is new. */
+  void open() throws IOException {
     ByteBuffer frame = ByteBuffer.allocate(BLOCK_BYTES);
-    file.read(frame, 0);
-    stamp = frame.getLong(STAMP_AT);
-    if (read(frame, 0)) {
-      int version = frame.getInt();
-      if (version != VERSION) {
-        throw new IOException(
-            path + " has version " + version + ", but this release reads only version " + VERSION);
+    for (int position = 0; position < HEADER_BYTES; position += BLOCK_BYTES) {
+      file.read(frame.clear(), position);
+      stamp = frame.getLong(STAMP_AT);
+      if (read(frame, position)) {
+        int version = frame.getInt();
+        if (version != VERSION) {
+          throw new IOException(
+              path
+                  + " has version "
+                  + version
+                  + ", but this release reads only version "
+                  + VERSION);
+        }
+        generation = frame.getLong();
+        writeHeader(); // after a kill or a failed flush, it may be in memory only
+        return;
       }
-      generation = frame.getLong();
     }
   }
 
-  /** Visits the other frames in order, and skips damaged ones. */
+  /** Visits the other frames in order, and skips damaged ones. New frames follow the last. */
   void forEachFrame(FrameVisitor visitor) throws IOException {
     long size = file.size();
-    if (generation < 0 || size <= BLOCK_BYTES) {
+    if (generation < 0 || size <= HEADER_BYTES) {
       return;
     }
     ByteBuffer frame = ByteBuffer.allocate((int) Math.min(size, MAX_FRAME_BYTES));
-    long position = BLOCK_BYTES;
+    long position = HEADER_BYTES;
+    end = HEADER_BYTES;
     while (position < size) {
       if (read(frame, position)) {
+        if (position > end) {
+          LOG.warn(
+              "skipping a damaged part of the journal path={} from={} to={}", path, end, position);
+        }
         position += padded(frame.limit());
+        end = position;
         visitor.visit(frame);
       } else {
         position += BLOCK_BYTES;

@@ -2,6 +2,7 @@ package io.millrace.log.journal;
 
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.storage.AtomicFile;
+import io.millrace.log.storage.DiskFullException;
 import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
 import java.io.Closeable;
@@ -9,8 +10,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,13 +35,15 @@ final class JournalReplay implements Closeable {
   private final Map<String, Integer> releasesAhead = new HashMap<>();
 
   private final Map<String, LogFile> segments = new LinkedHashMap<>();
+  private final Set<String> restored = new LinkedHashSet<>();
+  private final Map<String, IOException> failures = new HashMap<>();
   private long restoredBytes;
 
   JournalReplay(LogStorage storage) {
     this.storage = storage;
   }
 
-  /** When this returns, the segments are flushed and the journal is no longer needed. */
+  /** When this returns, the segments of the {@link #restored} logs are flushed. */
   void run(List<JournalFile> oldestFirst) throws IOException {
     forEachEntry(
         oldestFirst,
@@ -53,7 +58,7 @@ final class JournalReplay implements Closeable {
           if (entry.isRelease()) {
             releasesAhead.merge(entry.directory(), -1, Integer::sum);
           } else if (releasesAhead.getOrDefault(entry.directory(), 0) == 0) {
-            restore(entry, bytes);
+            tryRestore(entry, bytes);
           }
         });
     for (LogFile segment : segments.values()) {
@@ -65,6 +70,30 @@ final class JournalReplay implements Closeable {
           storage.describe(),
           segments.size(),
           restoredBytes);
+    }
+  }
+
+  Set<String> restored() {
+    return restored;
+  }
+
+  /** The logs whose files could not be written, by directory. They still need their entries. */
+  Map<String, IOException> failures() {
+    return failures;
+  }
+
+  private void tryRestore(JournalEntry entry, ByteBuffer bytes) throws DiskFullException {
+    if (failures.containsKey(entry.directory())) {
+      return;
+    }
+    try {
+      restore(entry, bytes);
+      restored.add(entry.directory());
+    } catch (DiskFullException e) {
+      throw e; // nothing is wrong with the log
+    } catch (IOException e) {
+      restored.remove(entry.directory());
+      failures.put(entry.directory(), e);
     }
   }
 

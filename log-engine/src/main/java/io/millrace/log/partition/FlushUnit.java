@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The files of a log that must be flushed before its end is durable. Gathered on the append loop,
- * then handed to the flush loop, which alone touches it until it comes back.
+ * then handed to the flush loop, which alone touches it until it comes back. It is not run if the
+ * journal takes its bytes.
  */
 public final class FlushUnit {
 

@@ -63,7 +63,10 @@ public final class LogState {
   /** Counts truncations, so that a cleaning notices one. */
   int generation;
 
-  /** Everything below was flushed. A checkpoint must not contain a larger recovery point. */
+  /**
+   * Everything below is durable, in the segments or the journal. A checkpoint must not contain a
+   * larger recovery point.
+   */
   long flushedEnd;
 
   /** The largest recovery point that a checkpoint may hold by now. */

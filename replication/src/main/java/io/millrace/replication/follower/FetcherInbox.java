@@ -41,7 +41,7 @@ final class FetcherInbox {
   private volatile boolean ended;
 
   /**
-   * @param loop others may hand it next to nothing: it must have room for one task
+   * @param loop must have room for one task
    * @param afterTurn runs on the loop after each group of messages
    */
   FetcherInbox(EventLoop loop, Runnable afterTurn) {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Properties;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** The data directories of a node, and the maintenance of its logs. */
@@ -23,7 +24,6 @@ public record StorageConfig(
     JournalConfig journal) {
 
   private static final long MIN_BUFFER_PER_THREAD = 1 << 20;
-  private static final long INLINE_FLUSH_NANOS = 2_000_000;
 
   static final ConfigKey<List<String>> LOG_DIRS =
       ConfigKey.list(
@@ -107,6 +107,15 @@ public record StorageConfig(
           "Size of the journal in each log directory, which makes small writes to many partitions"
               + " durable with one flush; 0 turns it off.");
 
+  static final ConfigKey<Integer> INLINE_FLUSH =
+      ConfigKey.integer(
+          "log.journal.inline.flush.ms",
+          2,
+          0,
+          1_000,
+          "While flushes of the journal take less than this on average, the thread that appends"
+              + " does them itself, which saves CPU; 0 for never.");
+
   public StorageConfig {
     logDirs = List.copyOf(logDirs);
   }
@@ -125,7 +134,8 @@ public record StorageConfig(
         DynamicBrokerConfigs.CLEANER_IO_MAX,
         CLEANER_BACKOFF,
         SCRUB_IO_MAX,
-        JOURNAL_BYTES);
+        JOURNAL_BYTES,
+        INLINE_FLUSH);
   }
 
   /**
@@ -175,7 +185,8 @@ public record StorageConfig(
         values.get(CLEANER_ENABLE) && values.get(CLEANER_THREADS) > 0,
         cleaner(values),
         values.get(SCRUB_IO_MAX),
-        new JournalConfig(values.get(JOURNAL_BYTES), INLINE_FLUSH_NANOS));
+        new JournalConfig(
+            values.get(JOURNAL_BYTES), TimeUnit.MILLISECONDS.toNanos(values.get(INLINE_FLUSH))));
   }
 
   private static CleanerConfig cleaner(ConfigValues values) {

@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
       "  millrace log dump data/orders-0",
       "  millrace log dump data/orders-0/00000000000000000000.log --records --json",
       "",
-      "Exits with 1 if a batch is corrupt. Zeros after the last batch are preallocated space, not corruption."
+      "Exits with 1 if a batch is corrupt. Zeros after the last batch come from a crash; the node handles them when it starts."
     })
 final class LogDumpCommand implements Callable<Integer> {
 
@@ -188,7 +188,7 @@ final class LogDumpCommand implements Callable<Integer> {
             + " bytes are not a valid batch";
       }
     }
-    return left + " bytes preallocated after position " + position;
+    return left + " zero bytes after position " + position;
   }
 
   private void show(
