@@ -16,7 +16,6 @@ import io.millrace.metadata.request.ReportSizes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -203,8 +202,7 @@ final class SelfBalancing {
           if (!changes.isEmpty()) {
             LOG.info("Brokers have their share of the partitions, brokers={}", brokers);
             if (electPreferred) {
-              changes.addAll(
-                  Elections.electPreferred(latest, new HashSet<>(brokers), MAX_MOVES_PER_WRITE));
+              changes.addAll(Elections.electPreferred(latest, MAX_MOVES_PER_WRITE));
             }
           }
           return changes;

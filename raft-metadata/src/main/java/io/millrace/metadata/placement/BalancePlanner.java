@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Preferred leaders are distributed by changing the order of replicas, which copies nothing.
  * </ol>
  *
- * <p>Except for the first step, only brokers with {@link Host.Use#FILL} get anything.
+ * <p>Except for the first step, only brokers with {@link Host.Use#FILL} get anything. The others
+ * can only become the leader of a partition that moves anyway.
  *
  * <p>Use an instance once. Confined to one thread.
  */
@@ -490,11 +491,12 @@ public final class BalancePlanner {
 
   // Makes the replica first whose broker has the fewest leaders, if that helps.
   private boolean preferAnother(Planned one, Load leader) {
+    boolean isCopied = !one.before.brokers().containsAll(one.brokers);
     Load successor = null;
     for (int id : one.brokers) {
       Load other = loads.get(id);
       if (other != null
-          && isFilled(other)
+          && (isCopied ? other.host.takesReplicas() : isFilled(other))
           && leader.leaders - other.leaders >= 2
           && (successor == null || other.leaders < successor.leaders)) {
         successor = other;

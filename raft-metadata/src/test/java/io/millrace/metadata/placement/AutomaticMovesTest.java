@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +54,35 @@ class AutomaticMovesTest {
     assertThat(replicas(after)).isEqualTo(Map.of(1, 45, 2, 45, 3, 45, 4, 45));
     assertThat(preferredLeaders(after).get(4)).isBetween(14, 16);
     assertThat(moves(after)).isEmpty();
+  }
+
+  @Test
+  void joiningBroker_leavesTheLeadersOfAllBrokersEven() {
+    List<Host> hosts =
+        IntStream.rangeClosed(1, 4)
+            .mapToObj(id -> new Host(id, null, id == 4 ? Host.Use.FILL : Host.Use.KEEP))
+            .toList();
+    for (int seed = 0; seed < 50; seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      List<Replicas> partitions = new ArrayList<>();
+      for (int i = 0; i < 60; i++) {
+        partitions.add(
+            new Replicas(
+                "orders",
+                i,
+                List.of(i % 3 + 1, (i + 1) % 3 + 1, (i + 2) % 3 + 1),
+                random.nextLong(100 << 20, 200 << 20)));
+      }
+
+      BalancePlanner.plan(hosts, partitions)
+          .forEach(moved -> partitions.set(moved.partition(), moved));
+
+      for (Host host : hosts) {
+        assertThat(partitions.stream().filter(one -> one.brokers().get(0) == host.id()).count())
+            .as("leaders of broker %d, seed %d", host.id(), seed)
+            .isBetween(14L, 16L);
+      }
+    }
   }
 
   @Test
