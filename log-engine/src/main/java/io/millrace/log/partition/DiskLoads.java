@@ -45,6 +45,9 @@ final class DiskLoads {
   private final Loader loader;
   private final ConcurrentHashMap<Long, Load> byOffset = new ConcurrentHashMap<>();
 
+  /** Grows with the fresh loads, so that a fast reader does not search them for each new one. */
+  private volatile int sweepAbove = SWEEP_ABOVE;
+
   DiskLoads(Executor readers, Clock clock, Loader loader) {
     this.readers = readers;
     this.clock = clock;
@@ -72,8 +75,9 @@ final class DiskLoads {
     if (known != null && known.maxBytes >= maxBytes && !isStale(known)) {
       return known.done;
     }
-    if (byOffset.size() > SWEEP_ABOVE) {
+    if (byOffset.size() > sweepAbove) {
       byOffset.values().removeIf(this::isStale);
+      sweepAbove = Math.max(SWEEP_ABOVE, 2 * byOffset.size());
     }
     Load load = new Load(maxBytes);
     byOffset.put(fromOffset, load);
