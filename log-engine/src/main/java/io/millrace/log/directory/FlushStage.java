@@ -42,6 +42,7 @@ final class FlushStage {
 
   private static final long RETRY_NANOS = 1_000_000;
   private static final int FLUSHES_IN_AVERAGE = 16;
+  private static final long MAX_GATHER_NANOS = 250_000;
 
   private record Part(SegmentedLog log, FlushUnit unit) {}
 
@@ -55,6 +56,8 @@ final class FlushStage {
   private final Set<SegmentedLog> dirty = new LinkedHashSet<>();
   private final List<Runnable> waitingForIdle = new ArrayList<>();
   private boolean running;
+  private int logsInLastPass;
+  private long lastPassEndNanos;
   private volatile boolean passUnderWay;
   private volatile boolean stopped;
 
@@ -90,10 +93,21 @@ final class FlushStage {
     running = true;
     if (journalFlushNanos < inlineFlushNanos && !dirty.isEmpty()) {
       // After the queued tasks: they append more records, tell followers, and send answers.
-      appendLoop.schedule(() -> beginPass(true), 0);
+      appendLoop.schedule(() -> beginPass(true), gatherNanos());
     } else {
       beginPass(false);
     }
+  }
+
+  /**
+   * How long the next pass waits for more records. While several logs are written, passes are about
+   * one flush apart. A single writer never waits, and neither does the first after a pause.
+   */
+  private long gatherNanos() {
+    long since = clock.monotonicNanos() - lastPassEndNanos;
+    return logsInLastPass < 2
+        ? 0
+        : Math.max(0, Math.min(journalFlushNanos, MAX_GATHER_NANOS) - since);
   }
 
   private void beginPass(boolean diskIsFast) {
@@ -281,6 +295,8 @@ final class FlushStage {
         reports.run(() -> part.log().flushed(part.unit()));
       }
     }
+    logsInLastPass = pass.size();
+    lastPassEndNanos = clock.monotonicNanos();
     running = false;
     start();
     reports.throwLastFailure();
