@@ -9,7 +9,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import org.jctools.queues.MpscArrayQueue;
+import org.jctools.queues.MpscChunkedArrayQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +41,9 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
   /** Tasks run before timers are looked at again, so that a flood of tasks cannot starve them. */
   private static final int TASKS_PER_TURN = 1024;
 
+  /** The queue grows in chunks of this many tasks, so a loop that keeps up needs little memory. */
+  private static final int QUEUE_CHUNK = 1024;
+
   private enum State {
     OPEN,
     CLOSING,
@@ -50,7 +53,7 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
   private final String name;
   private final Clock clock;
   private final LoopFailureHandler failureHandler;
-  private final MpscArrayQueue<Runnable> queue;
+  private final MpscChunkedArrayQueue<Runnable> queue;
   private final int tryExecuteMark;
   private final WakeUp wakeUp = new WakeUp();
   private final Runnable wakeIfAsleep = this::wakeIfAsleep;
@@ -70,8 +73,8 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
   }
 
   /**
-   * @param queueCapacity rounded up to a power of two; {@link #tryExecute} refuses at three
-   *     quarters of it
+   * @param queueCapacity at least 4, rounded up to a power of two; {@link #tryExecute} refuses at
+   *     three quarters of it
    */
   @SuppressWarnings(
       "ThisEscapedInObjectConstruction") // the last statement of a final class: every field is set
@@ -80,7 +83,8 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
     this.name = name;
     this.clock = clock;
     this.failureHandler = failureHandler;
-    this.queue = new MpscArrayQueue<>(queueCapacity);
+    this.queue =
+        new MpscChunkedArrayQueue<>(Math.min(QUEUE_CHUNK, queueCapacity / 2), queueCapacity);
     this.tryExecuteMark = queue.capacity() - queue.capacity() / 4;
     this.thread = new Thread(this::run, name);
     this.thread.setDaemon(true);
@@ -120,7 +124,8 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
   @Override
   public boolean tryExecute(Runnable task) {
     return state == State.OPEN
-        && queue.offerIfBelowThreshold(task, tryExecuteMark)
+        && queue.size() < tryExecuteMark
+        && queue.offer(task)
         && settleAfterOffer(task);
   }
 
