@@ -1,133 +1,150 @@
 package io.millrace.log;
 
-import io.millrace.concurrent.Clock;
-import io.millrace.concurrent.EventLoop;
-import io.millrace.concurrent.ThreadEventLoop;
+import io.millrace.concurrent.ManualClock;
+import io.millrace.concurrent.ManualLoop;
 import io.millrace.log.directory.DirectoryLogManager;
+import io.millrace.log.simulated.Batches;
 import io.millrace.log.storage.FileLogStorage;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.record.MemoryRecords;
-import io.millrace.protocol.record.RecordBatchBuilder;
+import io.millrace.protocol.record.Records;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.openjdk.jmh.annotations.Benchmark;
+import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Fork;
+import org.openjdk.jmh.annotations.Level;
+import org.openjdk.jmh.annotations.Measurement;
+import org.openjdk.jmh.annotations.Mode;
+import org.openjdk.jmh.annotations.OutputTimeUnit;
+import org.openjdk.jmh.annotations.Param;
+import org.openjdk.jmh.annotations.Scope;
+import org.openjdk.jmh.annotations.Setup;
+import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.TearDown;
+import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Appends batches of 1 KiB records to six partitions, each acknowledged when it is durable, a
- * bounded number in flight; prints throughput. Run by hand: {@code LogBenchmark DIRECTORY
- * [megabytes] [batchBytes] [batchesInFlight] [flushBeforeAck] [flushLoops]}.
+ * Appends, flushes and fetches on real files in {@code target}. All loops run on the benchmark's
+ * thread, so this measures work and not wake-ups. Each operation handles one batch for each of 16
+ * partitions. {@code docs/performance.md} shows how to run it.
  */
-public final class LogBenchmark {
+@BenchmarkMode(Mode.AverageTime)
+@OutputTimeUnit(TimeUnit.MICROSECONDS)
+@Warmup(iterations = 3, time = 500, timeUnit = TimeUnit.MILLISECONDS)
+@Measurement(iterations = 5, time = 500, timeUnit = TimeUnit.MILLISECONDS)
+@Fork(1)
+public class LogBenchmark {
 
-  private static final int PARTITIONS = 6;
+  private static final int PARTITIONS = 16;
 
-  private LogBenchmark() {}
+  /** A log directory. It is new in each iteration, so that the disk does not fill up. */
+  @State(Scope.Thread)
+  @SuppressWarnings("NullAway.Init") // JMH calls open
+  public abstract static class Logs {
+    @Param({"500", "16000"})
+    public int batchBytes;
 
-  public static void main(String[] args) throws Exception {
-    Path root = Path.of(args[0]);
-    long bytes = (args.length > 1 ? Long.parseLong(args[1]) : 512) << 20;
-    int batchBytes = args.length > 2 ? Integer.parseInt(args[2]) : 16 << 10;
-    int inFlight = args.length > 3 ? Integer.parseInt(args[3]) : 64;
-    boolean flush = args.length <= 4 || Boolean.parseBoolean(args[4]);
-    Clock clock = Clock.system();
-    for (int round = 1; round <= 3; round++) {
-      Path directory = Files.createTempDirectory(root, "log-benchmark");
-      ThreadEventLoop append =
-          new ThreadEventLoop("append", clock, (loop, cause) -> cause.printStackTrace());
-      List<EventLoop> flushers = new ArrayList<>();
-      int loops =
-          args.length > 5 ? Integer.parseInt(args[5]) : LogDirectory.RECOMMENDED_FLUSH_LOOPS;
-      for (int i = 0; i < loops; i++) {
-        flushers.add(
-            new ThreadEventLoop("flush-" + i, clock, (loop, cause) -> cause.printStackTrace()));
-      }
-      FileLogStorage storage = FileLogStorage.at(directory);
-      LogManager manager =
+    final List<PartitionLog> logs = new ArrayList<>();
+    private ManualLoop loop;
+    private Path directory;
+    private LogManager manager;
+    private MemoryRecords batch;
+
+    LogManagerConfig nodeConfig() {
+      return LogManagerConfig.DEFAULT;
+    }
+
+    LogConfig logConfig() {
+      return LogConfig.DEFAULT;
+    }
+
+    @Setup(Level.Iteration)
+    public void open() throws IOException {
+      loop = new ManualLoop("all", new ManualClock(1));
+      directory = Files.createTempDirectory(Path.of("target"), "benchmark");
+      manager =
           DirectoryLogManager.open(
-              LogManagerConfig.DEFAULT,
-              List.of(new LogDirectory(storage, append, flushers, List.of())),
-              clock);
-      run(manager, clock, bytes, batchBytes, inFlight, flush, round);
-      manager.shutdown().get(30, TimeUnit.SECONDS);
-      append.close();
-      flushers.forEach(loop -> ((ThreadEventLoop) loop).close());
-      for (int p = 0; p < PARTITIONS; p++) {
-        storage.delete("bench-" + p);
+              nodeConfig(),
+              List.of(new LogDirectory(FileLogStorage.at(directory), loop, loop)),
+              loop);
+      logs.clear();
+      for (int partition = 0; partition < PARTITIONS; partition++) {
+        logs.add(
+            manager.getOrCreate(
+                new TopicPartitionId(new Uuid(1, 1), "bench", partition), logConfig()));
       }
+      batch = Batches.of(1, "x".repeat(batchBytes));
+      appendToAll();
+    }
+
+    void appendToAll() {
+      for (PartitionLog log : logs) {
+        if (log.appendAsLeader(batch, 1) instanceof AppendResult.Rejected rejected) {
+          throw new IllegalStateException(rejected.reason());
+        }
+      }
+      ManualLoop.runAll(loop);
+    }
+
+    @TearDown(Level.Iteration)
+    public void close() throws IOException {
+      manager.shutdown();
+      ManualLoop.runAll(loop);
+      FileLogStorage.at(Path.of("target")).delete(directory.getFileName().toString());
     }
   }
 
-  private static void run(
-      LogManager manager,
-      Clock clock,
-      long bytes,
-      int batchBytes,
-      int inFlight,
-      boolean flush,
-      int round)
-      throws InterruptedException {
-    MemoryRecords batch = batch(batchBytes);
-    long perPartition = bytes / batch.sizeInBytes() / PARTITIONS;
-    CountDownLatch done = new CountDownLatch(PARTITIONS);
-    Semaphore[] windows = new Semaphore[PARTITIONS];
-    PartitionLog[] logs = new PartitionLog[PARTITIONS];
-    long records = batch.batches().iterator().next().recordCount();
-    LogConfig config = LogFixture.settings("flush.before.ack", "" + flush);
-    for (int p = 0; p < PARTITIONS; p++) {
-      Semaphore window = new Semaphore(Math.max(1, inFlight / PARTITIONS));
-      windows[p] = window;
-      PartitionLog log =
-          manager.getOrCreate(new TopicPartitionId(new Uuid(1, 1), "bench", p), config);
-      logs[p] = log;
-      long[] last = {0};
-      log.appendLoop()
-          .execute(
-              () ->
-                  log.onDurable(
-                      end -> {
-                        window.release((int) ((end - last[0]) / records));
-                        last[0] = end;
-                        if (end == perPartition * records) {
-                          done.countDown();
-                        }
-                      }));
+  public static class Unflushed extends Logs {
+    @Override
+    LogConfig logConfig() {
+      return LogFixture.settings("flush.before.ack", "false");
     }
-    long start = clock.monotonicNanos();
-    for (long i = 0; i < perPartition; i++) {
-      for (int p = 0; p < PARTITIONS; p++) {
-        PartitionLog log = logs[p];
-        windows[p].acquire();
-        log.appendLoop().execute(() -> log.appendAsLeader(batch, 1));
-      }
-    }
-    done.await();
-    double seconds = (clock.monotonicNanos() - start) / 1e9;
-    double megabytes = (double) perPartition * PARTITIONS * batch.sizeInBytes() / (1 << 20);
-    System.out.printf(
-        Locale.ROOT,
-        "round=%d batchBytes=%d inFlight=%d flush=%b MB=%.0f seconds=%.2f MB/s=%.1f"
-            + " batches/s=%.0f%n",
-        round,
-        batch.sizeInBytes(),
-        inFlight,
-        flush,
-        megabytes,
-        seconds,
-        megabytes / seconds,
-        perPartition * PARTITIONS / seconds);
   }
 
-  private static MemoryRecords batch(int bytes) {
-    RecordBatchBuilder builder = new RecordBatchBuilder(bytes);
-    byte[] value = new byte[Math.min(1024, bytes - 100)];
-    while (builder.tryAppend(1, null, java.nio.ByteBuffer.wrap(value), List.of())) {
-      // until it is full
+  public static class Flushed extends Logs {
+    @Param({"true", "false"})
+    public boolean journal;
+
+    @Override
+    LogManagerConfig nodeConfig() {
+      return LogManagerConfig.DEFAULT.with(journal ? JournalConfig.DEFAULT : JournalConfig.OFF);
     }
-    return builder.build();
+  }
+
+  public static class Stored extends Logs {
+    /** Whether the batches are in the tail cache, or only in the page cache. */
+    @Param({"true", "false"})
+    public boolean inTail;
+
+    @Override
+    LogManagerConfig nodeConfig() {
+      return new LogManagerConfig(LogConfig.DEFAULT, inTail ? 64 << 20 : 0, 60_000, 60_000, 60_000);
+    }
+  }
+
+  @Benchmark
+  public void append(Unflushed directory) {
+    directory.appendToAll();
+  }
+
+  @Benchmark
+  public void appendAndFlush(Flushed directory) {
+    directory.appendToAll();
+  }
+
+  @Benchmark
+  public int fetch(Stored directory) {
+    int bytes = 0;
+    for (PartitionLog log : directory.logs) {
+      Records records = log.read(0, 1 << 20, Long.MAX_VALUE, true).asRecords();
+      bytes += records.sizeInBytes();
+      records.release();
+    }
+    return bytes;
   }
 }
