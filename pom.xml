@@ -42,6 +42,8 @@
 
     <!-- Options of the test JVMs in one module. -->
     <argLine.extra />
+    <!-- Two test JVMs at a time, because most tests use one core or wait. -->
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencyManagement>

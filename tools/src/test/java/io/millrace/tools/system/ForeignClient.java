@@ -5,9 +5,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.millrace.tools.system.MemberEvent.Kind;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -80,18 +83,27 @@ enum ForeignClient {
   KAFKAJS {
     /** npm puts it into the build directory, once. */
     @Override
-    boolean isInstalled() {
+    synchronized boolean isInstalled() {
       Path home = KAFKAJS_HOME;
-      return Files.isDirectory(home.resolve("node_modules").resolve("kafkajs"))
-          || succeeds(
-              "npm",
-              "install",
-              "--silent",
-              "--no-audit",
-              "--no-fund",
-              "--prefix",
-              home.toString(),
-              "kafkajs@2.2.4");
+      try (FileChannel lock =
+          FileChannel.open(
+              home.resolveSibling("kafkajs.lock"),
+              StandardOpenOption.CREATE,
+              StandardOpenOption.WRITE)) {
+        lock.lock(); // tests run in several JVMs
+        return Files.isDirectory(home.resolve("node_modules").resolve("kafkajs"))
+            || succeeds(
+                "npm",
+                "install",
+                "--silent",
+                "--no-audit",
+                "--no-fund",
+                "--prefix",
+                home.toString(),
+                "kafkajs@2.2.4");
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
     }
 
     @Override
