@@ -12,7 +12,11 @@ import org.junit.jupiter.api.Test;
 final class DeferredWakeUpsTest {
 
   private final List<String> events = new CopyOnWriteArrayList<>();
-  private final Runnable wakeUp = () -> events.add("wake-up");
+  private final Runnable wakeUp = this::noteWakeUp;
+
+  private void noteWakeUp() {
+    events.add("wake-up");
+  }
 
   private static ThreadEventLoop deferringLoop() {
     ThreadEventLoop loop = new ThreadEventLoop("test", Clock.system(), (failed, cause) -> {});
@@ -23,14 +27,15 @@ final class DeferredWakeUpsTest {
   @Test
   void manyWakeUps_becomeOne_afterTheQueuedTasks() {
     try (ThreadEventLoop loop = deferringLoop()) {
-      CompletableFuture.runAsync(
+      CompletableFuture<Void> submitted =
+          CompletableFuture.runAsync(
               () -> {
                 loop.execute(() -> events.add("queued task"));
                 DeferredWakeUps.wake(wakeUp);
                 DeferredWakeUps.wake(wakeUp);
               },
-              loop)
-          .join();
+              loop);
+      submitted.join();
     }
 
     assertThat(events).containsExactly("queued task", "wake-up");
