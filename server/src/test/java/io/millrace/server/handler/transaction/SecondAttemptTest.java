@@ -2,18 +2,20 @@ package io.millrace.server.handler.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.concurrent.ManualLoop;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.server.network.ClosedPeer;
 import io.millrace.server.network.Peer;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class SecondAttemptTest {
-  private final Peer peer = new Peer("test", new ManualLoop());
+  @AutoClose private final NetworkLoops network = new NetworkLoops("network", 1);
+  private final Peer peer = new Peer("test", network.nextLoop());
   private final ArrayDeque<ErrorCode> answers = new ArrayDeque<>();
 
   private ErrorCode send(ErrorCode... inTurn) {
