@@ -250,7 +250,7 @@ public final class ReplicaFetcher {
     if (asked.isEmpty()) {
       return;
     }
-    FetchRequest request = requestFor(asked);
+    FetchRequest request = requestFor(asked, group == idle ? 1 : config.minBytes());
     group.inFlight = request;
     group.hasNewcomer = false;
     group.waitEnded = false;
@@ -272,7 +272,7 @@ public final class ReplicaFetcher {
     }
   }
 
-  private FetchRequest requestFor(List<FetchLane> asked) {
+  private FetchRequest requestFor(List<FetchLane> asked, int minBytes) {
     Map<Uuid, List<FetchPartition>> byTopic = new LinkedHashMap<>();
     int maxBytes = config.responseMaxBytes();
     for (FetchLane lane : asked) {
@@ -289,7 +289,7 @@ public final class ReplicaFetcher {
         .replicaState(
             new FetchRequest.ReplicaState(config.nodeId(), config.brokerEpoch().getAsLong()))
         .maxWaitMs(config.maxWaitMs())
-        .minBytes(config.minBytes())
+        .minBytes(minBytes)
         .maxBytes(maxBytes)
         .topics(topics)
         .build();

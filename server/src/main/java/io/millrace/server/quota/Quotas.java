@@ -3,6 +3,7 @@ package io.millrace.server.quota;
 import io.millrace.concurrent.Clock;
 import io.millrace.metadata.image.ConfigsImage;
 import io.millrace.protocol.message.FetchRequest;
+import io.millrace.protocol.message.OffsetForLeaderEpochRequest;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.quota.QuotaEntity;
 import io.millrace.protocol.quota.QuotaType;
@@ -87,6 +88,9 @@ public final class Quotas {
   private static boolean isExempt(RequestMessage request, short version) {
     if (request instanceof FetchRequest fetch) {
       return fetch.replicaId() >= 0 || fetch.replicaState().replicaId() >= 0;
+    }
+    if (request instanceof OffsetForLeaderEpochRequest epochs) {
+      return epochs.topics().isEmpty(); // a follower ends the wait of its fetch
     }
     return switch (request.apiKey()) {
       case API_VERSIONS, WRITE_TXN_MARKERS -> true;

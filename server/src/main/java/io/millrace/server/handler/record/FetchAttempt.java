@@ -171,9 +171,24 @@ final class FetchAttempt {
     return late && !awaitedDisks && !loading.isEmpty();
   }
 
+  /** A follower that wants to add partitions ends the wait by sending another request. */
+  private DelayedFetch beginWait(long missingBytes) {
+    DelayedFetch delayed = new DelayedFetch(missingBytes, this::onReady);
+    if (replicaId >= 0) {
+      context
+          .peer()
+          .whenNextRequestArrives(
+              api -> {
+                awaitedDisks = true; // so that no other wait begins
+                delayed.complete();
+              });
+    }
+    return delayed;
+  }
+
   private void awaitDisks() {
     awaitedDisks = true;
-    DelayedFetch delayed = new DelayedFetch(1, this::onReady);
+    DelayedFetch delayed = beginWait(1);
     delayed.startTimer(context.connectionLoop(), TimeUnit.MILLISECONDS.toNanos(MIN_DISK_WAIT_MS));
     CompletableFuture.allOf(
             loading.values().stream().flatMap(List::stream).toArray(CompletableFuture<?>[]::new))
@@ -182,10 +197,7 @@ final class FetchAttempt {
 
   private void await(List<Outcome> outcomes, long missingBytes) {
     awaitedDisks = !loading.isEmpty();
-    DelayedFetch delayed = new DelayedFetch(missingBytes, this::onReady);
-    if (replicaId >= 0) { // this is how a follower ends the wait, to add partitions
-      context.peer().whenNextRequestArrives(api -> delayed.complete());
-    }
+    DelayedFetch delayed = beginWait(missingBytes);
     for (Outcome outcome : outcomes) {
       ReplicatedPartition partition = outcome.partition();
       if (partition != null && !outcome.throttled()) {
