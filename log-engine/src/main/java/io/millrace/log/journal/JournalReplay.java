@@ -50,6 +50,7 @@ final class JournalReplay implements Closeable {
         (entry, bytes) -> {
           if (entry.isRelease()) {
             releasesAhead.merge(entry.directory(), 1, Integer::sum);
+            restored.add(entry.directory()); // the release itself may be in memory only
           }
         });
     forEachEntry(
