@@ -19,6 +19,10 @@ import org.slf4j.LoggerFactory;
 final class LeaderWatch implements AutoCloseable {
 
   static final long STAGGER_MILLIS = 500;
+
+  /** A leader that is not replaced within this time was probably not dead. */
+  private static final long DEATH_MILLIS = 5_000;
+
   private static final Logger LOG = LoggerFactory.getLogger(LeaderWatch.class);
 
   private record Death(int leader, long term) {}
@@ -97,6 +101,13 @@ final class LeaderWatch implements AutoCloseable {
       lastDeath = new Death(leader, term);
       long wait = running.membersBefore(leader) * STAGGER_MILLIS;
       maintenance.run(() -> stand(running, leader, term), wait);
+      maintenance.run(() -> forgetDeath(term), DEATH_MILLIS);
+    }
+  }
+
+  private void forgetDeath(long term) {
+    if (lastDeath.term == term) {
+      lastDeath = new Death(QuorumStatus.NO_LEADER, term);
     }
   }
 

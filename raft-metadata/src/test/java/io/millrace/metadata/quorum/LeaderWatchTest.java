@@ -38,9 +38,23 @@ class LeaderWatchTest {
     steps.runDue();
 
     // then voter 2 was let go first
-    assertThat(steps.log).containsExactly("line to 1", "in 0", "in 0", "in 500", "stand for 1");
+    assertThat(steps.log)
+        .containsExactly("line to 1", "in 0", "in 0", "in 500", "in 5000", "stand for 1");
+  }
+
+  @Test
+  void deathOfALeader_countsForItsTerm_andNotForEver() {
+    steps.leader = 1;
+    watch.start(steps);
+    watch.observe();
+
+    steps.gone(0);
+    steps.runDue();
     assertThat(watch.deadLeaderOf(steps.term)).isEqualTo(1);
     assertThat(watch.deadLeaderOf(steps.term + 1)).isEqualTo(QuorumStatus.NO_LEADER);
+
+    steps.runDue();
+    assertThat(watch.deadLeaderOf(steps.term)).isEqualTo(QuorumStatus.NO_LEADER);
   }
 
   @Test
@@ -62,7 +76,8 @@ class LeaderWatchTest {
     steps.gone(0);
     steps.runDue();
     assertThat(steps.log)
-        .containsExactly("line to 1", "in 0", "in 500", "hung up on 1", "line to 2", "in 0");
+        .containsExactly(
+            "line to 1", "in 0", "in 500", "in 5000", "hung up on 1", "line to 2", "in 0");
   }
 
   @Test
