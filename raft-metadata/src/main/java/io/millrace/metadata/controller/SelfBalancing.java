@@ -202,7 +202,7 @@ final class SelfBalancing {
           if (!changes.isEmpty()) {
             LOG.info("Brokers have their share of the partitions, brokers={}", brokers);
             if (electPreferred) {
-              changes.addAll(Elections.electPreferred(latest, MAX_MOVES_PER_WRITE));
+              changes.addAll(Elections.electPreferredOn(latest, brokers, MAX_MOVES_PER_WRITE));
             }
           }
           return changes;

@@ -7,6 +7,7 @@ import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.BrokerStateRecord;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntPredicate;
@@ -145,6 +146,20 @@ public final class Elections {
             brokers.contains(state.preferredLeader())
                 ? LeaderElector.electPreferred(state, Partitions.serving(image, topic, state))
                 : state);
+  }
+
+  /**
+   * As {@link #electPreferred(MetadataImage, int)}, for partitions with a replica on these brokers.
+   */
+  public static List<MetadataChange> electPreferredOn(
+      MetadataImage image, List<Integer> brokers, int limit) {
+    return Partitions.change(
+        image,
+        limit,
+        (topic, state) ->
+            Collections.disjoint(brokers, state.replicas())
+                ? state
+                : LeaderElector.electPreferred(state, Partitions.serving(image, topic, state)));
   }
 
   /**
