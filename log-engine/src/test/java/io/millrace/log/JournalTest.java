@@ -1,6 +1,7 @@
 package io.millrace.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.concurrent.ManualLoop;
 import io.millrace.log.simulated.Batches;
@@ -214,5 +215,21 @@ final class JournalTest {
     } catch (SimulatedStorage.Dead expected) {
       // It can also end before that many changes.
     }
+  }
+
+  @Test
+  void segmentThatEndsBeforeItsEntries_isDamagedUntilItIsRebuilt() throws IOException {
+    LogFixture fixture = with("a", "b", "c");
+    fixture.disk.cut(SEGMENT, fixture.log.sizeInBytes());
+
+    for (int start = 0; start < 2; start++) {
+      assertThatThrownBy(fixture::killAndReopen).hasMessageContaining("ends at byte 0");
+      assertThat(fixture.manager.damagedLogs()).containsOnlyKeys(LogFixture.ID);
+    }
+
+    fixture.log = fixture.manager.rebuild(LogFixture.ID, fixture.config);
+    fixture.append("z");
+    fixture.crashAndReopen();
+    assertThat(fixture.values()).containsExactly("z");
   }
 }

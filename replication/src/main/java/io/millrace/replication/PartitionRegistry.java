@@ -475,7 +475,8 @@ public final class PartitionRegistry implements ImageListener {
     LOG.error(
         "partition stays offline: its last in-sync replica is damaged here. To continue with what"
             + " other replicas or this one have left, set unclean.leader.election.enable=true on"
-            + " the topic; records may be lost. partition={} damage={}",
+            + " the topic. This replica then loses the damaged segment and all later ones; their"
+            + " files move to a subdirectory former.N. partition={} damage={}",
         id,
         damage);
   }

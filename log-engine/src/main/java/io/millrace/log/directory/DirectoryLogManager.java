@@ -237,13 +237,16 @@ public final class DirectoryLogManager implements LogManager {
     }
     if (!isNew && existing == null && !failedAtStart.isEmpty()) {
       throw new LogStorageException(
-          "log " + id + " is in no directory in service and may lie in " + failedAtStart.keySet());
+          "log "
+              + id
+              + " was not found; it may be in the offline directories "
+              + failedAtStart.keySet());
     }
     if (!isNew && existing == null && unreadable.contains(id.directoryName())) {
       throw new LogStorageException(
           "log "
               + id
-              + " may lie where nothing could be read at start; restart the node when it can");
+              + " has a directory that could not be opened at the start; repair it and restart the node");
     }
     if (existing != null) {
       LOG.info("setting aside the log of an earlier topic old={} new={}", existing.id(), id);

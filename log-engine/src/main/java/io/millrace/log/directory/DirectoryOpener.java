@@ -107,6 +107,12 @@ final class DirectoryOpener {
     boolean isNew = !storage.exists(OffsetsCheckpoint.FILE);
     Map<String, OffsetsCheckpoint.Entry> checkpoint = new OffsetsCheckpoint(storage).read();
     unrestored = runtime.journal().open(clean);
+    if (!clean && !isNew && runtime.journal().wasDamaged()) {
+      LOG.warn(
+          "the journal is missing or damaged after an unclean stop. If the machine lost power, the"
+              + " newest records may be missing here; other replicas still have them. path={}",
+          storage.describe());
+    }
     if (clean) {
       // Gone before the first append: a crash from now on must not find it.
       storage.delete(CLEAN_FILE);
@@ -191,9 +197,9 @@ final class DirectoryOpener {
         known != null && known.recoveryPoint() > 0 ? known : null; // so it cannot be given up
     TopicPartitionId id = null;
     Occupant occupant = Occupant.FOREIGN;
+    IOException notRestored = unrestored.get(name);
     try {
-      IOException notRestored = unrestored.get(name);
-      if (notRestored != null) {
+      if (notRestored != null && !(notRestored instanceof DamagedSegmentException)) {
         throw notRestored;
       }
       if (storage.isDirectory(name)) {
@@ -228,6 +234,9 @@ final class DirectoryOpener {
       return false;
     }
     try {
+      if (notRestored != null) {
+        throw notRestored;
+      }
       LogRecovery recovery =
           new LogRecovery(storage, id, config.defaults(), clean, known, clock.wallMillis());
       runtime.catalog().adopt(id, config.defaults(), recovery.recover());

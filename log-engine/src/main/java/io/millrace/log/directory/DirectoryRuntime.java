@@ -455,13 +455,15 @@ final class DirectoryRuntime implements LogHost {
             if (clean) {
 
               checkpointer.write(last);
-              // With unopened logs the next start must look at them as after a crash.
-              if (journal.clear() && !checkpointer.hasUnopened()) {
-                DirectoryOpener.markClean(storage);
-              }
+            }
+            // With unopened logs the next start must look at them as after a crash.
+            boolean marked = clean && journal.clear() && !checkpointer.hasUnopened();
+            if (marked) {
+              DirectoryOpener.markClean(storage);
             }
             closeFiles();
-            LOG.info("closed log directory path={} logs={} clean={}", root(), logs().size(), clean);
+            LOG.info(
+                "closed log directory path={} logs={} clean={}", root(), logs().size(), marked);
             done.complete(null);
           } catch (IOException e) {
             done.completeExceptionally(

@@ -114,10 +114,15 @@ public final class Journal implements Closeable {
     }
   }
 
+  /** Whether {@link #open} found that a file, or a part of one, was missing. */
+  public boolean wasDamaged() {
+    return locked(() -> halves.stream().anyMatch(half -> half.file.wasDamaged()));
+  }
+
   private void keepEntries(JournalReplay replay) throws IOException {
     LOG.warn(
         "the journal is off until the next start, because it has records for logs that cannot be"
-            + " written path={} logs={}",
+            + " restored; each log flushes its own files instead path={} logs={}",
         storage.describe(),
         replay.failures().keySet());
     suspended = true;

@@ -7,8 +7,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.zip.CRC32C;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One of the two files of a {@link Journal}. It is overwritten again and again, so a flush rarely
@@ -26,8 +24,6 @@ import org.slf4j.LoggerFactory;
  * <p>One thread at a time. Methods wait for the disk.
  */
 final class JournalFile implements Closeable {
-
-  private static final Logger LOG = LoggerFactory.getLogger(JournalFile.class);
 
   static final int MAX_FRAME_BYTES = 1 << 20;
 
@@ -49,6 +45,7 @@ final class JournalFile implements Closeable {
   private long generation = -1;
   private long stamp;
   private long end;
+  private boolean damaged;
 
   JournalFile(LogStorage storage, String name) throws IOException {
     this.file = storage.open(name, true);
@@ -67,6 +64,11 @@ final class JournalFile implements Closeable {
   /** The file with the larger generation has the later frames; -1 if the file is not in use. */
   long generation() {
     return generation;
+  }
+
+  /** Whether the header or a frame before the last one was missing when the file was read. */
+  boolean wasDamaged() {
+    return damaged;
   }
 
   long usedBytes() {
@@ -103,7 +105,7 @@ final class JournalFile implements Closeable {
     end += padded(length);
   }
 
-  /** Reads the header. A file without a valid one is new. */
+  /** Reads the header. A file without a valid one counts as empty. */
   void open() throws IOException {
     ByteBuffer frame = ByteBuffer.allocate(BLOCK_BYTES);
     for (int position = 0; position < HEADER_BYTES; position += BLOCK_BYTES) {
@@ -124,6 +126,7 @@ final class JournalFile implements Closeable {
         return;
       }
     }
+    damaged = true;
   }
 
   /** Visits the other frames in order, and skips damaged ones. New frames follow the last. */
@@ -137,10 +140,7 @@ final class JournalFile implements Closeable {
     end = HEADER_BYTES;
     while (position < size) {
       if (read(frame, position)) {
-        if (position > end) {
-          LOG.warn(
-              "skipping a damaged part of the journal path={} from={} to={}", path, end, position);
-        }
+        damaged |= position > end;
         position += padded(frame.limit());
         end = position;
         visitor.visit(frame);

@@ -1,5 +1,6 @@
 package io.millrace.log.journal;
 
+import io.millrace.log.segment.DamagedSegmentException;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.DiskFullException;
@@ -78,7 +79,10 @@ final class JournalReplay implements Closeable {
     return restored;
   }
 
-  /** The logs whose files could not be written, by directory. They still need their entries. */
+  /**
+   * The logs whose files are too short or could not be written, by directory. They still need their
+   * entries.
+   */
   Map<String, IOException> failures() {
     return failures;
   }
@@ -124,10 +128,13 @@ final class JournalReplay implements Closeable {
       segment = storage.open(path, false);
       segments.put(path, segment);
     }
-    if (entry.position() <= segment.size()) { // otherwise it is damaged, and recovery decides
-      segment.write(bytes, entry.position());
-      restoredBytes += entry.size();
+    if (entry.position() > segment.size()) {
+      throw new DamagedSegmentException(
+          entry.segment(),
+          path + " ends at byte " + segment.size() + ", but " + entry.position() + " were durable");
     }
+    segment.write(bytes, entry.position());
+    restoredBytes += entry.size();
   }
 
   @Override
