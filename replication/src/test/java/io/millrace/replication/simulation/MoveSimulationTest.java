@@ -1,14 +1,15 @@
 package io.millrace.replication.simulation;
 
 import io.millrace.metadata.image.PartitionImage;
+import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Moves a partition away from its leader, and kills each of those that take part at each stage of
- * the move. A failure names its seed.
+ * Moves a partition to another broker, with each fault at each stage of the move. A failure names
+ * its seed.
  */
 class MoveSimulationTest {
 
@@ -38,19 +39,25 @@ class MoveSimulationTest {
     abstract boolean isReached(SimulatedCluster cluster, PartitionImage state);
   }
 
-  /** Who is killed, or replaced. */
+  /** Who is killed or replaced, or what fails. */
   enum Victim {
     /** Leads the partition until the move ends. */
     SOURCE,
     TARGET,
     /** An in-sync replica from before that stays. */
     FOLLOWER,
-    CONTROLLER
+    /** Keeps its replica: the source is a follower. */
+    LEADER,
+    CONTROLLER,
+    /** Is full for some time. */
+    TARGET_DISK,
+    /** Those of the source and the target jump by an hour, in opposite directions. */
+    CLOCKS
   }
 
   @ParameterizedTest
   @EnumSource
-  void anyoneKilledAtAnyStageOfAMove_losesNothing_andTheMoveEnds(Victim victim) {
+  void anyFaultAtAnyStageOfAMove_losesNothing_andTheMoveEnds(Victim victim) {
     long seed = new SplittableRandom().nextLong(1L << 40);
     for (Stage stage : Stage.values()) {
       for (int i = 0; i < SEEDS; i++) {
@@ -69,6 +76,7 @@ class MoveSimulationTest {
       SimulatedCluster cluster, Stage stage, Victim victim, boolean powerLoss, long seed) {
     try {
       cluster.runWithMove(
+          victim == Victim.LEADER,
           state -> stage.isReached(cluster, state),
           (before, target) -> strike(cluster, victim, before, target, powerLoss));
     } catch (RuntimeException | Error e) {
@@ -84,10 +92,16 @@ class MoveSimulationTest {
       List<Integer> target,
       boolean powerLoss) {
     switch (victim) {
-      case SOURCE -> cluster.node(before.leader()).crash(powerLoss);
+      case SOURCE, LEADER -> cluster.node(before.leader()).crash(powerLoss);
       case TARGET -> cluster.node(target.get(0)).crash(powerLoss);
       case FOLLOWER -> cluster.node(target.get(1)).crash(powerLoss);
       case CONTROLLER -> cluster.quorum().elect();
+      case TARGET_DISK -> cluster.node(target.get(0)).failDisk(SimulatedNode.DiskFault.FULL);
+      case CLOCKS -> {
+        Duration jump = Duration.ofHours(cluster.split().nextBoolean() ? 1 : -1);
+        cluster.node(before.leader()).shiftClock(jump);
+        cluster.node(target.get(0)).shiftClock(jump.negated());
+      }
     }
   }
 }

@@ -282,14 +282,17 @@ final class SimulatedCluster implements AutoCloseable {
   }
 
   /**
-   * Moves partition 0 from its leader to another broker, without other faults than one that the
-   * test makes.
+   * Moves partition 0 from one broker to another, without other faults than one that the test
+   * makes.
    *
+   * @param leaderStays whether a follower gives up its replica instead of the leader
    * @param stage tells when it is time for the fault
    * @param fault gets the state before the move, and the target
    */
   void runWithMove(
-      Predicate<PartitionImage> stage, BiConsumer<PartitionImage, List<Integer>> fault) {
+      boolean leaderStays,
+      Predicate<PartitionImage> stage,
+      BiConsumer<PartitionImage, List<Integer>> fault) {
     quorum.foul = false;
     nodes.values().forEach(SimulatedNode::start);
     createTopic();
@@ -306,7 +309,10 @@ final class SimulatedCluster implements AutoCloseable {
         target.add(id);
       }
     }
-    before.replicas().stream().filter(id -> id != before.leader()).forEach(target::add);
+    int follower =
+        before.replicas().stream().filter(id -> id != before.leader()).findFirst().orElseThrow();
+    int source = leaderStays ? follower : before.leader();
+    before.replicas().stream().filter(id -> id != source).forEach(target::add);
     note("move " + before + " to " + target);
     askForMove(0, target);
     boolean[] begun = new boolean[1];

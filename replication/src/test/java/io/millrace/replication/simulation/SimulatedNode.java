@@ -1,5 +1,6 @@
 package io.millrace.replication.simulation;
 
+import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.CleanerConfig;
 import io.millrace.log.JournalConfig;
@@ -25,6 +26,7 @@ import io.millrace.replication.TopicSettings;
 import io.millrace.replication.follower.LeaderEndpoint;
 import io.millrace.replication.leader.IsrProposal;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -74,6 +76,8 @@ final class SimulatedNode {
   private final SplittableRandom random;
   private final SimulatedStorage disk;
   private final BiConsumer<Integer, IsrProposal> proposals;
+  private final Clock clock = new NodeClock();
+  private long clockErrorMillis;
   private int lives;
   private long busyUntil;
   private @Nullable Running running;
@@ -122,6 +126,11 @@ final class SimulatedNode {
 
   Collection<PartitionLog> logs() {
     return running == null ? List.of() : running.logs.logs();
+  }
+
+  /** Makes the time of day of this broker jump. */
+  void shiftClock(Duration jump) {
+    clockErrorMillis += jump.toMillis();
   }
 
   /** How a disk fails. */
@@ -173,11 +182,11 @@ final class SimulatedNode {
                 // Small, so that it fills. Every other node flushes it on the append loop.
                 .with(new JournalConfig(64 << 10, id % 2)),
             List.of(new LogDirectory(disk, append, List.of(flush), List.of(clean))),
-            time);
+            clock);
     ReplicaContext context =
         new ReplicaContext(
             id,
-            time,
+            clock,
             REPLICATION,
             settings,
             () -> metadata.get().image(),
@@ -207,7 +216,7 @@ final class SimulatedNode {
             });
     metadata.value =
         new SimulatedMetadata(
-            life, quorum, loop(life, "metadata", () -> 0), time, Uuid.random(random), registry);
+            life, quorum, loop(life, "metadata", () -> 0), clock, Uuid.random(random), registry);
     new StorageKeeper(context, logs, registry, metadata.value, loop(life, "storage", () -> 0))
         .start();
     running = new Running(life, logs, metadata.value, registry);
@@ -367,6 +376,18 @@ final class SimulatedNode {
         lastOffsets.add(batches.lastOffset());
       }
       return lastOffsets;
+    }
+  }
+
+  private final class NodeClock implements Clock {
+    @Override
+    public long monotonicNanos() {
+      return time.monotonicNanos();
+    }
+
+    @Override
+    public long wallMillis() {
+      return time.wallMillis() + clockErrorMillis;
     }
   }
 
