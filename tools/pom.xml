@@ -131,23 +131,64 @@
                 <artifactItem>
                   <groupId>org.apache.kafka</groupId>
                   <artifactId>kafka-tools</artifactId>
-                  <version>4.3.1</version>
+                  <version>${kafka.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.apache.kafka</groupId>
                   <artifactId>kafka-clients</artifactId>
-                  <version>4.3.1</version>
+                  <version>${kafka.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.apache.kafka</groupId>
                   <artifactId>kafka-server-common</artifactId>
-                  <version>4.3.1</version>
+                  <version>${kafka.version}</version>
+                </artifactItem>
+                <!-- ConfigCommand loads the definitions of all configs. -->
+                <artifactItem>
+                  <groupId>org.apache.kafka</groupId>
+                  <artifactId>kafka-server</artifactId>
+                  <version>${kafka.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.kafka</groupId>
+                  <artifactId>kafka-raft</artifactId>
+                  <version>${kafka.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.kafka</groupId>
+                  <artifactId>kafka-metadata</artifactId>
+                  <version>${kafka.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.kafka</groupId>
+                  <artifactId>kafka-group-coordinator</artifactId>
+                  <version>${kafka.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.kafka</groupId>
+                  <artifactId>kafka-group-coordinator-api</artifactId>
+                  <version>${kafka.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.kafka</groupId>
+                  <artifactId>kafka-share-coordinator</artifactId>
+                  <version>${kafka.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.kafka</groupId>
+                  <artifactId>kafka-transaction-coordinator</artifactId>
+                  <version>${kafka.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>commons-validator</groupId>
+                  <artifactId>commons-validator</artifactId>
+                  <version>1.10.1</version>
                 </artifactItem>
                 <!-- For StreamsGroupIT. -->
                 <artifactItem>
                   <groupId>org.apache.kafka</groupId>
                   <artifactId>kafka-streams</artifactId>
-                  <version>4.3.1</version>
+                  <version>${kafka.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>net.sf.jopt-simple</groupId>
@@ -157,7 +198,7 @@
                 <artifactItem>
                   <groupId>org.apache.kafka</groupId>
                   <artifactId>kafka-storage</artifactId>
-                  <version>4.3.1</version>
+                  <version>${kafka.version}</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>net.sourceforge.argparse4j</groupId>

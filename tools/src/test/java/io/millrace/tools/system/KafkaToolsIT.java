@@ -75,6 +75,17 @@ class KafkaToolsIT {
   }
 
   @Test
+  void configCommand_altersAndDescribes() throws Exception {
+    cluster.createTopic("tuned", 1, 1);
+
+    tool("ConfigCommand", "--alter", "--topic", "tuned", "--add-config", "retention.ms=60000");
+
+    assertThat(tool("ConfigCommand", "--describe", "--topic", "tuned"))
+        .contains(
+            "retention.ms=60000 sensitive=false synonyms={DYNAMIC_TOPIC_CONFIG:retention.ms=60000");
+  }
+
+  @Test
   void shareTools_receiveAndAdminister() throws Exception {
     cluster.createTopic("jobs", 1, 1);
     GroupClusters.produce(cluster, GroupClusters.partitions("jobs", 1), 10);
