@@ -104,6 +104,19 @@ class BrokerFailureIT {
     assertThat(read(2)).containsExactly("first", "second");
   }
 
+  @Test
+  void brokerThatIsRemovedByForce_isReplacedAtOnce() {
+    stop(2);
+    Await.until("broker 2 is fenced", LIMIT, () -> run("broker list").contains("fenced"));
+    assertThat(voter.run("broker remove 2").err()).contains("broker 2 has replicas");
+
+    run("broker remove 2 --force");
+
+    await("broker 1 has replaced it", state -> !state.replicas().contains(2));
+    assertThat(partition().inSyncReplicas()).containsExactlyInAnyOrder(1, 3);
+    assertThat(read(1)).containsExactly("first");
+  }
+
   private void start(int id, String disk) throws Exception {
     Properties properties = new Properties();
     properties.setProperty("node.id", String.valueOf(id));

@@ -1,0 +1,304 @@
+package io.millrace.tools.system;
+
+import static io.millrace.tools.CommandNode.get;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.protocol.network.FreePorts;
+import io.millrace.server.Node;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.tools.CommandNode;
+import io.millrace.tools.CommandNode.Ended;
+import io.millrace.tools.Main;
+import io.millrace.tools.cli.ExitCode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
+import org.apache.kafka.clients.admin.RaftVoterEndpoint;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/**
+ * Procedures of docs/operations.md on one cluster in this process. Nodes 1 to 3 are voters. Broker
+ * 4 is down, so a move to it stays in progress.
+ */
+@Timeout(180)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class OperationsIT {
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  @TempDir private static Path directory;
+  private final List<Integer> ports = FreePorts.find(7);
+  private final Map<Integer, Node> nodes = new HashMap<>();
+
+  @BeforeAll
+  void startCluster() {
+    start(1, 2, 3, 4);
+    stop(4);
+    awaitOutput("broker list", "4 .* fenced");
+  }
+
+  @AfterAll
+  void stopCluster() {
+    stop(nodes.keySet().toArray(Integer[]::new));
+  }
+
+  @Test
+  void storedPlan_balancesATopic() throws Exception {
+    run("topics create uneven --replica-assignment 1,1,1");
+    assertThat(run("reassign plan --topic uneven")).contains("2 partitions change");
+
+    run("reassign apply " + file(run("reassign plan --topic uneven --json")));
+
+    awaitOutput("reassign plan --topic uneven", "The partitions are balanced");
+  }
+
+  @Test
+  void moveToADeadBroker_waitsUntilItIsCancelled() throws Exception {
+    run("topics create waiting --replica-assignment 1:2");
+
+    assertThat(run("reassign apply --no-wait " + plan("waiting", 4, 2)))
+        .contains("down will wait for them: 4");
+
+    awaitOutput("reassign status --why", "waiting-0 .* broker 4 \\(down\\) +requested by a client");
+    assertThat(run("reassign cancel waiting")).contains("Cancelled 1 move.");
+    awaitOutput("reassign status", "No partition is being moved");
+    awaitReplicas("waiting", "1,2");
+  }
+
+  @Test
+  void twoOperatorsMoveAPartition_theLastOneWins_andTheFirstIsTold() throws Exception {
+    CompletableFuture<Ended> first = beginMoveToDeadBroker("contested");
+
+    run("reassign apply " + plan("contested", 3));
+
+    assertThat(get(first).code()).isEqualTo(ExitCode.FAILED);
+    assertThat(get(first).err()).contains("contested-0: the move was cancelled or changed");
+    awaitReplicas("contested", "3");
+  }
+
+  @Test
+  void cordonedBroker_isLeftOutOfNewTopics() {
+    String create = "topics create everywhere --partitions 1 --replication-factor 3";
+
+    run("broker cordon 3");
+    awaitOutput("broker list", "3 .* cordoned");
+    Ended refused = execute(create);
+    run("broker uncordon 3");
+
+    assertThat(refused.err()).contains("cordoned or drained: [3]");
+    run(create);
+  }
+
+  @Test
+  void metadata_isListedAndWatched() throws Exception {
+    run("topics create watched --replica-assignment 1,2");
+    awaitOutput("metadata range /topics/watched", "partitions/000001 .*\"leader\":2");
+    assertThat(execute("metadata get /topics/watch").err()).contains("no key /topics/watch");
+
+    StringWriter out = new StringWriter();
+    CommandLine command =
+        Main.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(out));
+    Thread watch =
+        new Thread(() -> command.execute("metadata", "watch", "/configs", "-b", address(1)));
+    watch.start();
+    try {
+      // The command does not show changes from before its start, so we keep making new ones.
+      AtomicInteger retention = new AtomicInteger(60_000);
+      Await.until(
+          "a change is shown",
+          LIMIT,
+          () -> {
+            run("topics alter watched --config retention.ms=" + retention.incrementAndGet());
+            return out.toString().contains("/configs/topics/watched");
+          });
+    } finally {
+      watch.interrupt();
+      watch.join();
+    }
+  }
+
+  @Test
+  void kafkasReassignTool_movesWithAThrottle_andRemovesIt() throws Exception {
+    run("topics create throttled --replica-assignment 1:2");
+    String tool = "reassign.ReassignPartitionsCommand";
+    String plan = " --reassignment-json-file " + plan("throttled", 3, 2);
+
+    kafkaTool(tool, "--execute --throttle 1000000" + plan);
+
+    awaitReplicas("throttled", "3,2");
+    awaitOutput("metadata range /configs", "leader.replication.throttled.rate");
+    assertThat(kafkaTool(tool, "--verify" + plan)).contains("throttled-0 is completed");
+    Await.until(
+        "the throttle is removed",
+        LIMIT,
+        () -> !run("metadata range /configs").contains("replication.throttled"));
+  }
+
+  @Test
+  void voter_isRemovedAndAdded_withOurToolsAndKafkas() throws Exception {
+    run("quorum remove 3");
+    awaitOutput("quorum describe", "3 +observer");
+    assertThat(kafkaTool("MetadataQuorumCommand", "describe --status"))
+        .containsPattern("CurrentObservers: +\\[\\{\"id\": 3,");
+
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", address(1)))) {
+      ReplicaState observer = admin.describeMetadataQuorum().quorumInfo().get().observers().get(0);
+      var endpoint = new RaftVoterEndpoint("CONTROLLER", "localhost", controllerPort(3));
+      admin.addRaftVoter(3, observer.replicaDirectoryId(), Set.of(endpoint)).all().get();
+      awaitOutput("quorum describe", "3 +(follower|leader)");
+
+      kafkaTool(
+          "MetadataQuorumCommand",
+          "remove-controller --controller-id 3 --controller-directory-id="
+              + observer.replicaDirectoryId());
+    }
+    awaitOutput("quorum describe", "3 +observer");
+    assertThat(run("quorum add 3")).contains("Voters: [1, 2, 3]");
+  }
+
+  @Test
+  void backupOfStoppedNodes_bringsBackADeletedTopic() throws Exception {
+    Path data = directory.resolve("data");
+    Path backup = directory.resolve("backup");
+    run("topics create precious --replica-assignment 1:2:3");
+    try (Workload load = new Workload(address(1), "precious", 1, 200)) {
+      load.awaitProgress(10);
+      load.finish();
+      stop(1, 2, 3);
+      copy(data, backup);
+      start(1, 2, 3);
+      run("topics delete precious");
+
+      stop(1, 2, 3);
+      Files.move(data, directory.resolve("replaced"));
+      copy(backup, data);
+      start(1, 2, 3);
+
+      load.verify();
+    }
+  }
+
+  /** Creates a topic and returns the command that waits for its move. */
+  private CompletableFuture<Ended> beginMoveToDeadBroker(String topic) throws IOException {
+    run("topics create " + topic + " --replica-assignment 1");
+    Path plan = plan(topic, 4);
+    CompletableFuture<Ended> apply =
+        CompletableFuture.supplyAsync(() -> execute("reassign apply " + plan));
+    awaitReplicas(topic, "4,1");
+    return apply;
+  }
+
+  private void start(Integer... ids) {
+    Map<Integer, CompletableFuture<Node>> starting = new HashMap<>();
+    for (int id : ids) {
+      starting.put(id, Node.start(config(id)));
+    }
+    starting.forEach((id, node) -> nodes.put(id, node.join()));
+  }
+
+  private void stop(Integer... ids) {
+    Stream.of(ids)
+        .map(id -> Objects.requireNonNull(nodes.remove(id)).stop())
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+
+  private NodeConfig config(int id) {
+    boolean votes = id <= 3;
+    Properties properties = new Properties();
+    properties.setProperty("node.id", String.valueOf(id));
+    properties.setProperty("process.roles", votes ? "broker,controller" : "broker");
+    properties.setProperty(
+        "listeners",
+        "PLAINTEXT://"
+            + address(id)
+            + (votes ? ",CONTROLLER://localhost:" + controllerPort(id) : ""));
+    properties.setProperty(
+        "controller.quorum.voters",
+        "1@localhost:%d,2@localhost:%d,3@localhost:%d"
+            .formatted(controllerPort(1), controllerPort(2), controllerPort(3)));
+    properties.setProperty("log.dirs", directory.resolve("data/node-" + id).toString());
+    properties.setProperty("auto.rebalance.enable", "false");
+    return NodeConfig.from(properties);
+  }
+
+  private String address(int id) {
+    return "localhost:" + ports.get(id - 1);
+  }
+
+  private int controllerPort(int id) {
+    return ports.get(3 + id);
+  }
+
+  private Ended execute(String command) {
+    return CommandNode.execute(
+        List.of((command + " --timeout-ms 60000 -b " + address(1)).split(" ")));
+  }
+
+  private String run(String command) {
+    Ended ended = execute(command);
+    assertThat(ended.code()).as("%s: %s", command, ended.err()).isZero();
+    return ended.out();
+  }
+
+  private String kafkaTool(String name, String arguments) throws Exception {
+    String line = "--bootstrap-server " + address(1) + " " + arguments;
+    KafkaTool.Result result =
+        KafkaTool.run(directory, "org.apache.kafka.tools." + name, List.of(line.split(" ")));
+    assertThat(result.exitCode()).as("%s: %s", line, result.output()).isZero();
+    return result.output();
+  }
+
+  private void awaitOutput(String command, String pattern) {
+    Await.until(
+        command,
+        LIMIT,
+        () -> {
+          assertThat(run(command)).containsPattern(pattern);
+          return true;
+        });
+  }
+
+  private void awaitReplicas(String topic, String replicas) {
+    awaitOutput(
+        "metadata get /topics/" + topic + "/partitions/000000",
+        "\"replicas\":\\[" + replicas + "]");
+  }
+
+  private static Path plan(String topic, Integer... replicas) throws IOException {
+    return file(
+        "{\"version\":1,\"partitions\":[{\"topic\":\"%s\",\"partition\":0,\"replicas\":%s}]}"
+            .formatted(topic, List.of(replicas)));
+  }
+
+  private static Path file(String text) throws IOException {
+    return Files.writeString(Files.createTempFile(directory, "plan", ".json"), text);
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> paths = Files.walk(from)) {
+      for (Path path : paths.toList()) {
+        Files.copy(path, to.resolve(from.relativize(path)));
+      }
+    }
+  }
+}
