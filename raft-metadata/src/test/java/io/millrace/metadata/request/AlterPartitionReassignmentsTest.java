@@ -10,6 +10,7 @@ import io.millrace.protocol.ErrorCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class AlterPartitionReassignmentsTest {
@@ -71,6 +72,24 @@ class AlterPartitionReassignmentsTest {
     assertThat(result(twoIsDown, Change.cancel("t", 0, 2)).message())
         .contains("original replicas [1, 2] only [1] are in sync", "min.insync.replicas is 2");
     assertThat(result(twoIsDown, Change.cancel("t", 0, 1))).isEqualTo(Result.OK);
+  }
+
+  @Test
+  void tenThousandPartitions_beginToMoveWithOneRequest() {
+    NewTopic topic = new NewTopic("large", 10_000, 2);
+    MetadataImage before =
+        Images.after(image, new CreateTopics(List.of(topic), false).decide(image, context));
+    List<Change> plan =
+        IntStream.range(0, 10_000)
+            .mapToObj(i -> Change.move("large", i, List.of(1, 2, 3)))
+            .toList();
+
+    MetadataImage after =
+        Images.after(before, new AlterPartitionReassignments(plan, true).decide(before, context));
+
+    assertThat(Objects.requireNonNull(after.topics().topic("large")).partitions())
+        .hasSize(10_000)
+        .allMatch(state -> state.reassignment() != null);
   }
 
   private void assertResult(Change change, ErrorCode error, String message) {
