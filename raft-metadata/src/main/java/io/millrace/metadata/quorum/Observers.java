@@ -60,6 +60,10 @@ final class Observers {
     return null;
   }
 
+  synchronized void forget(int nodeId) {
+    byNode.remove(nodeId);
+  }
+
   synchronized @Nullable VoterIdentity find(int nodeId) {
     Observer known = byNode.get(nodeId);
     return known == null ? null : known.identity();

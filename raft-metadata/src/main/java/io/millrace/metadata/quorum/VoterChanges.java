@@ -157,6 +157,8 @@ final class VoterChanges {
       }
       running = new Running(request, next, done);
     }
+    // Otherwise a voter that is removed soon after its addition would count as an observer again.
+    members.forEach(member -> observers.forget(member.getNodeId()));
     LOG.info(
         "Changing the voters of the metadata quorum, from={} to={} reason={}",
         Voters.describe(members),

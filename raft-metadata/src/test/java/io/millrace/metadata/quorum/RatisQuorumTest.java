@@ -195,6 +195,13 @@ class RatisQuorumTest {
       TestVoters.await(
           "three members", () -> voters.voter(voters.awaitLeader()).status().voters().size() == 3);
       voters.put("/b", "2");
+
+      // when one is removed at once, then its announcement from before does not count
+      TestVoters.await("voter 3 to know that it votes", voters.voter(3)::isVoter);
+      String former = voters.voter(3).voterStatus().getSelf().getIncarnation();
+      voters.change(VoterChange.Kind.REMOVE, 3);
+      assertThat(voters.voter(voters.awaitLeader()).status().observers())
+          .noneMatch(observer -> observer.incarnation().equals(former));
       assertThat(voters.fatal).isEmpty();
     }
   }
