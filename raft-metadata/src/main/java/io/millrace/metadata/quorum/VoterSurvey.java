@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * The state of the other voters, for a node that waits for them. Pure.
  *
  * @param silent those that did not answer
- * @param strangers members of a quorum that does not contain the incarnation on this node's disk
+ * @param strangers members of a quorum that has no incarnation in common with the one on this
+ *     node's disk
  * @param others how many voters there are besides this node
  * @param advice what is wrong with the configured list of voters; empty if nothing is
  */
@@ -56,12 +57,17 @@ public record VoterSurvey(
       } else if (self != null
           && member
           && answer.getFormation() == Formation.MEMBER
-          && answer.getMembersList().stream()
-              .noneMatch(known -> Voters.same(known, self.getSelf()))) {
+          && answer.getMembersList().stream().noneMatch(voter -> knows(self, voter))) {
         strangers.add(one);
       }
     }
     return new VoterSurvey(silent, strangers, others.size(), advice(nodeId, others, answers));
+  }
+
+  /** A voter that was removed while it was down still knows some of the remaining ones. */
+  private static boolean knows(VoterStatus self, VoterIdentity voter) {
+    return Voters.same(voter, self.getSelf())
+        || self.getMembersList().stream().anyMatch(known -> Voters.same(known, voter));
   }
 
   private static String advice(
@@ -109,7 +115,7 @@ public record VoterSurvey(
 
   /**
    * Whether this node's disk certainly belongs to another cluster: all other voters are members,
-   * and none of them knows this one. A single voter may not know a new member yet.
+   * and none of them knows this one or its peers. A single voter may not know a new member yet.
    */
   public boolean foreign() {
     return others > 1 && strangers.size() == others;

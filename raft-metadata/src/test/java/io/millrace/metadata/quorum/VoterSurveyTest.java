@@ -53,6 +53,29 @@ class VoterSurveyTest {
             "controller.quorum.voters is wrong: voter 2 is missing. Set it to 1@a:9093,2@b:9093");
   }
 
+  @Test
+  void diskOfARemovedVoter_isNotForeign() {
+    assertThat(surveyOfThirdVoter("x").foreign()).isFalse();
+  }
+
+  @Test
+  void diskThatKnowsOnlyOtherIncarnations_isForeign() {
+    assertThat(surveyOfThirdVoter("y").foreign()).isTrue();
+  }
+
+  private static VoterSurvey surveyOfThirdVoter(String incarnation) {
+    var three = Voters.identity(new VoterAddress(3, "c", 9093), incarnation);
+    VoterStatus self =
+        VoterStatus.newBuilder()
+            .setSelf(three)
+            .setFormation(Formation.MEMBER)
+            .addMembers(Voters.identity(ONE, incarnation))
+            .addMembers(Voters.identity(TWO, incarnation))
+            .addMembers(three)
+            .build();
+    return VoterSurvey.of(3, self, List.of(ONE, TWO), Map.of(ONE, member(1), TWO, member(2)));
+  }
+
   private static String advice(Map<VoterAddress, VoterStatus> answers) {
     return VoterSurvey.of(3, null, List.copyOf(answers.keySet()), answers).advice();
   }

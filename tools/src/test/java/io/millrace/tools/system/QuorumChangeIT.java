@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changes the voters of a cluster that a producer writes to. */
-@Timeout(120)
+@Timeout(240)
 final class QuorumChangeIT {
 
   private static final String TOPIC = "written";
@@ -29,7 +29,7 @@ final class QuorumChangeIT {
   private final List<NodeProcess> nodes = new ArrayList<>();
 
   @Test
-  void oneVoterGrowsToThree_andADeadOneIsReplaced() throws Exception {
+  void oneVoterGrowsToThree_andVotersAreReplacedWhileNodesDie() throws Exception {
     assumeTrue(BrokerKind.chosen() == BrokerKind.MILLRACE, "Kafka's quorum needs another format");
     // given one voter, and three nodes that know only its address
     List<Integer> ports = FreePorts.find(8);
@@ -59,9 +59,32 @@ final class QuorumChangeIT {
         // then the others are the voters
         assertThat(voters(admin)).containsExactly(1, 2, 4);
 
-        // when the first one dies, whose file names no other voter
+        // when the removed voter returns, then it does not vote
+        node(3).restart();
+        Await.until(
+            "node 3 is an observer",
+            Duration.ofSeconds(60),
+            () -> quorumOf(admin).observers().stream().anyMatch(one -> one.replicaId() == 3));
+
+        // when the first leader dies between the two steps of a replacement
+        quorum(bootstrap, "add", "3");
+        long added = quorumOf(admin).highWatermark();
+        Await.until(
+            "all voters know the new one",
+            Duration.ofSeconds(60),
+            () -> quorumOf(admin).voters().stream().allMatch(one -> one.logEndOffset() >= added));
         node(1).kill();
+        quorum(bootstrap, "replace", "2", "3");
+
+        // then the replacement is complete, and the removed voter says so
+        assertThat(voters(admin)).containsExactly(1, 3, 4);
+        Await.until(
+            "node 2 reports its removal",
+            Duration.ofSeconds(60),
+            () -> node(2).output().contains("removed from the voters"));
         load.awaitProgress(10);
+
+        // when the first one returns, whose file names no other voter
         node(1).restart();
 
         // then it finds the others
