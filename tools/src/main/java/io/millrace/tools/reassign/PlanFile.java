@@ -43,13 +43,14 @@ final class PlanFile {
   }
 
   /**
-   * Reads a plan.
+   * Reads a plan. That of a balanced cluster is empty.
    *
    * @param name names the source in messages
    * @throws CommandFailure if it is not a plan
    */
   static Map<TopicPartition, List<Integer>> read(Reader text, String name) {
     Map<TopicPartition, List<Integer>> targets = new TreeMap<>();
+    boolean hasList = false;
     try (JsonParser json = new JsonFactory().createParser(text)) {
       expect(json.nextToken(), JsonToken.START_OBJECT, "an object");
       while (json.nextToken() == JsonToken.FIELD_NAME) {
@@ -59,7 +60,9 @@ final class PlanFile {
           throw new IllegalArgumentException("the version is " + json.getText() + ", expected 1");
         } else if (field.equals("partitions")) {
           expect(value, JsonToken.START_ARRAY, "a list in 'partitions'");
-          while (json.nextToken() == JsonToken.START_OBJECT) {
+          hasList = true;
+          while (json.nextToken() != JsonToken.END_ARRAY) {
+            expect(json.currentToken(), JsonToken.START_OBJECT, "objects in 'partitions'");
             readPartition(json, targets);
           }
         } else {
@@ -73,7 +76,7 @@ final class PlanFile {
           name + " is not a reassignment plan: " + reason,
           "Create one: millrace reassign plan --json > plan.json");
     }
-    if (targets.isEmpty()) {
+    if (!hasList) {
       throw new CommandFailure(ExitCode.USAGE, name + " has no partitions", null);
     }
     return targets;

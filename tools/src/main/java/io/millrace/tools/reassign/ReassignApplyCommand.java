@@ -86,7 +86,9 @@ final class ReassignApplyCommand implements Callable<Integer> {
       Map<TopicPartition, List<Integer>> targets =
           fromFile != null ? fromFile : options.plan(view, moving);
       if (targets.isEmpty() && moving.isEmpty()) {
-        console.say("The partitions are balanced. Nothing needs to move.");
+        console.say(
+            (fromFile == null ? "The partitions are balanced." : "The plan is empty.")
+                + " Nothing needs to move.");
         return done(targets, Map.of());
       }
       if (targets.isEmpty()) {

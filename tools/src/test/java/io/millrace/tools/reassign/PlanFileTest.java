@@ -29,6 +29,11 @@ class PlanFileTest {
   }
 
   @Test
+  void planOfABalancedCluster_isRead() {
+    assertThat(read(Json.line(PlanFile.json(Map.of())))).isEmpty();
+  }
+
+  @Test
   void fileOfKafkasTool_isRead() {
     assertThat(
             read(
@@ -44,7 +49,8 @@ class PlanFileTest {
         "nonsense | not a reassignment plan",
         "[] | expected an object",
         "{'version':2} | the version is 2, expected 1",
-        "{'version':1,'partitions':[]} | has no partitions",
+        "{'version':1} | has no partitions",
+        "{'partitions':['t-0']} | expected objects",
         "{'partitions':[{'topic':'t','partition':0}]} | needs 'topic', 'partition' and 'replicas'",
         "{'partitions':[{'topic':'t','partition':0,'replicas':['1']}]} | expected broker ids",
         "{'partitions':[{'topic':'t','partition':0,'replicas':[1],'log_dirs':['/d']}]} | only 'any'",

@@ -69,6 +69,8 @@ class OperationsIT {
     run("reassign apply " + file(run("reassign plan --topic uneven --json")));
 
     awaitOutput("reassign plan --topic uneven", "The partitions are balanced");
+    assertThat(run("reassign apply " + file(run("reassign plan --topic uneven --json"))))
+        .contains("The plan is empty");
   }
 
   @Test
