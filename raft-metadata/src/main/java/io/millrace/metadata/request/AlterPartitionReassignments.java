@@ -122,6 +122,7 @@ public record AlterPartitionReassignments(
       MetadataImage image, PartitionImage state, IntPredicate active, Change change)
       throws RejectedException {
     checkReplicas(image, change.replicas());
+    checkCordons(image, state, change.replicas());
     int factor = state.replicationFactor();
     if (!allowReplicationFactorChange && change.replicas().size() != factor) {
       throw new RejectedException(
@@ -151,6 +152,20 @@ public record AlterPartitionReassignments(
         throw new RejectedException(
             ErrorCode.INVALID_REPLICA_ASSIGNMENT,
             "The manual partition assignment includes the broker " + id + " more than once.");
+      }
+    }
+  }
+
+  /** A cordoned broker can keep a replica, but gets no new one. */
+  private static void checkCordons(MetadataImage image, PartitionImage state, List<Integer> target)
+      throws RejectedException {
+    for (int id : target) {
+      if (image.isCordoned(id) && !state.replicas().contains(id)) {
+        throw new RejectedException(
+            ErrorCode.INVALID_REPLICA_ASSIGNMENT,
+            "The manual partition assignment includes broker "
+                + id
+                + ", but all its log directories are cordoned.");
       }
     }
   }

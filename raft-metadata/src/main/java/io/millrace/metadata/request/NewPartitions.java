@@ -116,6 +116,11 @@ final class NewPartitions {
                 + replica
                 + ", which is not registered");
       }
+      if (image.isCordoned(replica)) {
+        throw new RejectedException(
+            ErrorCode.INVALID_REPLICA_ASSIGNMENT,
+            "partition " + index + " is assigned to broker " + replica + ", which is cordoned");
+      }
     }
     List<Integer> isr = replicas.stream().filter(image.cluster()::takesReplicas).toList();
     if (isr.isEmpty()) {

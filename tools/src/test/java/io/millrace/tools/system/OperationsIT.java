@@ -98,15 +98,21 @@ class OperationsIT {
   }
 
   @Test
-  void cordonedBroker_isLeftOutOfNewTopics() {
+  void cordonedBroker_keepsItsReplicas_andGetsNoNewOnes() throws Exception {
     String create = "topics create everywhere --partitions 1 --replication-factor 3";
+    run("topics create kept --replica-assignment 3:1");
+    run("topics create outside --replica-assignment 1");
 
     run("broker cordon 3");
-    awaitOutput("broker list", "3 .* cordoned");
-    Ended refused = execute(create);
-    run("broker uncordon 3");
-
-    assertThat(refused.err()).contains("cordoned or drained: [3]");
+    try {
+      awaitOutput("broker list", "3 .* cordoned");
+      assertThat(execute(create).err()).contains("cordoned or drained: [3]");
+      assertThat(execute("topics create placed --replica-assignment 3").err()).contains("cordoned");
+      assertThat(execute("reassign apply " + plan("outside", 3)).err()).contains("cordoned");
+      run("reassign apply " + plan("kept", 1, 3));
+    } finally {
+      run("broker uncordon 3");
+    }
     run(create);
   }
 
