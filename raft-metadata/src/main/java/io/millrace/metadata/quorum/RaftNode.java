@@ -64,6 +64,7 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
   private final int nodeId;
   private final RaftServer server;
   private final MetadataStateMachine machine;
+  private final NewVoter newVoter;
   private final ClientId adminClient = ClientId.randomId();
   private final AtomicLong adminCalls = new AtomicLong();
 
@@ -74,10 +75,12 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
       int nodeId,
       RaftServer server,
       MetadataStateMachine machine,
+      NewVoter newVoter,
       Map<VoterIdentity, VoterIdentity> moved) {
     this.nodeId = nodeId;
     this.server = server;
     this.machine = machine;
+    this.newVoter = newVoter;
     this.moved = moved;
   }
 
@@ -109,6 +112,7 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
     SnapshotFiles snapshots = new SnapshotFiles(storage, snapshotWriter, onSnapshotWritten);
     MetadataStateMachine machine =
         new MetadataStateMachine(applied, storage, names, snapshots, events);
+    NewVoter newVoter = new NewVoter();
     Parameters parameters = new Parameters();
     access.secureClients(parameters);
     GrpcConfigKeys.Server.setServicesCustomizer(
@@ -116,6 +120,7 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
         (builder, types) ->
             access.secureServer(
                 builder
+                    .intercept(newVoter)
                     .intercept(new DurableVotes(machine::forceVote))
                     .intercept(new IdentityCheck(Voters.peerId(self)))));
     RaftServer server =
@@ -136,7 +141,10 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
             .build();
     try {
       server.start();
-      return new RaftNode(config.nodeId(), server, machine, differences(server, moved));
+      if (members.isEmpty()) {
+        newVoter.awaitAddition(server.getDivision(GROUP));
+      }
+      return new RaftNode(config.nodeId(), server, machine, newVoter, differences(server, moved));
     } catch (IOException | RuntimeException e) {
       server.close();
       throw e;
@@ -157,6 +165,10 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
 
   private VoterIdentity current(VoterIdentity logged) {
     return moved.getOrDefault(logged, logged);
+  }
+
+  NewVoter newVoter() {
+    return newVoter;
   }
 
   RaftServer server() {

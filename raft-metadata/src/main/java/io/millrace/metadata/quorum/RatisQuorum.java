@@ -417,6 +417,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
     }
     try {
       leaderWatch.observe();
+      running.newVoter().check();
       if (leadership.isReady()) {
         changes.observers().tick();
       } else {
