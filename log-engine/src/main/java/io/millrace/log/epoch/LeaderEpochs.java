@@ -3,8 +3,8 @@ package io.millrace.log.epoch;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -164,6 +164,6 @@ public record LeaderEpochs(List<Start> starts) {
   private static String checksum(String text) {
     CRC32C crc = new CRC32C();
     crc.update(text.getBytes(StandardCharsets.UTF_8));
-    return String.format(Locale.ROOT, "crc32c %08x", crc.getValue());
+    return "crc32c " + HexFormat.of().toHexDigits((int) crc.getValue());
   }
 }

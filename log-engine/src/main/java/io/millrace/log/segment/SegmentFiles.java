@@ -1,7 +1,5 @@
 package io.millrace.log.segment;
 
-import java.util.Locale;
-
 /** The names of a partition's files: 20 digits of the first offset, and a suffix for the kind. */
 public final class SegmentFiles {
 
@@ -25,7 +23,8 @@ public final class SegmentFiles {
   private SegmentFiles() {}
 
   public static String name(long offset, String suffix) {
-    return String.format(Locale.ROOT, "%020d%s", offset, suffix);
+    String digits = Long.toString(offset);
+    return "0".repeat(DIGITS - digits.length()) + digits + suffix;
   }
 
   /** The offset in a name of the given kind, or -1 when it is no such name. */
