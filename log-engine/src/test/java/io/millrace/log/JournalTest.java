@@ -123,6 +123,7 @@ final class JournalTest {
   void replay_repairsDamageInTheSegment() throws IOException {
     LogFixture fixture = with("a", "b", "c");
 
+    fixture.awaitWriteBehind();
     fixture.disk.corrupt(SEGMENT, fixture.log.sizeInBytes() - 2);
     fixture.killAndReopen();
 

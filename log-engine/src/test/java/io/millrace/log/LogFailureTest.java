@@ -89,7 +89,7 @@ final class LogFailureTest {
     assertThat(heard)
         .singleElement()
         .asString()
-        .contains("disk-a/orders-3/")
+        .contains("disk-a/journal.0")
         .contains("No space left");
     assertThat(fixture.log.durableEndOffset()).isEqualTo(1);
   }

@@ -111,6 +111,12 @@ final class LogFixture {
     ManualLoop.runAll(appendLoop, flushLoop, cleanerLoop);
   }
 
+  /** Lets enough time pass for all appended records to reach their files. */
+  void awaitWriteBehind() {
+    clock.advanceMillis(200);
+    ManualLoop.runAll(appendLoop);
+  }
+
   /** Lets the loops do so many tasks in turn, if they have as many. */
   void runSteps(int steps) {
     List<ManualLoop> loops = List.of(appendLoop, flushLoop, cleanerLoop);

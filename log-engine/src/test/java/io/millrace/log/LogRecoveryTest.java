@@ -32,10 +32,11 @@ final class LogRecoveryTest {
   }
 
   @Test
-  void unflushedRecords_surviveAKilledProcess() {
+  void writtenButUnflushedRecords_surviveAKilledProcess() {
     LogFixture fixture = new LogFixture();
     fixture.log.appendAsLeader(Batches.of(1, "unflushed"), LogFixture.EPOCH);
     fixture.appendLoop.runOne();
+    fixture.awaitWriteBehind();
 
     fixture.killAndReopen();
 

@@ -109,7 +109,7 @@ final class DirectoryOpener {
     unrestored = runtime.journal().open(clean);
     if (!clean && !isNew && runtime.journal().wasDamaged()) {
       LOG.warn(
-          "the journal is missing or damaged after an unclean stop. If the machine lost power, the"
+          "the journal is missing or damaged after an unclean stop. The"
               + " newest records may be missing here; other replicas still have them. path={}",
           storage.describe());
     }

@@ -22,7 +22,9 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -40,6 +42,9 @@ import org.slf4j.LoggerFactory;
 final class DirectoryRuntime implements LogHost {
 
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryRuntime.class);
+
+  /** How long records may be only in memory and in the journal. */
+  private static final long WRITE_BEHIND_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   private final LogStorage storage;
   private final EventLoop appendLoop;
@@ -61,6 +66,7 @@ final class DirectoryRuntime implements LogHost {
   private final LogCleaner cleaner;
   private final LogScrubber scrubber;
   private final ArrayDeque<SegmentedLog> toWrite = new ArrayDeque<>();
+  private final Set<SegmentedLog> toWriteOut = new HashSet<>();
   private boolean writeScheduled;
   private final List<Runnable> awaitingCheckpoint = new ArrayList<>();
   private boolean stopped;
@@ -205,11 +211,29 @@ final class DirectoryRuntime implements LogHost {
           log.writeStaged();
           if (log.config().flushBeforeAck()) {
             flush.add(log);
+            writeOutLater(log);
           }
         }
       }
       tails.trim();
       flush.start();
+    } catch (IOException e) {
+      failed(e);
+    }
+  }
+
+  private void writeOutLater(SegmentedLog log) {
+    if (toWriteOut.add(log)) {
+      appendLoop.schedule(() -> writeOut(log), WRITE_BEHIND_NANOS);
+    }
+  }
+
+  private void writeOut(SegmentedLog log) {
+    toWriteOut.remove(log);
+    try {
+      if (!log.isOffline()) {
+        log.writeOut();
+      }
     } catch (IOException e) {
       failed(e);
     }
@@ -242,10 +266,11 @@ final class DirectoryRuntime implements LogHost {
     flush.stop();
     journal.stop();
     scrubber.stop();
-    cleaner.stopThen(() -> cleanerIsQuiet = true);
+
     toWrite.clear();
     logs().forEach(log -> log.goOffline(reason));
     catalog.copies().forEach(copy -> copy.goOffline(reason));
+    cleaner.stopThen(() -> cleanerIsQuiet = true); // after the last writes of the logs
     offlineListener.accept(root(), reason);
     whenFailed.run();
   }
@@ -433,6 +458,8 @@ final class DirectoryRuntime implements LogHost {
       if (isOnline()) {
         for (SegmentedLog log : logs()) {
           log.prepareClose();
+          // A later append would be only in the journal, which a clean stop empties.
+          log.retire("log directory " + root() + " is closing", false);
           flush.add(log);
         }
         whenFailed = () -> finishShutdown(hold, done, false);

@@ -486,6 +486,7 @@ final class LogCatalog {
     LOG.info("deleting log partition={} path={}", log.id(), path(aside));
     appendLoop.execute(
         () -> {
+          log.endWrites(); // a power cut can still bring the directory back
           log.dropTail();
           disk.runThen(() -> storage.syncDirectory(""), () -> done.complete(null));
           disk.runLater(

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes small writes to many logs durable with one flush. It holds copies of bytes that were
- * written to segments but not flushed there. After a crash, they are written again.
+ * appended to segments but not flushed there. After a crash, they are written again.
  *
  * <p>It uses two files in turn. When one is full, its segments are flushed in the background, and
  * then it is emptied. Invariants:
@@ -43,7 +43,7 @@ public final class Journal implements Closeable {
   private static final int MAX_ENTRY_BYTES = 128 << 10;
 
   /**
-   * Bytes that were written to a segment. All bytes before them are durable, and so is its name.
+   * Bytes that were appended to a segment. All bytes before them are durable, and so is its name.
    */
   public interface Write {
     JournalEntry entry();

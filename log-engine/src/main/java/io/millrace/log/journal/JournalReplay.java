@@ -95,6 +95,10 @@ final class JournalReplay implements Closeable {
       restore(entry, bytes);
       restored.add(entry.directory());
     } catch (DiskFullException e) {
+      LOG.error(
+          "the disk has no space for the records in the journal. Free some space and restart the"
+              + " node, but do not delete the journal. path={}",
+          storage.describe());
       throw e; // nothing is wrong with the log
     } catch (IOException e) {
       restored.remove(entry.directory());

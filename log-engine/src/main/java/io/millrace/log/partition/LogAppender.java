@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks and stages batches, and writes what is staged. Staging gives offsets out and copies the
- * bytes into the tail; writing brings everything staged to the file in one call and only then
- * publishes the log end.
+ * bytes into the tail; writing appends everything staged to the segment and only then publishes the
+ * log end.
  */
 @ConfinedTo("the append loop")
 final class LogAppender {
@@ -266,20 +266,20 @@ final class LogAppender {
   }
 
   /**
-   * Brings everything staged to the file and publishes the log end; false when there was nothing.
+   * Appends everything staged to the segment and publishes the log end; false when there was
+   * nothing.
    */
   boolean write() throws IOException {
     TailChunk chunk = state.tail.current();
-    if (chunk == null || !chunk.hasUnwritten()) {
+    if (chunk == null || chunk.stagedBytes() == 0) {
       return false;
     }
     Segment active = state.segments.active();
     if (active.deleteOldIndex()) {
       state.unit.namesChanged();
     }
-    ByteBuffer bytes = chunk.unwritten();
-    int size = bytes.remaining();
-    active.write(bytes, state.nextOffset);
+    int size = chunk.stagedBytes();
+    active.append(chunk, state.nextOffset);
     chunk.show();
     state.unit.appended(active, size);
     state.offsets.releaseLogEnd(state.nextOffset);

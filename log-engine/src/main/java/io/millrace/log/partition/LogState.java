@@ -160,7 +160,8 @@ public final class LogState {
 
   /** Begins a new segment at the next offset; everything staged must be written. */
   void roll() throws IOException {
-    Segment next = Segment.create(storage, directory, nextOffset); // first: it may fail
+    tail.interrupt();
+    Segment next = Segment.create(storage, directory, nextOffset); // early: it may fail
     Segment active = segments.active();
     Segment.IndexBytes bytes = active.seal();
     if (bytes != null) {
@@ -169,7 +170,6 @@ public final class LogState {
     unit.producers(nextOffset, producers.encode());
     segments.add(next);
     unit.segmentWritten(next);
-    tail.interrupt();
   }
 
   /** Takes what must be flushed up to here. */

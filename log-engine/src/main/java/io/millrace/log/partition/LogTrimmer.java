@@ -52,6 +52,7 @@ final class LogTrimmer {
       return;
     }
     LOG.info("truncating partition={} from={} to={}", state.id, state.nextOffset, offset);
+    state.tail.writeOut();
     state.settleSwap();
     log.releaseJournal();
     List<Segment> kept = new ArrayList<>();
@@ -104,6 +105,7 @@ final class LogTrimmer {
 
   void truncateFullyAndStartAt(long offset) throws IOException {
     LOG.info("emptying partition={} end={} startAt={}", state.id, state.nextOffset, offset);
+    state.tail.writeOut();
     state.settleSwap();
     log.releaseJournal();
     state.overtakeFlush();

@@ -11,7 +11,7 @@ record SegmentWrite(LogState state, Segment segment, JournalEntry entry) impleme
 
   @Override
   public boolean copyTo(ByteBuffer frame) {
-    return !state.isOffline() && state.tail.copyLastWritten(entry.size(), frame);
+    return !state.isOffline() && state.tail.copyLastAppended(entry.size(), frame);
   }
 
   @Override

@@ -198,8 +198,14 @@ public final class SegmentedLog implements PartitionLog {
     waitsForWrite = false;
     appender.write();
     if (!state.config.flushBeforeAck()) {
+      writeOut(); // so that acknowledged records survive the death of the process
       publishDurable(state.offsets.logEndAcquire());
     }
+  }
+
+  /** Hands all appended records to the operating system. */
+  public void writeOut() throws IOException {
+    state.tail.writeOut();
   }
 
   public boolean waitsForFlush() {
@@ -629,7 +635,20 @@ public final class SegmentedLog implements PartitionLog {
   public void goOffline(String reason) {
     if (!state.isOffline()) {
       state.offlineReason = reason;
+      endWrites();
       offlineListeners.forEach(listener -> listener.accept(reason));
+    }
+  }
+
+  /**
+   * Makes a last attempt to write the newest records, because the journal may be what has failed.
+   * Nothing is written later, when another log may have the files.
+   */
+  public void endWrites() {
+    try {
+      writeOut();
+    } catch (IOException e) {
+      LOG.debug("the newest records stay in the journal partition={}", state.id, e);
     }
   }
 

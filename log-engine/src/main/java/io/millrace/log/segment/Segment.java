@@ -4,6 +4,8 @@ import io.millrace.concurrent.SingleWriter;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
+import io.millrace.log.tail.TailChunk;
+import io.millrace.log.tail.WriteBehindFile;
 import io.millrace.protocol.record.Record;
 import io.millrace.protocol.record.Records;
 import java.io.IOException;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * it. The others are sealed and do not change but by truncation, which makes one active again.
  *
  * <p>Readers on any thread see bytes up to {@link #endPosition()}, released after the bytes were
- * written. The file is opened when first touched; a sealed segment's index is read when first
+ * appended. The file is opened when first touched; a sealed segment's index is read when first
  * needed and may be dropped under memory pressure.
  */
 @SingleWriter
@@ -56,7 +58,7 @@ public final class Segment {
   private final LogStorage storage;
   private final String directory;
   private final long baseOffset;
-  private volatile @Nullable LogFile file;
+  private volatile @Nullable WriteBehindFile file;
   private volatile @Nullable SparseIndex liveIndex;
   private volatile SoftReference<SparseIndex> storedIndex = new SoftReference<>(null);
   private volatile long maxTimestamp =
@@ -103,7 +105,9 @@ public final class Segment {
     Segment segment = new Segment(storage, directory, baseOffset);
     segment.liveIndex = new SparseIndex();
 
-    segment.file = storage.open(segment.path(SegmentFiles.LOG + SegmentFiles.CLEANED), true);
+    segment.file =
+        new WriteBehindFile(
+            storage.open(segment.path(SegmentFiles.LOG + SegmentFiles.CLEANED), true));
     segment.file().truncate(0);
     return segment;
   }
@@ -148,15 +152,15 @@ public final class Segment {
   }
 
   /** The file, opened at the first call. Only opening it takes a lock. */
-  public LogFile file() throws IOException {
-    LogFile open = file;
+  public WriteBehindFile file() throws IOException {
+    WriteBehindFile open = file;
     if (open != null) {
       return open;
     }
     synchronized (this) {
       open = file;
       if (open == null) {
-        open = storage.open(path(SegmentFiles.LOG), liveIndex != null);
+        open = new WriteBehindFile(storage.open(path(SegmentFiles.LOG), liveIndex != null));
         file = open;
       }
       return open;
@@ -331,6 +335,10 @@ public final class Segment {
       return null;
     }
     long wanted = Math.min(end, first.position() + maxBytes);
+    long written = file().writtenEnd();
+    if (first.position() < written) {
+      wanted = Math.min(wanted, written); // the next read gets the rest from memory
+    }
     SparseIndex index = index();
     // Batches between the first and both of these indexed places are wanted for certain, so the
     // walk begins behind them.
@@ -560,7 +568,17 @@ public final class Segment {
     long position = (long) END.get(this);
     long end = position + bytes.remaining();
     file().write(bytes, position);
+    show(end, newNextOffset);
+  }
 
+  /** Like {@link #write}, for the staged batches of a chunk. They reach the file later. */
+  public void append(TailChunk chunk, long newNextOffset) throws IOException {
+    long position = (long) END.get(this);
+    file().append(chunk, position);
+    show(position + chunk.stagedBytes(), newNextOffset);
+  }
+
+  private void show(long end, long newNextOffset) {
     maxTimestamp = stagedMaxTimestamp;
     nextOffset = newNextOffset;
     END.setRelease(this, end);

@@ -2,6 +2,7 @@ package io.millrace.log.tail;
 
 import io.millrace.concurrent.SingleWriter;
 import io.millrace.protocol.record.RecordBatch;
+import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 @SingleWriter
 public final class LogTail {
 
-  private static final int FIRST_CAPACITY = 32 << 10;
+  private static final int FIRST_CAPACITY = 4 << 10;
   private static final int LARGEST_CAPACITY = 1 << 20;
   private static final TailChunk[] NONE = {};
 
@@ -44,9 +45,10 @@ public final class LogTail {
   }
 
   /** Begins a chunk that has room for a batch; a busy log gets larger ones each time. */
-  public TailChunk begin(long firstOffset, int size) {
+  public TailChunk begin(long firstOffset, int size) throws IOException {
+    writeOut();
     TailChunk chunk = new TailChunk(firstOffset, Math.max(capacity, size));
-    capacity = Math.min(capacity * 2, LARGEST_CAPACITY);
+    capacity = (int) Math.min(Integer.highestOneBit(chunk.capacity()) * 2L, LARGEST_CAPACITY);
     TailChunk[] next = Arrays.copyOf(chunks, chunks.length + 1);
     next[chunks.length] = chunk;
     CHUNKS.setRelease(this, next);
@@ -59,12 +61,23 @@ public final class LogTail {
    * Makes the next append begin a new chunk: the next batch does not follow the last one in the
    * same file.
    */
-  public void interrupt() {
+  public void interrupt() throws IOException {
+    writeOut();
     current = null;
+  }
+
+  /** Writes the batches that were appended to a file but are only in memory so far. */
+  public void writeOut() throws IOException {
+    if (current != null) {
+      current.writeOut();
+    }
   }
 
   /** Drops everything: the log was cut. */
   public void clear() {
+    if (current != null) {
+      current.discardPending();
+    }
     for (TailChunk chunk : chunks) {
       cache.removed(chunk);
       chunk.release();
@@ -98,11 +111,12 @@ public final class LogTail {
     }
   }
 
-  boolean letGo(TailChunk chunk) {
+  boolean letGo(TailChunk chunk) throws IOException {
     int at = Arrays.asList(chunks).indexOf(chunk);
     if (at < 0) {
       return false;
     }
+    chunk.writeOut();
     TailChunk[] next = new TailChunk[chunks.length - 1];
     System.arraycopy(chunks, 0, next, 0, at);
     System.arraycopy(chunks, at + 1, next, at, next.length - at);
@@ -115,11 +129,11 @@ public final class LogTail {
     return true;
   }
 
-  /** Copies the last bytes that were written to the log; false if they are no longer in memory. */
-  public boolean copyLastWritten(int size, ByteBuffer into) {
+  /** Copies the last bytes that were appended to the log; false if they are no longer in memory. */
+  public boolean copyLastAppended(int size, ByteBuffer into) {
     int missing = size;
     for (int i = chunks.length - 1; i >= 0 && missing > 0; i--) {
-      missing -= chunks[i].copyLastWritten(missing, into, into.position() + missing);
+      missing -= chunks[i].copyLastAppended(missing, into, into.position() + missing);
     }
     into.position(into.position() + size);
     return missing == 0;

@@ -1,11 +1,12 @@
 package io.millrace.log.tail;
 
 import io.millrace.concurrent.ConfinedTo;
+import java.io.IOException;
 import java.util.ArrayDeque;
 
 /**
  * The memory that all logs of one directory have for their tails. At the limit the oldest chunk is
- * let go, whichever log has it; a chunk with unwritten bytes is passed over.
+ * let go, whichever log has it; a chunk with staged batches is passed over.
  */
 @ConfinedTo("the append loop")
 public final class TailCache {
@@ -25,11 +26,11 @@ public final class TailCache {
     bytes += chunk.capacity();
   }
 
-  /** Lets chunks go until the limit holds. Called when nothing is unwritten. */
-  public void trim() {
+  /** Lets chunks go until the limit holds. Called when nothing is staged. */
+  public void trim() throws IOException {
     for (int looked = oldestFirst.size(); looked > 0 && bytes > maxBytes; looked--) {
       Held held = oldestFirst.removeFirst();
-      if (held.chunk().hasUnwritten()) {
+      if (held.chunk().stagedBytes() > 0) {
         oldestFirst.addLast(held);
       } else if (held.owner().letGo(held.chunk())) {
         bytes -= held.chunk().capacity();

@@ -5,6 +5,7 @@ import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -15,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  * A run of consecutive batches of one segment, in one buffer.
  *
  * <pre>
- *   0 ........ written ........ staged ........ capacity
- *   | in the file, readable  | to be written | free
+ *   0 ..... shownEnd ..... staged ..... capacity
+ *   | readable  |   staged    |   free   |
  * </pre>
  *
- * <p>The append loop stages, writes and shows. Readers see batches up to a count released after
- * their bytes were written to the file. A reader takes a reference of the chunk, and fails to when
- * it was let go meanwhile: it then reads the file.
+ * <p>The append loop stages batches, appends them to a {@link WriteBehindFile} and shows them.
+ * Readers see batches up to a count that is released last. A reader takes a reference of the chunk,
+ * and fails to when it was let go meanwhile: it then reads the file.
  */
 @SingleWriter
 public final class TailChunk {
@@ -77,7 +78,8 @@ public final class TailChunk {
   // Confined to the append loop.
   private int count;
   private int staged;
-  private int written;
+  private int shownEnd;
+  private @Nullable WriteBehindFile file;
 
   TailChunk(long firstOffset, int capacity) {
     this(firstOffset, PooledByteBufAllocator.DEFAULT.directBuffer(capacity, capacity));
@@ -101,8 +103,13 @@ public final class TailChunk {
     return capacity() - staged >= size;
   }
 
-  public boolean hasUnwritten() {
-    return written < staged;
+  /** The size of the batches that readers do not see yet. */
+  public int stagedBytes() {
+    return staged - shownEnd;
+  }
+
+  int shownBytes() {
+    return shownEnd;
   }
 
   /** Copies a batch behind the last one and returns the copy, to be stamped. */
@@ -124,21 +131,37 @@ public final class TailChunk {
     count++;
   }
 
-  /** What is staged and not written. */
-  public ByteBuffer unwritten() {
-    return bytes.slice(written, staged - written);
+  ByteBuffer slice(int index, int length) {
+    return bytes.slice(index, length);
   }
 
-  /** Copies the last written bytes so that they end at an index, and returns their number. */
-  int copyLastWritten(int atMost, ByteBuffer into, int end) {
-    int size = Math.min(atMost, written);
-    into.put(end - size, bytes, written - size, size);
+  void belongsTo(WriteBehindFile segment) {
+    file = segment;
+  }
+
+  /** Writes what its file still needs from this chunk. */
+  void writeOut() throws IOException {
+    if (file != null) {
+      file.detach(this);
+    }
+  }
+
+  void discardPending() {
+    if (file != null) {
+      file.discardPending();
+    }
+  }
+
+  /** Copies the last appended bytes so that they end at an index, and returns their number. */
+  int copyLastAppended(int atMost, ByteBuffer into, int end) {
+    int size = Math.min(atMost, shownEnd);
+    into.put(end - size, bytes, shownEnd - size, size);
     return size;
   }
 
-  /** Lets readers see what was written. */
+  /** Lets readers see the staged batches. */
   public void show() {
-    written = staged;
+    shownEnd = staged;
     SHOWN.setRelease(this, count);
   }
 
@@ -199,7 +222,7 @@ public final class TailChunk {
     return n > 0 && batches.nextOffsets[n - 1] > offset;
   }
 
-  private boolean retain() {
+  boolean retain() {
     while (true) {
       int now = (int) REFERENCES.getAcquire(this);
       if (now == 0) {

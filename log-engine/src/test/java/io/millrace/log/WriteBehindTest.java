@@ -1,0 +1,132 @@
+package io.millrace.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.log.simulated.Batches;
+import io.millrace.log.storage.LogFile;
+import io.millrace.protocol.Uuid;
+import java.io.IOException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Records that are durable in the journal, and have not reached their segment yet. */
+final class WriteBehindTest {
+  private final LogFixture fixture = new LogFixture(JournalConfig.DEFAULT);
+
+  @BeforeEach
+  void appendOneWrittenAndOnePendingRecord() throws IOException {
+    fixture.append(Batches.of(10, "written"));
+    fixture.append(Batches.of(20, "pending"));
+    assertThat(fixture.log.durableEndOffset()).isEqualTo(2);
+    assertThat(pendingBytes()).isPositive();
+  }
+
+  @Test
+  void pendingRecords_areWrittenSoon() throws IOException {
+    fixture.awaitWriteBehind();
+
+    assertThat(pendingBytes()).isZero();
+  }
+
+  @Test
+  void pendingRecords_surviveAKill() {
+    fixture.killAndReopen();
+
+    assertThat(fixture.values()).containsExactly("written", "pending");
+  }
+
+  @Test
+  void searchByTime_findsThemWithoutAWrite() throws IOException {
+    assertThat(fixture.log.offsetForTimestamp(15))
+        .isEqualTo(new TimestampOffset(20, 1, LogFixture.EPOCH));
+    assertThat(pendingBytes()).isPositive();
+  }
+
+  @Test
+  void readOfOlderRecordsFromTheFile_needsNoWrite() throws IOException {
+    fixture.stopAndReopen();
+    fixture.append("third");
+    fixture.append("fourth");
+
+    LogRead.Data read = (LogRead.Data) fixture.log.read(0, 1 << 20, Long.MAX_VALUE, true);
+    read.records().release();
+
+    assertThat(read.nextOffset()).isEqualTo(3);
+    assertThat(fixture.valuesFrom(3)).containsExactly("fourth");
+    assertThat(pendingBytes()).isPositive();
+  }
+
+  @Test
+  void pendingRecords_areWrittenBeforeAnotherLogGetsTheirMemory() throws IOException {
+    PartitionLog busy =
+        fixture.manager.getOrCreate(
+            new TopicPartitionId(new Uuid(7, 7), "busy", 0),
+            fixture.configWith("segment.bytes", "2000000"));
+    while (busy.sizeInBytes() <= fixture.managerConfig.tailCacheBytes()) {
+      busy.appendAsLeader(Batches.of(1, "x".repeat(1_000_000)), 1);
+      fixture.run();
+    }
+
+    assertThat(pendingBytes()).isZero();
+    assertThat(fixture.values()).containsExactly("written", "pending");
+  }
+
+  @Test
+  void diskThatFillsUpAfterTheAcknowledgement_losesNothing() {
+    fixture.disk.limitBytes(100);
+
+    fixture.awaitWriteBehind();
+
+    assertThat(fixture.log.isOffline()).isTrue();
+    fixture.disk.limitBytes(Long.MAX_VALUE);
+    fixture.stopAndReopen();
+    assertThat(fixture.values()).containsExactly("written", "pending");
+  }
+
+  @Test
+  void logThatIsTakenOutOfService_writesItsRecordsFirst() throws IOException {
+    fixture.log.takeOutOfService("damaged");
+
+    assertThat(pendingBytes()).isZero();
+  }
+
+  @Test
+  void topicThatDoesNotFlush_writesBeforeItAcknowledges() {
+    fixture.log.reconfigure(fixture.configWith("flush.before.ack", "false"));
+    fixture.append("not in the journal");
+
+    fixture.killAndReopen();
+
+    assertThat(fixture.values()).containsExactly("written", "pending", "not in the journal");
+  }
+
+  @Test
+  void failedJournal_isNotTheOnlyCopy() throws IOException {
+    fixture.disk.failForces(true);
+
+    fixture.append("never acknowledged");
+
+    assertThat(fixture.log.isOffline()).isTrue();
+    assertThat(pendingBytes()).isZero();
+  }
+
+  @Test
+  void appendDuringACleanStop_isKeptIfItIsAcknowledged() {
+    for (int steps = 0; steps < 10; steps++) {
+      fixture.manager.shutdown();
+      fixture.runSteps(steps);
+      fixture.append("late");
+      long durable = fixture.log.durableEndOffset();
+
+      fixture.crashAndReopen();
+
+      assertThat(fixture.log.logEndOffset()).as("after %d steps", steps).isEqualTo(durable);
+    }
+  }
+
+  private long pendingBytes() throws IOException {
+    try (LogFile file = fixture.disk.open("orders-3/00000000000000000000.log", false)) {
+      return fixture.log.sizeInBytes() - file.size();
+    }
+  }
+}
