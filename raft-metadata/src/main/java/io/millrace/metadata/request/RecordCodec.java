@@ -216,6 +216,9 @@ final class RecordCodec {
 
   /** A value with a content of any length. */
   private abstract static class Compound implements Value {
+    /** Most values are small, and each gets its own buffer. */
+    private static final int BUFFER_BYTES = 64;
+
     abstract void writeContent(CodedOutputStream out, Object value) throws IOException;
 
     abstract Object readContent(CodedInputStream in) throws IOException;
@@ -223,7 +226,7 @@ final class RecordCodec {
     @Override
     public final void write(CodedOutputStream out, Object value) throws IOException {
       ByteString.Output bytes = ByteString.newOutput();
-      CodedOutputStream content = CodedOutputStream.newInstance(bytes);
+      CodedOutputStream content = CodedOutputStream.newInstance(bytes, BUFFER_BYTES);
       writeContent(content, value);
       content.flush();
       out.writeBytesNoTag(bytes.toByteString());
