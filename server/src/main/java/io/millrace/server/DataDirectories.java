@@ -39,8 +39,14 @@ final class DataDirectories {
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectories.class);
   static final String FILE = "meta.properties";
 
-  /** Kafka's files have the same name. This version is not a number, so Kafka refuses ours. */
-  private static final String VERSION = "millrace-1";
+  /**
+   * Kafka's files have the same name. Its tools can read ours, which {@code add-controller} needs.
+   * Its brokers refuse the directory, because none has this id.
+   */
+  private static final String NO_KAFKA_BROKER = "-1";
+
+  /** The version in which Kafka reads {@code broker.id} and ignores {@code node.id}. */
+  private static final String VERSION = "0";
 
   /** Kafka has at least one of these in a directory that it has used. */
   private static final List<String> KAFKAS_FILES =
@@ -266,11 +272,11 @@ final class DataDirectories {
   }
 
   /**
-   * Earlier files of Millrace had the version of Kafka's. They have the first directory as soon as
-   * they have a cluster.
+   * Earlier files of Millrace have no broker id. They have the first directory as soon as they have
+   * a cluster.
    */
   private static boolean isKafkas(Properties properties) {
-    return !VERSION.equals(properties.getProperty("version"))
+    return !NO_KAFKA_BROKER.equals(properties.getProperty("broker.id"))
         && !properties.containsKey("first.directory.id")
         && (properties.containsKey("cluster.id") || properties.containsKey("broker.id"));
   }
@@ -407,6 +413,8 @@ final class DataDirectories {
   private static void write(Path directory, Identity identity) throws IOException {
     StringBuilder text = new StringBuilder();
     text.append("version=").append(identity.version()).append('\n');
+    text.append("# This id keeps Apache Kafka from using a directory of Millrace.\n");
+    text.append("broker.id=").append(NO_KAFKA_BROKER).append('\n');
     text.append("node.id=").append(identity.nodeId()).append('\n');
     text.append("directory.id=").append(identity.directoryId()).append('\n');
     if (identity.firstId() != null) {

@@ -177,18 +177,23 @@ class NodeStartTest {
     assertThatThrownBy(() -> open(directory)).hasMessageContaining("Apache Kafka");
   }
 
-  @Test
-  void directoryOfAnOlderVersion_isUsed() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"1", "millrace-1"})
+  void directoryOfAnOlderVersion_isUsed(String version) throws IOException {
     DataDirectories before = open(directory);
     before.joinCluster("ours");
     Path file = directory.resolve(DataDirectories.FILE);
-    Files.writeString(file, Files.readString(file).replace("version=millrace-1", "version=1"));
+    Files.writeString(
+        file,
+        Files.readString(file)
+            .replace("version=0", "version=" + version)
+            .replace("broker.id=-1", ""));
 
     DataDirectories now = open(directory);
     now.joinCluster("ours");
 
     assertThat(now.directoryId()).isEqualTo(before.directoryId());
-    assertThat(file).content().startsWith("version=millrace-1\n");
+    assertThat(file).content().startsWith("version=0\n").contains("broker.id=-1\n");
   }
 
   @Test

@@ -21,13 +21,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
-import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -170,8 +168,11 @@ class OperationsIT {
 
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", address(1)))) {
       ReplicaState observer = admin.describeMetadataQuorum().quorumInfo().get().observers().get(0);
-      var endpoint = new RaftVoterEndpoint("CONTROLLER", "localhost", controllerPort(3));
-      admin.addRaftVoter(3, observer.replicaDirectoryId(), Set.of(endpoint)).all().get();
+      StringWriter settings = new StringWriter();
+      properties(3).store(settings, null);
+      kafkaTool(
+          "MetadataQuorumCommand",
+          "--command-config " + file(settings.toString()) + " add-controller");
       awaitOutput("quorum describe", "3 +(follower|leader)");
 
       kafkaTool(
@@ -218,7 +219,7 @@ class OperationsIT {
   private void start(Integer... ids) {
     Map<Integer, CompletableFuture<Node>> starting = new HashMap<>();
     for (int id : ids) {
-      starting.put(id, Node.start(config(id)));
+      starting.put(id, Node.start(NodeConfig.from(properties(id))));
     }
     starting.forEach((id, node) -> nodes.put(id, node.join()));
   }
@@ -230,7 +231,7 @@ class OperationsIT {
         .forEach(CompletableFuture::join);
   }
 
-  private NodeConfig config(int id) {
+  private Properties properties(int id) {
     boolean votes = id <= 3;
     Properties properties = new Properties();
     properties.setProperty("node.id", String.valueOf(id));
@@ -246,7 +247,8 @@ class OperationsIT {
             .formatted(controllerPort(1), controllerPort(2), controllerPort(3)));
     properties.setProperty("log.dirs", directory.resolve("data/node-" + id).toString());
     properties.setProperty("auto.rebalance.enable", "false");
-    return NodeConfig.from(properties);
+    properties.setProperty("controller.listener.names", "CONTROLLER");
+    return properties;
   }
 
   private String address(int id) {
