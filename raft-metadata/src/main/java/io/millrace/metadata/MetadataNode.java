@@ -53,6 +53,7 @@ public final class MetadataNode implements AutoCloseable {
   private final ThreadEventLoop clientLoop;
   private final RemoteMetadataClient client;
   private final CompletableFuture<Void> started;
+  private final CompletableFuture<Void> removed = new CompletableFuture<>();
   private final @Nullable KnownVoters known;
   private volatile List<VoterAddress> voters;
   private volatile @Nullable List<VoterAddress> learned;
@@ -99,7 +100,16 @@ public final class MetadataNode implements AutoCloseable {
    */
   public void joined() {
     joined = true;
+    tellCluster();
     rememberVoters();
+  }
+
+  private void tellCluster() {
+    Voter own = voter;
+    String cluster = client.image().cluster().clusterId();
+    if (joined && own != null && cluster != null) {
+      own.quorum.joined(cluster);
+    }
   }
 
   private void rememberVoters() {
@@ -118,12 +128,17 @@ public final class MetadataNode implements AutoCloseable {
   private synchronized CompletableFuture<Void> startVoter(QuorumConfig quorum) {
     Voter next = new Voter(quorum);
     voter = next;
+    tellCluster();
     next.quorum
         .removed()
-        .thenRun(
-            () ->
-                new Thread(() -> observe(quorum, next), "metadata-observer-" + config.nodeId())
-                    .start());
+        .thenAccept(
+            wasMember -> {
+              new Thread(() -> observe(quorum, next), "metadata-observer-" + config.nodeId())
+                  .start();
+              if (wasMember) {
+                removed.complete(null);
+              }
+            });
     next.controller.start();
     return serve(next, quorum).thenCompose(bound -> next.quorum.start());
   }
@@ -149,11 +164,11 @@ public final class MetadataNode implements AutoCloseable {
    * Replaces the services of a removed voter, so that it can be added again. The port stays open:
    * it might not be free at once after closing it.
    */
-  private synchronized void observe(QuorumConfig quorum, Voter removed) {
+  private synchronized void observe(QuorumConfig quorum, Voter former) {
     if (closed) {
       return;
     }
-    removed.stop();
+    former.stop();
     startVoter(quorum.withVoters(voters))
         .exceptionally(
             failure -> {
@@ -162,7 +177,7 @@ public final class MetadataNode implements AutoCloseable {
               }
               return null;
             });
-    removed.loop.close();
+    former.loop.close();
   }
 
   /**
@@ -181,6 +196,11 @@ public final class MetadataNode implements AutoCloseable {
    */
   public CompletableFuture<Void> started() {
     return started.copy();
+  }
+
+  /** Completes when this node is first removed from the voters. It continues as an observer. */
+  public CompletableFuture<Void> removed() {
+    return removed.copy();
   }
 
   /** Gives access to the metadata and the controller. */

@@ -71,7 +71,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
   private final ScheduledExecutorService maintenance;
   private final CompletableFuture<Void> started = new CompletableFuture<>();
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
-  private final CompletableFuture<Void> removed = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> removed = new CompletableFuture<>();
   private final AtomicBoolean stopping = new AtomicBoolean();
   private final AtomicBoolean fatalTold = new AtomicBoolean();
 
@@ -79,6 +79,8 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
   private volatile @Nullable VoterFile voterFile;
   private volatile @Nullable RaftNode node;
   private volatile @Nullable Proposals proposals;
+
+  private volatile String clusterId;
 
   // Maintenance thread only.
   private @Nullable VoterStorage storage;
@@ -99,6 +101,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
       FatalHandler fatal,
       RaftDirectory.Force force) {
     this.force = force;
+    this.clusterId = config.disk().clusterId();
     this.config = config;
     this.directory = directory;
     this.fatal = fatal;
@@ -145,10 +148,15 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
 
   /**
    * Completes if this voter was removed from the quorum. It does nothing more then, and must be
-   * stopped.
+   * stopped. The value is false if it never was a member, because its addition failed.
    */
-  public CompletableFuture<Void> removed() {
+  public CompletableFuture<Boolean> removed() {
     return removed.copy();
+  }
+
+  /** Names the cluster of a voter that started with new directories. */
+  public void joined(String cluster) {
+    clusterId = cluster;
   }
 
   private void open() throws IOException {
@@ -372,7 +380,8 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
           .setLeaderId(QuorumStatus.NO_LEADER)
           .build();
     }
-    VoterStatus.Builder status = file.status().toBuilder().setLeaderId(leaderId());
+    VoterStatus.Builder status =
+        file.status().toBuilder().setLeaderId(leaderId()).setClusterId(clusterId);
     RaftNode running = node;
     if (running != null) {
       status.setTerm(running.term());
@@ -500,7 +509,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
       return;
     }
     LOG.info(
-        "This node was removed from the voters of the metadata quorum. It runs on without a vote,"
+        "This node was removed from the voters of the metadata quorum. It no longer votes,"
             + " node={}",
         config.nodeId());
     node = null;
@@ -512,8 +521,9 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
     }
     running.close();
     try {
+      boolean wasMember = open.voter().formation() == Formation.MEMBER;
       open.leaveQuorum(config);
-      removed.complete(null);
+      removed.complete(wasMember);
     } catch (IOException e) {
       tellFatal("the metadata directory " + config.directory() + " cannot be written", e);
     }

@@ -69,10 +69,15 @@ final class RemovalCheck {
 
   /**
    * Whether an answer proves that a voter was removed. A leader of an earlier term may not know yet
-   * that the voter was added.
+   * that the voter was added. Another cluster may have taken over the address.
    */
   static boolean isRemoved(VoterStatus self, VoterStatus answer) {
+    boolean otherCluster =
+        !self.getClusterId().isEmpty()
+            && !answer.getClusterId().isEmpty()
+            && !self.getClusterId().equals(answer.getClusterId());
     return answer.getLeads()
+        && !otherCluster
         && answer.getTerm() >= self.getTerm()
         && answer.getMembersList().stream()
             .noneMatch(member -> Voters.same(member, self.getSelf()));

@@ -26,6 +26,15 @@ class RemovalCheckTest {
     assertThat(RemovalCheck.isRemoved(SELF, status(ONE, 6, true, ONE))).isFalse();
   }
 
+  @Test
+  void leaderOfAnotherCluster_provesNothing() {
+    VoterStatus self = SELF.toBuilder().setClusterId("ours").build();
+    VoterStatus.Builder leader = status(ONE, 9, true, ONE).toBuilder();
+
+    assertThat(RemovalCheck.isRemoved(self, leader.setClusterId("theirs").build())).isFalse();
+    assertThat(RemovalCheck.isRemoved(self, leader.setClusterId("ours").build())).isTrue();
+  }
+
   private static VoterStatus status(
       VoterIdentity self, long term, boolean leads, VoterIdentity... members) {
     VoterStatus.Builder status =

@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a node in this process until SIGTERM or Ctrl-C, and keeps its state file up to date. The
- * main thread waits; the shutdown hook stops the node.
+ * Runs a node in this process until SIGTERM or Ctrl-C, and keeps its state file up to date. A node
+ * that is only a controller also stops when it is removed from the voters. The main thread waits;
+ * the shutdown hook stops the node.
  */
 public final class NodeProcess {
 
@@ -65,18 +66,15 @@ public final class NodeProcess {
       }
       throw e;
     }
-    waitForever();
-    return ExitCode.OK;
-  }
-
-  private static void waitForever() {
-    try {
-      new CompletableFuture<Void>().get();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (java.util.concurrent.ExecutionException e) {
-      throw new IllegalStateException("this future is never completed", e);
+    if (config.quorum().broker()) {
+      new CompletableFuture<Void>().join(); // until the hook ends the process
     }
+    starting.join().metadata().removed().join();
+    LOG.info(
+        "stopping, because this controller was removed from the voters. To make it a voter again,"
+            + " start it and run 'millrace quorum add {}'",
+        config.quorum().nodeId());
+    return ExitCode.OK;
   }
 
   /**

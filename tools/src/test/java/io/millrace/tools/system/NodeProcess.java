@@ -108,7 +108,7 @@ final class NodeProcess implements AutoCloseable {
     return awaitExit(Duration.ofSeconds(30));
   }
 
-  private int awaitExit(Duration limit) {
+  int awaitExit(Duration limit) {
     try {
       if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
         throw new AssertionError("node " + id + " did not end within " + limit.toSeconds() + " s");

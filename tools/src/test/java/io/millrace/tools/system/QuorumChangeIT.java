@@ -104,6 +104,49 @@ final class QuorumChangeIT {
     }
   }
 
+  @Test
+  void removedController_stops_andCanBeAddedAgain() throws Exception {
+    assumeTrue(BrokerKind.chosen() == BrokerKind.MILLRACE, "Kafka's quorum needs another format");
+    List<Integer> ports = FreePorts.find(3);
+    String bootstrap = "127.0.0.1:" + ports.get(0);
+    Path home = directory.resolve("node-2");
+    Map<String, String> onlyController =
+        Map.of(
+            "node.id",
+            "2",
+            "process.roles",
+            "controller",
+            "listeners",
+            "CONTROLLER://127.0.0.1:" + ports.get(2),
+            "controller.quorum.bootstrap.servers",
+            "127.0.0.1:" + ports.get(1),
+            "log.dirs",
+            home.resolve("data").toString());
+    try (NodeProcess first = start(1, ports.get(0), ports.get(1), ports.get(1));
+        NodeProcess controller = NodeProcess.start(2, home, onlyController)) {
+      awaitStarts(first, 1);
+      for (int life = 1; life <= 2; life++) {
+        if (life > 1) {
+          controller.restart();
+        }
+        awaitStarts(controller, life);
+        quorum(bootstrap, "add", "2");
+
+        quorum(bootstrap, "remove", "2");
+
+        assertThat(controller.awaitExit(Duration.ofSeconds(60))).isZero();
+        assertThat(controller.output()).contains("stopping, because this controller was removed");
+      }
+    }
+  }
+
+  private static void awaitStarts(NodeProcess node, int count) {
+    Await.until(
+        "node " + node.id() + " is ready",
+        Duration.ofSeconds(60),
+        () -> node.output().lines().filter(line -> line.contains("node ready")).count() == count);
+  }
+
   private NodeProcess start(int id, int port, int controllerPort, int firstController)
       throws Exception {
     Map<String, String> settings = new LinkedHashMap<>();
