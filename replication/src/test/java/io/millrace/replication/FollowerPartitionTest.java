@@ -3,7 +3,9 @@ package io.millrace.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.config.TopicValues;
 import io.millrace.log.EpochEnd;
+import io.millrace.log.LogConfig;
 import io.millrace.log.LogStorageException;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.simulated.Batches;
@@ -20,6 +22,7 @@ import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -215,7 +218,21 @@ class FollowerPartitionTest {
   }
 
   @Test
-  void diskThatFailsWhenAnEpochBegins_keepsTheReplicaFromLeading() {
+  void diskThatFailsWhenAnEpochBegins_takesTheLeaderOfflineAtItsFirstFlush() {
+    node.disk.failWrites(true);
+
+    appendThenLead();
+    node.runAll();
+
+    assertThat(node.partition.role().role()).isEqualTo(RoleSnapshot.Role.OFFLINE);
+    assertThat(node.log.durableEndOffset()).isZero();
+    assertThat(node.log.highWatermark()).isZero();
+  }
+
+  @Test
+  void diskThatFailsWhenAnEpochBegins_keepsAReplicaWithoutFlushesFromLeading() {
+    LogConfig writesAtOnce = new TopicValues(Map.of("flush.before.ack", "false"), Map.of()).log();
+    node.append.execute(() -> node.log.reconfigure(writesAtOnce));
     node.disk.failWrites(true);
 
     assertThatThrownBy(this::appendThenLead).isInstanceOf(LogStorageException.class);
