@@ -6,6 +6,7 @@ import io.millrace.log.simulated.Batches;
 import io.millrace.log.storage.LogFile;
 import io.millrace.protocol.Uuid;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -108,6 +109,27 @@ final class WriteBehindTest {
 
     assertThat(fixture.log.isOffline()).isTrue();
     assertThat(pendingBytes()).isZero();
+  }
+
+  @Test
+  void flushThatFailsDuringAStop_doesNotKeepOtherLogsFromWriting() throws IOException {
+    PartitionLog other =
+        fixture.manager.getOrCreate(
+            new TopicPartitionId(new Uuid(7, 7), "other", 0), LogConfig.DEFAULT);
+    for (String value : List.of("written", "pending")) {
+      other.appendAsLeader(Batches.of(10, value), 0);
+      fixture.run();
+    }
+    long otherSize = other.sizeInBytes();
+    fixture.disk.failForces(true);
+
+    fixture.manager.shutdown();
+    fixture.run();
+
+    assertThat(pendingBytes()).isZero();
+    try (LogFile file = fixture.disk.open("other-0/00000000000000000000.log", false)) {
+      assertThat(file.size()).isEqualTo(otherSize);
+    }
   }
 
   @Test

@@ -458,6 +458,7 @@ final class DirectoryRuntime implements LogHost {
       if (isOnline()) {
         for (SegmentedLog log : logs()) {
           log.prepareClose();
+          log.endWrites(); // the last flush may fail before it reaches this log
           // A later append would be only in the journal, which a clean stop empties.
           log.retire("log directory " + root() + " is closing", false);
           flush.add(log);
