@@ -1,6 +1,5 @@
 package io.millrace.replication;
 
-import io.millrace.log.AbortedTransaction;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.LogRead;
 import io.millrace.log.LogStorageException;
@@ -8,7 +7,6 @@ import io.millrace.log.PartitionLog;
 import io.millrace.log.TimestampOffset;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.MemoryRecords;
-import io.millrace.protocol.record.Records;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,70 +38,52 @@ final class LeaderReads {
     long highWatermark = log.highWatermark();
     long readableEnd = endFor(request.isolation());
     long logEnd = log.logEndOffset();
-    if (request.lastFetchedEpoch() >= 0 && request.fetchOffset() > 0) {
+    long offset = request.fetchOffset();
+    if (request.lastFetchedEpoch() >= 0 && offset > 0) {
       EpochEnd end = log.endOffsetForEpoch(request.lastFetchedEpoch());
       if (end.epoch() < 0) {
-        return answer(
-            role,
-            ErrorCode.OFFSET_OUT_OF_RANGE,
-            MemoryRecords.EMPTY,
-            readableEnd,
-            highWatermark,
-            null);
+        LogRead outOfRange = new LogRead.OutOfRange(log.logStartOffset(), logEnd);
+        return answer(role, outOfRange, readableEnd, highWatermark, null);
       }
-      if (end.epoch() < request.lastFetchedEpoch() || end.endOffset() < request.fetchOffset()) {
-        return answer(role, ErrorCode.NONE, MemoryRecords.EMPTY, readableEnd, highWatermark, end);
+      if (end.epoch() < request.lastFetchedEpoch() || end.endOffset() < offset) {
+        return answer(role, nothingAt(offset), readableEnd, highWatermark, end);
       }
     }
-    if (request.fetchOffset() > readableEnd && request.fetchOffset() <= logEnd) {
+    if (offset > readableEnd && offset <= logEnd) {
       // Appended, perhaps seen under an earlier leader, but not known to be committed here yet:
       // nothing to read so far.
-      return answer(role, ErrorCode.NONE, MemoryRecords.EMPTY, readableEnd, highWatermark, null);
-    }
-    if (request.isolation() == ReadIsolation.COMMITTED) {
-      LogRead read =
-          log.readCommitted(
-              request.fetchOffset(), request.maxBytes(), readableEnd, request.minOneBatch());
-      List<AbortedTransaction> aborted =
-          read instanceof LogRead.Data data ? data.aborted() : List.of();
-      return answer(
-          role, read.error(), read.asRecords(), readableEnd, highWatermark, null, aborted);
+      return answer(role, nothingAt(offset), readableEnd, highWatermark, null);
     }
     LogRead read =
-        log.read(request.fetchOffset(), request.maxBytes(), readableEnd, request.minOneBatch());
-    return answer(role, read.error(), read.asRecords(), readableEnd, highWatermark, null);
+        request.isolation() == ReadIsolation.COMMITTED
+            ? log.readCommitted(offset, request.maxBytes(), readableEnd, request.minOneBatch())
+            : log.read(offset, request.maxBytes(), readableEnd, request.minOneBatch());
+    return answer(role, read, readableEnd, highWatermark, null);
+  }
+
+  private static LogRead nothingAt(long offset) {
+    return new LogRead.Data(MemoryRecords.EMPTY, offset);
   }
 
   private ReadResult answer(
       PartitionRole role,
-      ErrorCode error,
-      Records records,
+      LogRead read,
       long readableEnd,
       long highWatermark,
       @Nullable EpochEnd diverging) {
-    return answer(role, error, records, readableEnd, highWatermark, diverging, List.of());
-  }
-
-  private ReadResult answer(
-      PartitionRole role,
-      ErrorCode error,
-      Records records,
-      long readableEnd,
-      long highWatermark,
-      @Nullable EpochEnd diverging,
-      List<AbortedTransaction> aborted) {
-    boolean failed = error != ErrorCode.NONE;
+    LogRead.Data data = read instanceof LogRead.Data found ? found : null;
     return new ReadResult(
-        error,
-        records,
+        read.error(),
+        read.asRecords(),
         readableEnd,
-        failed ? -1 : highWatermark,
-        failed ? -1 : Math.min(log.lastStableOffset(), highWatermark),
+        data == null ? -1 : highWatermark,
+        data == null ? -1 : Math.min(log.lastStableOffset(), highWatermark),
         log.logStartOffset(),
         diverging,
         role.leaderId(),
         role.leaderEpoch(),
-        aborted);
+        data == null ? List.of() : data.aborted(),
+        data != null && data.records().sizeInBytes() > 0 && data.nextOffset() < readableEnd);
   }
 
   /** Whether there is a record at or behind an offset for a reader of that isolation. */

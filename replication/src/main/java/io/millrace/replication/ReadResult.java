@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param leaderEpoch as known here, -1 for none
  * @param aborted the transactions among the records that were aborted, by their first offset; empty
  *     unless only committed records were asked for
+ * @param hasMore whether there are records, and more of them could be read at once. A read ends at
+ *     its limit of bytes, at the end of a segment, and at the end of a buffer in memory.
  */
 public record ReadResult(
     ErrorCode error,
@@ -33,7 +35,8 @@ public record ReadResult(
     @Nullable EpochEnd diverging,
     int leaderId,
     int leaderEpoch,
-    List<AbortedTransaction> aborted) {
+    List<AbortedTransaction> aborted,
+    boolean hasMore) {
 
   public ReadResult(
       ErrorCode error,
@@ -55,7 +58,8 @@ public record ReadResult(
         diverging,
         leaderId,
         leaderEpoch,
-        List.of());
+        List.of(),
+        false);
   }
 
   static ReadResult failed(ErrorCode error, int leaderId, int leaderEpoch) {

@@ -138,15 +138,16 @@ final class FetchAttempt {
   CompletableFuture<Reply> start() {
     List<Outcome> outcomes = read();
     long bytes = 0;
-    boolean notable = false;
+    boolean urgent = false;
     for (Outcome outcome : outcomes) {
       bytes += outcome.result().records().sizeInBytes();
-      notable |= outcome.isNotable();
+      // The wait counts only new records, so it would not notice those that this read left out.
+      urgent |= outcome.isNotable() || outcome.result().hasMore();
     }
     boolean enough =
         loading.isEmpty()
-            ? notable || bytes >= request.minBytes() || request.maxWaitMs() <= 0 || wishes.isEmpty()
-            : notable || bytes >= Math.max(1, request.minBytes());
+            ? urgent || bytes >= request.minBytes() || request.maxWaitMs() <= 0 || wishes.isEmpty()
+            : urgent || bytes >= Math.max(1, request.minBytes());
     if (mustAwaitDisks()) {
       release(outcomes);
       awaitDisks();

@@ -53,6 +53,7 @@ class DiskReadTest {
   private final SimulatedStorage diskOfFresh = new SimulatedStorage("disk-1");
   private final Peer peer = new Peer("test", connection);
   private PartitionLookup partitions;
+  private PartitionLog fresh;
 
   private LogManager open() {
     return DirectoryLogManager.open(
@@ -81,7 +82,8 @@ class DiskReadTest {
     LogManager logs = open();
     partitions = SingleBroker.start(logs, registryLoop, clock, Map.of(), OLD, FRESH).partitions();
     ManualLoop.runAll(registryLoop, append, flush);
-    produce(Objects.requireNonNull(logs.log("fresh", 0)), "c");
+    fresh = Objects.requireNonNull(logs.log("fresh", 0));
+    produce(fresh, "c");
   }
 
   private RequestContext request(ApiKey key, int version) {
@@ -132,6 +134,16 @@ class DiskReadTest {
 
     ManualLoop.runAll(slowDisk);
     assertThat(values(fetch(OLD, FRESH))).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void readThatEndsBeforeTheLogDoes_doesNotWaitForMoreBytes() {
+    produce(fresh, "x".repeat(30_000)); // too large for the buffer that has "c"
+    FetchWish wish =
+        new FetchWish(
+            "fresh", Uuid.ZERO, 0, -1, 0, -1, 1 << 20, -1, FetchWish.UNKNOWN_HIGH_WATERMARK);
+
+    assertThat(values(fetch(5_000, 16_384, List.of(wish)))).startsWith("c");
   }
 
   @Test
