@@ -37,7 +37,8 @@ import picocli.CommandLine.Parameters;
       "  millrace log dump data/orders-0",
       "  millrace log dump data/orders-0/00000000000000000000.log --records --json",
       "",
-      "Exits with 1 if a batch is corrupt. Zeros after the last batch come from a crash; the node handles them when it starts."
+      "Exits with 1 if a batch is corrupt. Zeros after the last batch come from a crash; the node handles them when it starts.",
+      "While a node runs, and after a crash, its newest records may be only in its journal. To list them too, start the node and stop it."
     })
 final class LogDumpCommand implements Callable<Integer> {
 
