@@ -18,9 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Readers on their own threads beside the appends, over chunk evictions and segment rolls. */
 @Timeout(60)
@@ -28,11 +29,13 @@ final class ConcurrentReadTest {
 
   private static final int BATCHES = 4_000;
 
-  @Test
-  void readersBesideTheAppender_seeEveryRecordOnceAndInOrder(@TempDir Path directory)
-      throws Exception {
+  /** With flushes, segments are written behind the journal. */
+  @ParameterizedTest
+  @ValueSource(strings = {"false", "true"})
+  void readersBesideTheAppender_seeEveryRecordOnceAndInOrder(
+      String flushes, @TempDir Path directory) throws Exception {
     Clock clock = Clock.system();
-    LogConfig config = LogFixture.settings("segment.bytes", "30000", "flush.before.ack", "false");
+    LogConfig config = LogFixture.settings("segment.bytes", "30000", "flush.before.ack", flushes);
     try (ThreadEventLoop append =
             new ThreadEventLoop("append", clock, (loop, cause) -> cause.printStackTrace());
         ThreadEventLoop flush =
