@@ -7,6 +7,7 @@ import io.millrace.concurrent.ManualLoop;
 import io.millrace.log.simulated.Batches;
 import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.log.storage.LogFile;
+import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import java.io.IOException;
 import java.util.List;
@@ -215,6 +216,25 @@ final class JournalTest {
       work.run();
     } catch (SimulatedStorage.Dead expected) {
       // It can also end before that many changes.
+    }
+  }
+
+  @Test
+  void damageBeforeAnEntry_isNotCutOffAsAnIncompleteWrite() throws IOException {
+    LogFixture fixture = with("a"); // the first batch of an epoch is flushed in its segment
+    long lastByteOfA = fixture.log.sizeInBytes() - 1;
+    fixture.append("b");
+    fixture.disk.crash();
+    fixture.disk.corrupt(SEGMENT, lastByteOfA);
+
+    for (int start = 0; start < 2; start++) {
+      fixture.crashAndReopen();
+
+      assertThat(fixture.log.logEndOffset()).isEqualTo(2);
+      assertThat(fixture.log.read(0, 100, 2, true).error())
+          .isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
+      fixture.run();
+      assertThat(fixture.log.damage()).isNotNull();
     }
   }
 

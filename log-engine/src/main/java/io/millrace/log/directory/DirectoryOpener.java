@@ -3,6 +3,7 @@ package io.millrace.log.directory;
 import io.millrace.concurrent.Clock;
 import io.millrace.log.LogManagerConfig;
 import io.millrace.log.TopicPartitionId;
+import io.millrace.log.journal.Journal;
 import io.millrace.log.partition.LogDamage;
 import io.millrace.log.partition.LogRecovery;
 import io.millrace.log.partition.OffsetsCheckpoint;
@@ -54,7 +55,7 @@ final class DirectoryOpener {
   private final Clock clock;
   private final Map<TopicPartitionId, Unopened> unopened = new HashMap<>();
   private final Set<String> unreadable = new HashSet<>();
-  private Map<String, IOException> unrestored = Map.of();
+  private Journal.Replayed journal = new Journal.Replayed(Map.of(), Map.of());
 
   DirectoryOpener(LogStorage storage, LogManagerConfig config, Clock clock) {
     this.storage = storage;
@@ -106,7 +107,7 @@ final class DirectoryOpener {
     boolean clean = storage.exists(CLEAN_FILE);
     boolean isNew = !storage.exists(OffsetsCheckpoint.FILE);
     Map<String, OffsetsCheckpoint.Entry> checkpoint = new OffsetsCheckpoint(storage).read();
-    unrestored = runtime.journal().open(clean);
+    journal = runtime.journal().open(clean);
     if (!clean && !isNew && runtime.journal().wasDamaged()) {
       LOG.warn(
           "the journal is missing or damaged after an unclean stop. The"
@@ -197,7 +198,7 @@ final class DirectoryOpener {
         known != null && known.recoveryPoint() > 0 ? known : null; // so it cannot be given up
     TopicPartitionId id = null;
     Occupant occupant = Occupant.FOREIGN;
-    IOException notRestored = unrestored.get(name);
+    IOException notRestored = journal.failures().get(name);
     try {
       if (notRestored != null && !(notRestored instanceof DamagedSegmentException)) {
         throw notRestored;
@@ -233,6 +234,7 @@ final class DirectoryOpener {
       }
       return false;
     }
+    known = withJournal(id, known);
     try {
       if (notRestored != null) {
         throw notRestored;
@@ -250,6 +252,18 @@ final class DirectoryOpener {
       refuse(runtime, id, known, String.valueOf(e.getMessage()), UNREADABLE);
     }
     return false;
+  }
+
+  /** The journal knows of durable records that are newer than the checkpoint. */
+  private OffsetsCheckpoint.@Nullable Entry withJournal(
+      TopicPartitionId id, OffsetsCheckpoint.@Nullable Entry known) {
+    Long end = journal.durableEnds().get(id.directoryName());
+    if (end == null) {
+      return known;
+    }
+    return known != null && known.id().equals(id)
+        ? known.flushedTo(end)
+        : OffsetsCheckpoint.Entry.unknown(id).flushedTo(end);
   }
 
   /**

@@ -55,6 +55,15 @@ public final class Journal implements Closeable {
     void flushSegment() throws IOException;
   }
 
+  /**
+   * What a start has found in the journal, by the directory of the log.
+   *
+   * @param durableEnds all records before this offset are durable, so damage to them is not an
+   *     incomplete write
+   * @param failures the logs that must not be opened, with the reason
+   */
+  public record Replayed(Map<String, Long> durableEnds, Map<String, IOException> failures) {}
+
   /** A file, and one write for each segment that has entries in it, by log and base offset. */
   private record Half(JournalFile file, Map<String, Map<Long, Write>> writes) {}
 
@@ -87,9 +96,8 @@ public final class Journal implements Closeable {
    * restored, the journal keeps its entries for the next start and accepts no new ones.
    *
    * @param clean whether the last stop was clean, so that no entry counts
-   * @return the logs that must not be opened, by directory, with the reason
    */
-  public Map<String, IOException> open(boolean clean) throws IOException {
+  public Replayed open(boolean clean) throws IOException {
     try (JournalReplay replay = new JournalReplay(storage)) {
       change(
           () -> {
@@ -107,7 +115,7 @@ public final class Journal implements Closeable {
             }
             storage.syncDirectory("");
           });
-      return replay.failures();
+      return new Replayed(replay.durableEnds(), replay.failures());
     } catch (IOException e) {
       close();
       throw e;

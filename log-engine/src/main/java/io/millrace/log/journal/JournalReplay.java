@@ -6,6 +6,8 @@ import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.DiskFullException;
 import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
+import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.protocol.record.RecordBatch;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -38,6 +40,7 @@ final class JournalReplay implements Closeable {
   private final Map<String, LogFile> segments = new LinkedHashMap<>();
   private final Set<String> restored = new LinkedHashSet<>();
   private final Map<String, IOException> failures = new HashMap<>();
+  private final Map<String, Long> durableEnds = new HashMap<>();
   private long restoredBytes;
 
   JournalReplay(LogStorage storage) {
@@ -85,6 +88,11 @@ final class JournalReplay implements Closeable {
    */
   Map<String, IOException> failures() {
     return failures;
+  }
+
+  /** The offset after the last restored record of each log, by directory. */
+  Map<String, Long> durableEnds() {
+    return durableEnds;
   }
 
   private void tryRestore(JournalEntry entry, ByteBuffer bytes) throws DiskFullException {
@@ -136,6 +144,9 @@ final class JournalReplay implements Closeable {
       throw new DamagedSegmentException(
           entry.segment(),
           path + " ends at byte " + segment.size() + ", but " + entry.position() + " were durable");
+    }
+    for (RecordBatch batch : MemoryRecords.wrap(bytes).batches()) {
+      durableEnds.put(entry.directory(), batch.lastOffset() + 1);
     }
     segment.write(bytes, entry.position());
     restoredBytes += entry.size();

@@ -54,6 +54,12 @@ public final class OffsetsCheckpoint {
       return new Entry(id, 0, 0, 0, 0, -1);
     }
 
+    /** Of the same log, when it is known to be flushed at least up to an offset. */
+    public Entry flushedTo(long end) {
+      return new Entry(
+          id, Math.max(recoveryPoint, end), highWatermark, logStart, cleanedTo, sizeInBytes);
+    }
+
     /** Of the same log cut at an offset, all of it flushed. */
     public Entry upTo(long end) {
       return new Entry(id, end, Math.min(highWatermark, end), logStart, 0, -1);
