@@ -211,7 +211,14 @@ final class Fate {
     return logOf(id, topic.id(), state.partition()) != null;
   }
 
+  /** Until a node has registered again, a proposal from before its crash can still add it. */
   private boolean isReliedUpon(int id) {
+    SimulatedNode node = cluster.node(id);
+    if (!node.isRunning()
+        || node.metadata().brokerEpoch() < 0
+        || node.metadata().image().revision() < node.metadata().brokerEpoch()) {
+      return true;
+    }
     TopicImage topic = cluster.currentTopic();
     return topic != null
         && topic.partitions().stream()
