@@ -86,6 +86,37 @@ class KafkaToolsIT {
   }
 
   @Test
+  void configCommand_altersAndDescribesGroupsAndBrokers() throws Exception {
+    assertThat(alterAndDescribe("groups", "tuned", "consumer.heartbeat.interval.ms=6000"))
+        .contains("synonyms={DYNAMIC_GROUP_CONFIG:consumer.heartbeat.interval.ms=6000");
+    assertThat(alterAndDescribe("brokers", "1", "max.connections=5000"))
+        .contains("synonyms={DYNAMIC_BROKER_CONFIG:max.connections=5000");
+  }
+
+  @Test
+  void subscriptionToClientMetrics_isSetCheckedListedAndDeleted() throws Exception {
+    ConfigResource apps = new ConfigResource(ConfigResource.Type.CLIENT_METRICS, "apps");
+
+    assertThat(alterAndDescribe("client-metrics", "apps", "interval.ms=1000,match=[client_id=a.*]"))
+        .contains("interval.ms=1000 sensitive=false", "match=client_id=a.* sensitive=false");
+    assertThat(list(ConfigResource.Type.CLIENT_METRICS)).containsExactly(apps);
+
+    assertThatThrownBy(() -> alter(apps, set("interval.ms", "99")))
+        .hasMessageContainingAll("interval.ms=99 is not allowed", "100");
+    for (String match : List.of("client_id", "colour=red", "client_id=(")) {
+      assertThatThrownBy(() -> alter(apps, set("match", match)))
+          .hasMessageContainingAll("match=" + match + " is not allowed", "NAME=REGEX");
+    }
+    Config kept = cluster.admin().describeConfigs(List.of(apps)).all().get().get(apps);
+    assertThat(kept.get("interval.ms").value()).isEqualTo("1000");
+    assertThat(kept.get("match").source())
+        .isEqualTo(ConfigEntry.ConfigSource.DYNAMIC_CLIENT_METRICS_CONFIG);
+
+    alter(apps, delete("interval.ms"), delete("match"));
+    assertThat(list(ConfigResource.Type.CLIENT_METRICS)).isEmpty();
+  }
+
+  @Test
   void shareTools_receiveAndAdminister() throws Exception {
     cluster.createTopic("jobs", 1, 1);
     GroupClusters.produce(cluster, GroupClusters.partitions("jobs", 1), 10);
@@ -141,15 +172,7 @@ class KafkaToolsIT {
         .all()
         .get();
 
-    Collection<ConfigResource> listed =
-        cluster
-            .admin()
-            .listConfigResources(
-                Set.of(ConfigResource.Type.GROUP, ConfigResource.Type.CLIENT_METRICS),
-                new ListConfigResourcesOptions())
-            .all()
-            .get();
-    assertThat(listed).containsExactly(group);
+    assertThat(list(ConfigResource.Type.GROUP)).contains(group).doesNotContain(all, one);
     Map<ConfigResource, Config> described =
         cluster.admin().describeConfigs(List.of(group, one)).all().get();
     ConfigEntry timeout = described.get(group).get("consumer.session.timeout.ms");
@@ -160,14 +183,32 @@ class KafkaToolsIT {
     assertThat(retention.source())
         .isEqualTo(ConfigEntry.ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
 
-    assertThatThrownBy(
-            () ->
-                cluster
-                    .admin()
-                    .incrementalAlterConfigs(Map.of(one, List.of(set("log.dirs", "/elsewhere"))))
-                    .all()
-                    .get())
+    assertThatThrownBy(() -> alter(one, set("log.dirs", "/elsewhere")))
         .hasMessageContaining("log.dirs cannot be changed while the broker runs");
+  }
+
+  /** Sets configs with ConfigCommand, and returns its description of them. */
+  private static String alterAndDescribe(String type, String name, String configs)
+      throws IOException, InterruptedException {
+    String entity = "--entity-type " + type + " --entity-name " + name;
+    tool("ConfigCommand", (entity + " --alter --add-config " + configs).split(" "));
+    return tool("ConfigCommand", (entity + " --describe").split(" "));
+  }
+
+  private static void alter(ConfigResource resource, AlterConfigOp... changes) throws Exception {
+    cluster.admin().incrementalAlterConfigs(Map.of(resource, List.of(changes))).all().get();
+  }
+
+  private static Collection<ConfigResource> list(ConfigResource.Type type) throws Exception {
+    return cluster
+        .admin()
+        .listConfigResources(Set.of(type), new ListConfigResourcesOptions())
+        .all()
+        .get();
+  }
+
+  private static AlterConfigOp delete(String name) {
+    return new AlterConfigOp(new ConfigEntry(name, ""), AlterConfigOp.OpType.DELETE);
   }
 
   private static AlterConfigOp set(String name, String value) {
