@@ -1,0 +1,111 @@
+package io.millrace.tools.configs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.tools.CommandNode;
+import io.millrace.tools.CommandNode.Ended;
+import io.millrace.tools.cli.ExitCode;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** {@code millrace configs} against a real node. */
+@Timeout(60)
+class ConfigsCommandTest {
+
+  private static CommandNode node;
+
+  @BeforeAll
+  static void startNode(@TempDir Path directory) throws Exception {
+    node = new CommandNode(directory, Map.of("log.retention.ms", "1000000"));
+  }
+
+  @AfterAll
+  static void stopNode() {
+    node.close();
+  }
+
+  @Test
+  void describe_namesTheFirstLevelThatSetsAConfig() {
+    String describe = "configs describe --topic orders retention.ms segment.ms";
+    run("topics create orders");
+    assertThat(run(describe))
+        .containsPattern("topic orders +retention.ms +1000000 +file")
+        .containsPattern("topic orders +segment.ms +\\d+ +default");
+
+    run("configs alter --broker-defaults log.retention.ms=2000000");
+    assertThat(run(describe)).containsPattern("retention.ms +2000000 +broker defaults");
+    run("configs alter --broker 1 log.retention.ms=3000000");
+    assertThat(run(describe)).containsPattern("retention.ms +3000000 +broker\\R");
+    run("configs alter --topic orders retention.ms=4000000");
+    assertThat(run("configs describe"))
+        .containsPattern("broker defaults +log.retention.ms +2000000 +broker defaults")
+        .containsPattern("broker 1 +log.retention.ms +3000000 +broker\\R")
+        .containsPattern("topic orders +retention.ms +4000000 +topic")
+        .doesNotContain("segment.ms");
+
+    run("configs alter --broker 1 --delete-config log.retention.ms");
+    assertThat(run("configs describe --broker 1"))
+        .containsPattern("broker 1 +log.retention.ms +2000000 +broker defaults");
+  }
+
+  @Test
+  void configOfAGroup_isSetAndReset() {
+    String describe = "configs describe --group billing consumer.session.timeout.ms";
+
+    run("configs alter --group billing consumer.session.timeout.ms=50000");
+    assertThat(run(describe)).containsPattern("group billing .* 50000 +group");
+
+    run("configs alter --group billing --delete-config consumer.session.timeout.ms");
+    assertThat(run(describe)).containsPattern("group billing .* 45000 +default");
+  }
+
+  @Test
+  void invalidValue_isRefused_andNothingChanges() {
+    run("topics create strict");
+
+    assertThat(refusal("--topic strict max.message.bytes=777777 retention.ms=soon"))
+        .contains("retention.ms=soon is not allowed");
+    assertThat(refusal("--group strict consumer.session.timeout.ms=soon"))
+        .contains("consumer.session.timeout.ms=soon is not allowed");
+    assertThat(refusal("--broker 1 max.connections=777777 log.retention.ms=soon"))
+        .contains("log.retention.ms=soon is not allowed");
+    assertThat(refusal("--broker-defaults log.retension.ms=777777"))
+        .contains("did you mean log.retention.ms?");
+
+    assertThat(run("configs describe")).doesNotContain("777777", "soon");
+  }
+
+  @Test
+  void logLevel_isChangedAndReset() {
+    Logger logger = LoggerFactory.getLogger(ConfigsCommandTest.class); // shared with the node
+    String name = logger.getName();
+
+    run("configs alter --broker-logger 1 " + name + "=TRACE");
+    assertThat(logger.isTraceEnabled()).isTrue();
+    assertThat(run("configs describe --broker-logger 1 " + name))
+        .containsPattern("broker logger 1 +" + name + " +TRACE");
+    assertThat(refusal("--broker-logger 1 " + name + "=LOUD")).contains("LOUD", "is not known");
+
+    run("configs alter --broker-logger 1 --delete-config " + name);
+    assertThat(logger.isTraceEnabled()).isFalse();
+  }
+
+  private static String run(String command) {
+    Ended ended = node.run(command);
+    assertThat(ended.code()).as("%s: %s", command, ended.err()).isZero();
+    return ended.out();
+  }
+
+  private static String refusal(String change) {
+    Ended ended = node.run("configs alter " + change);
+    assertThat(ended.code()).as("%s: %s", change, ended.err()).isEqualTo(ExitCode.FAILED);
+    return ended.err();
+  }
+}
