@@ -25,6 +25,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeFeaturesOptions;
+import org.apache.kafka.clients.admin.FeatureMetadata;
+import org.apache.kafka.clients.admin.FinalizedVersionRange;
 import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -160,6 +163,18 @@ class OperationsIT {
   }
 
   @Test
+  void featureLevel_isLoweredAndRaised_withKafkasTool() throws Exception {
+    kafkaTool("FeatureCommand", "downgrade --feature group.version=0");
+    awaitGroupVersion(0);
+    assertThat(kafkaTool("FeatureCommand", "describe"))
+        .containsPattern("group.version.*FinalizedVersionLevel: 0\\s")
+        .doesNotContain("metadata.version", "kraft.version");
+
+    kafkaTool("FeatureCommand", "upgrade --feature group.version=1");
+    awaitGroupVersion(1);
+  }
+
+  @Test
   void voter_isRemovedAndAdded_withOurToolsAndKafkas() throws Exception {
     run("quorum remove 3");
     awaitOutput("quorum describe", "3 +observer");
@@ -292,6 +307,23 @@ class OperationsIT {
     awaitOutput(
         "metadata get /topics/" + topic + "/partitions/000000",
         "\"replicas\":\\[" + replicas + "]");
+  }
+
+  /** Waits until all live brokers have this level in their answer to ApiVersions. */
+  private void awaitGroupVersion(int level) {
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", address(1)))) {
+      for (int id : nodes.keySet()) {
+        DescribeFeaturesOptions broker = new DescribeFeaturesOptions().nodeId(id);
+        Await.until(
+            "broker " + id + " has group.version " + level,
+            LIMIT,
+            () -> {
+              FeatureMetadata features = admin.describeFeatures(broker).featureMetadata().get();
+              FinalizedVersionRange range = features.finalizedFeatures().get("group.version");
+              return (range == null ? 0 : range.maxVersionLevel()) == level;
+            });
+      }
+    }
   }
 
   private static Path plan(String topic, Integer... replicas) throws IOException {
