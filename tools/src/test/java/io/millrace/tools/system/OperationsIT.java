@@ -29,6 +29,7 @@ import org.apache.kafka.clients.admin.DescribeFeaturesOptions;
 import org.apache.kafka.clients.admin.FeatureMetadata;
 import org.apache.kafka.clients.admin.FinalizedVersionRange;
 import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
+import org.apache.kafka.common.TopicPartitionReplica;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -39,12 +40,13 @@ import picocli.CommandLine;
 
 /**
  * Procedures of docs/operations.md on one cluster in this process. Nodes 1 to 3 are voters. Broker
- * 4 is down, so a move to it stays in progress.
+ * 4 is down, so a move to it stays in progress. Broker 2 has two disks.
  */
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OperationsIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final String REASSIGN_TOOL = "reassign.ReassignPartitionsCommand";
 
   @TempDir private static Path directory;
   private final List<Integer> ports = FreePorts.find(7);
@@ -148,18 +150,64 @@ class OperationsIT {
   @Test
   void kafkasReassignTool_movesWithAThrottle_andRemovesIt() throws Exception {
     run("topics create throttled --replica-assignment 1:2");
-    String tool = "reassign.ReassignPartitionsCommand";
     String plan = " --reassignment-json-file " + plan("throttled", 3, 2);
 
-    kafkaTool(tool, "--execute --throttle 1000000" + plan);
+    kafkaTool(REASSIGN_TOOL, "--execute --throttle 1000000" + plan);
 
     awaitReplicas("throttled", "3,2");
     awaitOutput("metadata range /configs", "leader.replication.throttled.rate");
-    assertThat(kafkaTool(tool, "--verify" + plan)).contains("throttled-0 is completed");
+    assertThat(kafkaTool(REASSIGN_TOOL, "--verify" + plan)).contains("throttled-0 is completed");
     Await.until(
         "the throttle is removed",
         LIMIT,
         () -> !run("metadata range /configs").contains("replication.throttled"));
+  }
+
+  @Test
+  void kafkasReassignTool_generatesListsAndCancels() throws Exception {
+    run("topics create listed --replica-assignment 1");
+    Path topics = file("{\"version\":1,\"topics\":[{\"topic\":\"listed\"}]}");
+    assertThat(
+            kafkaTool(
+                REASSIGN_TOOL, "--generate --broker-list 3 --topics-to-move-json-file " + topics))
+        .containsSubsequence("Current", "\"replicas\":[1]", "Proposed", "\"replicas\":[3]");
+
+    Path plan = plan("listed", 4);
+    run("reassign apply --no-wait " + plan);
+    assertThat(kafkaTool(REASSIGN_TOOL, "--list"))
+        .contains("listed-0: replicas: 4,1. adding: 4. removing: 1.");
+
+    // Otherwise the tool waits for broker 4, to remove a throttle from it.
+    String cancel = "--cancel --preserve-throttles --reassignment-json-file ";
+    assertThat(kafkaTool(REASSIGN_TOOL, cancel + plan))
+        .contains("Successfully cancelled partition reassignment for: listed-0");
+    awaitReplicas("listed", "1");
+  }
+
+  @Test
+  void kafkasReassignTool_movesAReplicaToAnotherDisk_whileItIsInUse() throws Exception {
+    run("topics create shifted --replica-assignment 2");
+    try (Workload load = new Workload(address(1), "shifted", 1, 200);
+        Admin admin = Admin.create(Map.of("bootstrap.servers", address(1)))) {
+      load.awaitProgress(10);
+      String other = disks(2).get(1 - disks(2).indexOf(disk(admin, "shifted", 2)));
+      String json =
+          """
+          {"version":1,"partitions":[
+            {"topic":"shifted","partition":0,"replicas":[2],"log_dirs":["%s"]}]}
+          """
+              .formatted(other);
+      String plan = " --reassignment-json-file " + file(json);
+
+      kafkaTool(REASSIGN_TOOL, "--execute" + plan);
+
+      Await.until("the replica has moved", LIMIT, () -> other.equals(disk(admin, "shifted", 2)));
+      assertThat(kafkaTool(REASSIGN_TOOL, "--verify" + plan))
+          .contains("Reassignment of replica shifted-0-2 completed successfully.");
+      load.awaitProgress(10);
+      load.finish();
+      load.verify();
+    }
   }
 
   @Test
@@ -260,10 +308,15 @@ class OperationsIT {
         "controller.quorum.voters",
         "1@localhost:%d,2@localhost:%d,3@localhost:%d"
             .formatted(controllerPort(1), controllerPort(2), controllerPort(3)));
-    properties.setProperty("log.dirs", directory.resolve("data/node-" + id).toString());
+    properties.setProperty("log.dirs", String.join(",", disks(id)));
     properties.setProperty("auto.rebalance.enable", "false");
     properties.setProperty("controller.listener.names", "CONTROLLER");
     return properties;
+  }
+
+  private static List<String> disks(int id) {
+    String first = directory.resolve("data/node-" + id).toString();
+    return id == 2 ? List.of(first, first + "-second") : List.of(first);
   }
 
   private String address(int id) {
@@ -324,6 +377,14 @@ class OperationsIT {
             });
       }
     }
+  }
+
+  /** The log directory in which a broker has the first partition of a topic. */
+  private static String disk(Admin admin, String topic, int broker) throws Exception {
+    TopicPartitionReplica replica = new TopicPartitionReplica(topic, 0, broker);
+    return Objects.requireNonNull(
+            admin.describeReplicaLogDirs(List.of(replica)).all().get().get(replica))
+        .getCurrentReplicaLogDir();
   }
 
   private static Path plan(String topic, Integer... replicas) throws IOException {
