@@ -43,21 +43,27 @@ final class TargetCheck {
     Map<Integer, CompletableFuture<List<LogDirectory>>> answers =
         admin.describeLogDirectories(received.keySet().stream().filter(view::isAlive).toList());
     answers.forEach(
-        (broker, answer) -> {
-          long free = free(cluster.await(answer.exceptionally(failure -> List.of())));
-          long needed = received.getOrDefault(broker, 0L);
-          if (free >= 0 && needed > free) {
-            throw new CommandFailure(
-                ExitCode.FAILED,
-                "broker "
-                    + broker
-                    + " has "
-                    + ByteCount.text(free)
-                    + " of free disk space, but would receive "
-                    + ByteCount.text(needed),
-                "Nothing was moved. Free some space, or move fewer partitions with --topic.");
-          }
-        });
+        (broker, answer) ->
+            checkRoom(
+                broker,
+                cluster.await(answer.exceptionally(failure -> List.of())),
+                received.getOrDefault(broker, 0L)));
+  }
+
+  /** Fails if the directories of a broker are known to have less free space than it needs. */
+  static void checkRoom(int broker, List<LogDirectory> directories, long needed) {
+    long free = free(directories);
+    if (free >= 0 && needed > free) {
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          "broker "
+              + broker
+              + " has "
+              + ByteCount.text(free)
+              + " of free disk space, but would receive "
+              + ByteCount.text(needed),
+          "Nothing was moved. Free some space, or move fewer partitions with --topic.");
+    }
   }
 
   /** Free bytes of all file systems; -1 if unknown. */

@@ -1,0 +1,56 @@
+package io.millrace.tools.reassign;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.client.LogDirectory;
+import io.millrace.tools.cli.CommandFailure;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class TargetCheckTest {
+
+  private static final long GIB = 1L << 30;
+
+  @Test
+  void planThatDoesNotFit_isRefusedWithBothSizes() {
+    assertThatThrownBy(() -> check(3 * GIB, disk("a", 2 * GIB)))
+        .isInstanceOf(CommandFailure.class)
+        .hasMessage("broker 4 has 2.0 GiB of free disk space, but would receive 3.0 GiB");
+  }
+
+  @Test
+  void freeSpaceOfSeveralDisks_isAddedUp() {
+    assertThatCode(() -> check(3 * GIB, disk("a", 2 * GIB), disk("b", GIB)))
+        .doesNotThrowAnyException();
+  }
+
+  @Test
+  void directoriesOnOneFileSystem_countOnce() {
+    assertThatThrownBy(() -> check(3 * GIB, disk("a", 2 * GIB), disk("b", 2 * GIB)))
+        .hasMessageContaining("has 2.0 GiB");
+  }
+
+  @Test
+  void failedDirectory_doesNotCount() {
+    LogDirectory failed = new LogDirectory("b", true, 10 * GIB, 5 * GIB, -1, Map.of());
+
+    assertThatThrownBy(() -> check(3 * GIB, disk("a", 2 * GIB), failed))
+        .hasMessageContaining("has 2.0 GiB");
+  }
+
+  @Test
+  void unknownFreeSpace_isNoReasonToRefuse() {
+    assertThatCode(() -> check(3 * GIB)).doesNotThrowAnyException();
+    assertThatCode(() -> check(3 * GIB, disk("a", GIB), disk("b", -1))).doesNotThrowAnyException();
+  }
+
+  private static void check(long needed, LogDirectory... directories) {
+    TargetCheck.checkRoom(4, List.of(directories), needed);
+  }
+
+  private static LogDirectory disk(String path, long free) {
+    return new LogDirectory(path, false, 10 * GIB, free, -1, Map.of());
+  }
+}
