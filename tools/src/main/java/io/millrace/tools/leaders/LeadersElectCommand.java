@@ -144,8 +144,10 @@ final class LeadersElectCommand implements Callable<Integer> {
     console
         .err()
         .println(
-            "Records that the new leader does not have are lost, also when the other brokers"
-                + " return.");
+            """
+            All records beyond the end of the new leader's log are lost, even acknowledged ones.
+            The other replicas cut them off when they return. How many records that is cannot be
+            known while those brokers are down.""");
     console.err().flush();
   }
 

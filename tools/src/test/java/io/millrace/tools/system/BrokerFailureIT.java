@@ -15,6 +15,10 @@ import io.millrace.server.Node;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.CommandNode.Ended;
+import io.millrace.tools.Main;
+import io.millrace.tools.cli.ExitCode;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -84,7 +88,15 @@ class BrokerFailureIT {
     start(3, "disk-3");
     assertThat(partition().hasLeader()).isFalse();
 
-    run("leaders elect --unclean orders --yes");
+    Ended inScript = voter.run("leaders elect --unclean orders");
+    assertThat(inScript.code()).isEqualTo(ExitCode.USAGE);
+    assertThat(inScript.err())
+        .containsPattern("orders-0 +2 \\(down\\) +3 +[1-9]\\d* B")
+        .contains("beyond the end of the new leader's log are lost", "add --yes");
+    assertThat(electAtATerminal("")).contains("Elect these leaders? [y/N]", "nothing was elected");
+    assertThat(partition().hasLeader()).isFalse();
+
+    assertThat(electAtATerminal("y")).contains("Elected 1 leader.");
     send("second");
 
     assertThat(read(2)).containsExactly("first", "second");
@@ -134,6 +146,19 @@ class BrokerFailureIT {
     Ended ended = voter.run(command);
     assertThat(ended.code()).as("%s: %s", command, ended.err()).isZero();
     return ended.out();
+  }
+
+  /** Answers the question of an unclean election, in a process with its own standard input. */
+  private String electAtATerminal(String answer) throws Exception {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-Dmillrace.interactive=true"));
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+    command.addAll(List.of("leaders", "elect", "--unclean", "orders", "-b", voter.bootstrap()));
+    Path input = Files.writeString(directory.resolve("answer"), answer + "\n");
+    Process process =
+        new ProcessBuilder(command).redirectInput(input.toFile()).redirectErrorStream(true).start();
+    return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 
   private void send(String value) {
