@@ -4,6 +4,7 @@ import io.millrace.client.Admin;
 import io.millrace.client.LogDirectory;
 import io.millrace.client.MillraceException;
 import io.millrace.client.PartitionDescription;
+import io.millrace.client.PartitionReassignment;
 import io.millrace.client.TopicDescription;
 import io.millrace.client.TopicListing;
 import io.millrace.client.TopicPartition;
@@ -124,14 +125,12 @@ final class LeadersElectCommand implements Callable<Integer> {
    */
   private void showLoss(Admin admin, Map<TopicPartition, PartitionDescription> due) {
     Map<Integer, Map<TopicPartition, Long>> sizes = sizes(admin, due);
+    Map<TopicPartition, PartitionReassignment> moving =
+        cluster.await(admin.listPartitionReassignments());
     Table table = new Table("PARTITION", "IN SYNC", "NEW LEADER", ">ITS SIZE");
     due.forEach(
         (partition, state) -> {
-          Integer next =
-              state.replicas().stream()
-                  .filter(id -> !state.offlineReplicas().contains(id))
-                  .findFirst()
-                  .orElse(null);
+          Integer next = nextLeader(state, moving.get(partition));
           Long size = next == null ? null : sizes.getOrDefault(next, Map.of()).get(partition);
           table.row(
               partition,
@@ -149,6 +148,19 @@ final class LeadersElectCommand implements Callable<Integer> {
             The other replicas cut them off when they return. How many records that is cannot be
             known while those brokers are down.""");
     console.err().flush();
+  }
+
+  /** The controller's choice: the first live replica, but one that a move is adding comes last. */
+  private static @Nullable Integer nextLeader(
+      PartitionDescription state, @Nullable PartitionReassignment move) {
+    List<Integer> adding = move == null ? List.of() : move.addingReplicas();
+    List<Integer> alive =
+        state.replicas().stream().filter(id -> !state.offlineReplicas().contains(id)).toList();
+    return alive.stream()
+        .filter(id -> !adding.contains(id))
+        .findFirst()
+        .or(() -> alive.stream().findFirst())
+        .orElse(null);
   }
 
   private Map<Integer, Map<TopicPartition, Long>> sizes(

@@ -104,6 +104,25 @@ class BrokerFailureIT {
   }
 
   @Test
+  void uncleanElectionDuringAMove_namesTheReplicaThatWillLead() throws Exception {
+    stop(3);
+    run("topics alter orders --config min.insync.replicas=1");
+    send("only on broker 2");
+    stop(2);
+    start(3, "disk-3");
+    String plan =
+        "{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0,\"replicas\":[1,3]}]}";
+    run("reassign apply --no-wait " + Files.writeString(directory.resolve("plan.json"), plan));
+    await("the empty replica is the first", state -> state.replicas().get(0) == 1);
+
+    assertThat(voter.run("leaders elect --unclean orders").err())
+        .containsPattern("orders-0 +2 \\(down\\) +3 ");
+
+    run("leaders elect --unclean orders --yes");
+    assertThat(read(1)).containsExactly("first");
+  }
+
+  @Test
   void brokerThatStaysAway_isReplaced_andCanBeRemoved() throws Exception {
     run("configs alter --broker-defaults replica.heal.after.ms=1000");
 
