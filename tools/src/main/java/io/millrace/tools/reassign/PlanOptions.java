@@ -103,12 +103,12 @@ final class PlanOptions {
     if (!left.isEmpty()) {
       throw new CommandFailure(
           ExitCode.FAILED,
-          left.size()
-              + " partitions, such as "
+          "too few of the brokers "
+              + brokers
+              + " can take the replicas of "
               + left.get(0)
-              + ", have more replicas than there are live brokers in "
-              + brokers,
-          "Start the brokers that are down, or name more brokers.");
+              + (left.size() == 1 ? "" : " and " + (left.size() - 1) + " more"),
+          "Name more brokers. Those that are down, cordoned or drained get no new replicas.");
     }
   }
 }

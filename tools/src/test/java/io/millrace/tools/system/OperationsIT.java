@@ -77,6 +77,22 @@ class OperationsIT {
   }
 
   @Test
+  void planForSomeBrokers_emptiesTheOthers_orIsRefused() {
+    String plan = "reassign plan --topic narrow --brokers ";
+    run("topics create narrow --replica-assignment 1:2");
+
+    assertThat(run(plan + "2,3")).containsPattern("narrow-0 +1,2 +(3,2|2,3) ");
+
+    Ended unknown = execute(plan + "2,9");
+    assertThat(unknown.code()).isEqualTo(ExitCode.USAGE);
+    assertThat(unknown.err()).contains("broker 9 is not registered", "[1, 2, 3, 4]");
+    Ended tooFew = execute(plan + "2,4");
+    assertThat(tooFew.code()).isEqualTo(ExitCode.FAILED);
+    assertThat(tooFew.err())
+        .contains("too few of the brokers [2, 4] can take the replicas of narrow-0", "cordoned");
+  }
+
+  @Test
   void moveToADeadBroker_waitsUntilItIsCancelled() throws Exception {
     run("topics create waiting --replica-assignment 1:2");
 
