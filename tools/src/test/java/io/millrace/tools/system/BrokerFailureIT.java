@@ -125,8 +125,15 @@ class BrokerFailureIT {
   @Test
   void brokerThatStaysAway_isReplaced_andCanBeRemoved() throws Exception {
     run("configs alter --broker-defaults replica.heal.after.ms=1000");
+    // Holds the move until we have seen it.
+    run("configs alter --topic orders follower.replication.throttled.replicas=*");
+    run("configs alter --broker 1 follower.replication.throttled.rate=0");
 
     stop(2);
+    await("the move has begun", state -> state.replicas().contains(1));
+    assertThat(run("reassign status --why"))
+        .containsPattern("orders-0 +1 +2 .* broker 2 was away too long");
+    run("configs alter --broker 1 --delete-config follower.replication.throttled.rate");
     await("broker 1 has replaced it", state -> !state.replicas().contains(2));
     run("broker remove 2");
     send("second");
