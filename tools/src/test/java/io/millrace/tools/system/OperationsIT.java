@@ -2,9 +2,11 @@ package io.millrace.tools.system;
 
 import static io.millrace.tools.CommandNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.protocol.network.FreePorts;
 import io.millrace.server.Node;
+import io.millrace.server.NodeStartException;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.CommandNode.Ended;
@@ -264,6 +266,26 @@ class OperationsIT {
   }
 
   @Test
+  void nodeWithTheIdOfAnother_isRefused_andHarmsNobody() {
+    Properties twin = addedBroker(2, "twin", "localhost:" + controllerPort(1));
+    twin.setProperty("broker.session.timeout.ms", "1000"); // it tries for twice this time
+
+    assertRefused(twin, "node.id=2 is used by the broker at " + address(2));
+  }
+
+  @Test
+  void nodeOfAnotherCluster_isRefused_andHarmsNobody() throws Exception {
+    try (CommandNode other = new CommandNode(directory.resolve("other"), Map.of())) {
+      Properties atHome = addedBroker(5, "stranger", other.controllerAddress());
+      get(get(Node.start(NodeConfig.from(atHome))).stop());
+    }
+
+    assertRefused(
+        addedBroker(5, "stranger", "localhost:" + controllerPort(1)),
+        "but the voters belong to cluster");
+  }
+
+  @Test
   void backupOfStoppedNodes_bringsBackADeletedTopic() throws Exception {
     Path data = directory.resolve("data");
     Path backup = directory.resolve("backup");
@@ -293,6 +315,18 @@ class OperationsIT {
         CompletableFuture.supplyAsync(() -> execute("reassign apply " + plan));
     awaitReplicas(topic, "4,1");
     return apply;
+  }
+
+  private void assertRefused(Properties node, String reason) {
+    String before = run("metadata range /brokers");
+    assertThat(before).contains("/brokers/");
+
+    assertThatThrownBy(() -> get(Node.start(NodeConfig.from(node))))
+        .cause()
+        .isInstanceOf(NodeStartException.class)
+        .hasMessageContaining(reason);
+
+    assertThat(run("metadata range /brokers")).isEqualTo(before);
   }
 
   private void start(Integer... ids) {
@@ -327,6 +361,15 @@ class OperationsIT {
     properties.setProperty("log.dirs", String.join(",", disks(id)));
     properties.setProperty("auto.rebalance.enable", "false");
     properties.setProperty("controller.listener.names", "CONTROLLER");
+    return properties;
+  }
+
+  private static Properties addedBroker(int id, String disk, String controller) {
+    Properties properties = new Properties();
+    properties.setProperty("node.id", String.valueOf(id));
+    properties.setProperty("listeners", "PLAINTEXT://localhost:0");
+    properties.setProperty("controller.quorum.bootstrap.servers", controller);
+    properties.setProperty("log.dirs", directory.resolve(disk).toString());
     return properties;
   }
 
