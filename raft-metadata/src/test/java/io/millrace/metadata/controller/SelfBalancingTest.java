@@ -82,6 +82,25 @@ class SelfBalancingTest {
     assertThat(replicas(cluster)).isEqualTo(Map.of(11, 18, 12, 18, 13, 18, 14, 18));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, -1})
+  void clockThatJumpsAnHour_fencesNobody_andDoesNotChangeTheTimeOfHealing(int hours) {
+    SimulatedControllers cluster = cluster(2, 11, 12, 13, 14);
+    cluster.stopBroker(12);
+    cluster.time.runFor(15 * SECOND);
+    int beforeJump = cluster.history.size();
+
+    cluster.time.shiftWallClock(Duration.ofHours(hours).toMillis());
+
+    cluster.time.runFor((HEAL_SECONDS - 20) * SECOND);
+    assertThat(membership(cluster, 12)).isNotEqualTo(Membership.LOST);
+    assertThat(moving(cluster)).isZero();
+    cluster.time.runFor(20 * SECOND);
+    assertThat(membership(cluster, 12)).isEqualTo(Membership.LOST);
+    assertThat(cluster.history.subList(beforeJump, cluster.history.size()))
+        .allMatch(image -> List.of(11, 13, 14).stream().allMatch(image.cluster()::isActive));
+  }
+
   @Test
   void secondLostBroker_isReplacedToo() {
     SimulatedControllers cluster = cluster(2, 11, 12, 13, 14, 15);

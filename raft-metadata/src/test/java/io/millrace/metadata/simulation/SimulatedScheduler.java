@@ -18,6 +18,7 @@ public final class SimulatedScheduler implements Clock {
   private final SplittableRandom random;
   private final PriorityQueue<Task> queue = new PriorityQueue<>();
   private long now = 1_000_000_000L;
+  private long wallOffsetMillis;
   private long sequence;
   private @Nullable Loop running;
 
@@ -32,7 +33,12 @@ public final class SimulatedScheduler implements Clock {
 
   @Override
   public long wallMillis() {
-    return WALL_START + now / 1_000_000;
+    return WALL_START + wallOffsetMillis + now / 1_000_000;
+  }
+
+  /** Sets the time of day forwards or back. The monotonic clock is not affected. */
+  public void shiftWallClock(long millis) {
+    wallOffsetMillis += millis;
   }
 
   /** A loop of its own name; a node has several. */
