@@ -1,5 +1,6 @@
 package io.millrace.concurrent;
 
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,15 @@ public final class IndependentTasks {
   public void run(Runnable task) {
     try {
       task.run();
+    } catch (RuntimeException | Error e) {
+      lastFailure = e;
+    }
+  }
+
+  /** Like {@link #run(Runnable)}, for hot paths: needs no lambda that captures the argument. */
+  <T> void run(Consumer<T> task, T argument) {
+    try {
+      task.accept(argument);
     } catch (RuntimeException | Error e) {
       lastFailure = e;
     }

@@ -11,10 +11,12 @@ import io.millrace.client.Serializer;
 import io.millrace.client.Transaction;
 import io.millrace.client.TransactionBody;
 import io.millrace.client.cluster.ClientRuntime;
+import io.millrace.concurrent.Inbox;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.RecordBatch;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -31,13 +33,16 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
   /** The memory for a record besides its bytes: the object, its future, its place in queues. */
   private static final int RECORD_OVERHEAD_BYTES = 128;
 
+  /** After this many new records, the loop handles responses and timers first. */
+  private static final int RECORDS_PER_TURN = 4096;
+
   private final ProducerConfig config;
   private final Serializer<K> keys;
   private final Serializer<V> values;
   private final ClientRuntime runtime;
   private final MemoryBudget budget;
   private final RecordSender sender;
-  private final RecordInbox inbox;
+  private final Inbox<PendingRecord> inbox; // its size is limited by the budget
   private final AtomicBoolean closing = new AtomicBoolean();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
@@ -52,7 +57,14 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
         new MemoryBudget(config.bufferMemory(), () -> runtime.tryRun(() -> later[0].pump()));
     this.sender = new RecordSender(config, runtime.cluster(), budget, runtime.random().split());
     later[0] = sender;
-    this.inbox = new RecordInbox(runtime.loop(), sender::accept, sender::pump, this::refuseLate);
+    this.inbox =
+        new Inbox<>(
+            runtime.loop(),
+            RECORDS_PER_TURN,
+            Inbox.WhenRejected.RETRY,
+            sender::accept,
+            sender::pump,
+            this::refuseLate);
   }
 
   /** Starts the loop; connects when the first record comes. */
@@ -135,7 +147,10 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
             reserved,
             now,
             callback);
-    inbox.offer(pending);
+    if (!inbox.offer(pending)) {
+      throw new RejectedExecutionException(
+          "loop " + runtime.loop().name() + " stays full; the record may still be sent later");
+    }
     return pending;
   }
 

@@ -2,6 +2,7 @@ package io.millrace.replication.follower;
 
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
+import io.millrace.concurrent.Inbox;
 import io.millrace.concurrent.IndependentTasks;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
@@ -76,13 +77,28 @@ public final class ReplicaFetcher {
     boolean waitEnded;
   }
 
+  /** From another thread: a new or removed partition, a position, or the leader's response. */
+  private interface Message {
+    /** On the loop. */
+    void take();
+
+    /** Instead of {@link #take} when the fetcher has ended. Any thread. */
+    default void drop() {}
+  }
+
   private final int leaderId;
   private final EventLoop loop;
   private final LeaderEndpoint endpoint;
   private final FetcherConfig config;
   private final CopyLimit limit;
 
-  private final FetcherInbox inbox;
+  /**
+   * No message may be lost, because its partition would never be fetched again. So messages wait
+   * here and not in the loop's bounded queue. At most one addition, one removal and one position
+   * are pending for each partition, and two responses from the leader.
+   */
+  private final Inbox<Message> inbox;
+
   private final Group active = new Group();
   private final Group idle = new Group();
   private boolean idleCheckDue = true;
@@ -112,7 +128,14 @@ public final class ReplicaFetcher {
     this.endpoint = endpoint;
     this.config = config;
     this.limit = limit;
-    this.inbox = new FetcherInbox(loop, this::sendIfWorthwhile);
+    this.inbox =
+        new Inbox<>(
+            loop,
+            Integer.MAX_VALUE,
+            Inbox.WhenRejected.GIVE_UP,
+            Message::take,
+            this::sendIfWorthwhile,
+            Message::drop);
   }
 
   /**
@@ -306,7 +329,7 @@ public final class ReplicaFetcher {
   // ---- answers
 
   /** What became of a fetch. */
-  private final class FetchEnd implements FetcherInbox.Message {
+  private final class FetchEnd implements Message {
     private final Group group;
     private final List<FetchLane> asked;
 
