@@ -43,7 +43,6 @@ import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.server.network.RequestProcessor;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -98,7 +97,7 @@ final class BrokerRuntime {
         new BrokerDialer(
             nodeId, config.listeners().interBroker(), metadata::image, network, security);
     BrokerFetchers fetchers =
-        new BrokerFetchers(brokers, Duration.ofMillis(config.replication().requestTimeoutMs()));
+        new BrokerFetchers(brokers, config.replication().fetch().requestTimeout());
     ReplicaContext context =
         new ReplicaContext(
             nodeId,
@@ -111,8 +110,7 @@ final class BrokerRuntime {
             new ControllerIsrProposer(metadata::alterPartition));
     this.registry = new PartitionRegistry(context, logs, loops.start("registry"), fetchers);
     EventLoop timers = loops.start("timers");
-    PartitionEnds ends =
-        new PartitionEnds(brokers, Duration.ofMillis(config.replication().requestTimeoutMs()));
+    PartitionEnds ends = new PartitionEnds(brokers, config.replication().fetch().requestTimeout());
     CoordinatorLoops coordinatorLoops = new CoordinatorLoops(loops, config.groups().threads());
     this.groups =
         new GroupService(
@@ -279,14 +277,14 @@ final class BrokerRuntime {
   }
 
   private static ReplicationConfig replicationConfig(NodeConfig config) {
-    var given = config.replication();
+    var fetch = config.replication().fetch();
     return new ReplicationConfig(
-        given.lagTimeMaxMs(),
-        given.fetchWaitMaxMs(),
-        given.fetchMinBytes(),
-        given.fetchMaxBytes(),
-        given.fetchResponseMaxBytes(),
-        given.fetchBackoffMs());
+        config.replication().lagTimeMaxMs(),
+        fetch.waitMaxMs(),
+        fetch.sizes().minBytes(),
+        fetch.sizes().partitionMaxBytes(),
+        fetch.sizes().responseMaxBytes(),
+        fetch.backoffMs());
   }
 
   RequestProcessor dispatcher() {

@@ -84,17 +84,15 @@ final class MetadataSetup {
         Duration.ofMillis(config.quorum().sessionTimeoutMs()),
         defaults.connectionGrace(),
         defaults.takeoverGrace(),
-        config.replication().autoLeaderRebalance()
-            ? Duration.ofSeconds(config.replication().leaderImbalanceCheckSeconds())
-            : Duration.ZERO,
+        config.replication().leadership().rebalanceInterval(),
         config.topics().partitions(),
         config.topics().replicationFactor(),
         defaults.maxPartitionsPerTopic(),
         defaults.maxPartitionsPerRequest(),
         defaults.maxPendingOperations(),
         new TopicValues(Map.of(), config.topicConfigDefaults()).get(TopicConfigs.UNCLEAN_ELECTION),
-        config.replication().autoRebalance(),
-        Duration.ofMillis(config.replication().healAfterMs()));
+        config.replication().placement().autoRebalance(),
+        config.replication().placement().healAfter());
   }
 
   /**

@@ -81,7 +81,8 @@ final class NodeStart {
     this.clock = clock;
     this.beganNanos = clock.monotonicNanos();
     this.loops = new Loops(config.quorum().nodeId(), clock);
-    this.parts = new NodeParts(loops, clock, config.replication().controlledShutdown());
+    this.parts =
+        new NodeParts(loops, clock, config.replication().leadership().controlledShutdown());
   }
 
   CompletableFuture<Node> begin() {

@@ -2,22 +2,28 @@ package io.millrace.server.config;
 
 import io.millrace.config.ConfigKey;
 import io.millrace.config.DynamicBrokerConfigs;
+import java.time.Duration;
 import java.util.List;
 
 /** How this node replicates partitions, as a follower and as a leader. */
 public record ReplicationConfig(
-    long lagTimeMaxMs,
-    int fetchMaxBytes,
-    int fetchMinBytes,
-    int fetchWaitMaxMs,
-    int fetchResponseMaxBytes,
-    int fetchBackoffMs,
-    int requestTimeoutMs,
-    boolean autoLeaderRebalance,
-    int leaderImbalanceCheckSeconds,
-    boolean controlledShutdown,
-    boolean autoRebalance,
-    long healAfterMs) {
+    long lagTimeMaxMs, Fetch fetch, Leadership leadership, Placement placement) {
+
+  /** The fetches of a follower. */
+  public record Fetch(FetchSizes sizes, int waitMaxMs, int backoffMs, Duration requestTimeout) {}
+
+  /** How many bytes a follower asks for. */
+  public record FetchSizes(int minBytes, int partitionMaxBytes, int responseMaxBytes) {}
+
+  /**
+   * When leadership moves without a failure.
+   *
+   * @param rebalanceInterval how often it is returned to preferred replicas; zero for never
+   */
+  public record Leadership(Duration rebalanceInterval, boolean controlledShutdown) {}
+
+  /** When replicas move to other brokers automatically. */
+  public record Placement(boolean autoRebalance, Duration healAfter) {}
 
   static final ConfigKey<Long> LAG_TIME =
       ConfigKey.bigInteger(
@@ -116,16 +122,19 @@ public record ReplicationConfig(
     }
     return new ReplicationConfig(
         values.get(LAG_TIME),
-        values.get(FETCH_MAX),
-        values.get(FETCH_MIN),
-        values.get(FETCH_WAIT),
-        values.get(FETCH_RESPONSE_MAX),
-        values.get(FETCH_BACKOFF),
-        values.get(REQUEST_TIMEOUT),
-        values.get(AUTO_LEADER_REBALANCE),
-        values.get(REBALANCE_CHECK).intValue(),
-        values.get(CONTROLLED_SHUTDOWN),
-        values.get(DynamicBrokerConfigs.AUTO_REBALANCE),
-        values.get(DynamicBrokerConfigs.HEAL_AFTER));
+        new Fetch(
+            new FetchSizes(
+                values.get(FETCH_MIN), values.get(FETCH_MAX), values.get(FETCH_RESPONSE_MAX)),
+            values.get(FETCH_WAIT),
+            values.get(FETCH_BACKOFF),
+            Duration.ofMillis(values.get(REQUEST_TIMEOUT))),
+        new Leadership(
+            values.get(AUTO_LEADER_REBALANCE)
+                ? Duration.ofSeconds(values.get(REBALANCE_CHECK))
+                : Duration.ZERO,
+            values.get(CONTROLLED_SHUTDOWN)),
+        new Placement(
+            values.get(DynamicBrokerConfigs.AUTO_REBALANCE),
+            Duration.ofMillis(values.get(DynamicBrokerConfigs.HEAL_AFTER))));
   }
 }
