@@ -88,7 +88,7 @@ public final class MetadataNode implements AutoCloseable {
             network,
             clientLoop,
             clock,
-            config.controller().sessionTimeout());
+            config.controller().sessions().timeout());
     QuorumConfig quorum = config.voter();
     this.started = quorum == null ? CompletableFuture.completedFuture(null) : startVoter(quorum);
     client.start();

@@ -81,18 +81,18 @@ final class MetadataSetup {
   private static ControllerConfig controller(NodeConfig config) {
     ControllerConfig defaults = ControllerConfig.DEFAULTS;
     return new ControllerConfig(
-        Duration.ofMillis(config.quorum().sessionTimeoutMs()),
-        defaults.connectionGrace(),
-        defaults.takeoverGrace(),
-        config.replication().leadership().rebalanceInterval(),
-        config.topics().partitions(),
-        config.topics().replicationFactor(),
-        defaults.maxPartitionsPerTopic(),
-        defaults.maxPartitionsPerRequest(),
-        defaults.maxPendingOperations(),
-        new TopicValues(Map.of(), config.topicConfigDefaults()).get(TopicConfigs.UNCLEAN_ELECTION),
-        config.replication().placement().autoRebalance(),
-        config.replication().placement().healAfter());
+            new ControllerConfig.Sessions(
+                Duration.ofMillis(config.quorum().sessionTimeoutMs()),
+                defaults.sessions().connectionGrace(),
+                defaults.sessions().takeoverGrace()),
+            config.replication().leadership().rebalanceInterval(),
+            defaults.topicLimits(),
+            defaults.maxPendingOperations(),
+            new TopicValues(Map.of(), config.topicConfigDefaults())
+                .get(TopicConfigs.UNCLEAN_ELECTION),
+            config.replication().placement().autoRebalance(),
+            config.replication().placement().healAfter())
+        .withDefaults(config.topics().partitions(), config.topics().replicationFactor());
   }
 
   /**

@@ -108,7 +108,8 @@ public final class Controller implements AutoCloseable {
             config.maxPendingOperations(),
             () -> deactivate("a write was fenced"));
     this.sessions =
-        new BrokerSessions(config.sessionTimeout().toNanos(), config.connectionGrace().toNanos());
+        new BrokerSessions(
+            config.sessions().timeout().toNanos(), config.sessions().connectionGrace().toNanos());
     long rebalanceNanos = config.rebalanceInterval().toNanos();
     this.returned =
         new ReturnedBrokers(Math.min(RETURN_SETTLE_NANOS, rebalanceNanos / 2), rebalanceNanos);
@@ -318,7 +319,10 @@ public final class Controller implements AutoCloseable {
         // The broker in the process of a dead controller has died with it.
         boolean dead = broker.id() == log.deadLeaderOf(term - 1);
         sessions.assume(
-            broker.id(), broker.epoch(), dead ? 0 : config.takeoverGrace().toNanos(), now);
+            broker.id(),
+            broker.epoch(),
+            dead ? 0 : config.sessions().takeoverGrace().toNanos(),
+            now);
       }
     }
     balancing.clear();

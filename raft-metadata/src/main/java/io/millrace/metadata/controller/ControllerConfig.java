@@ -9,16 +9,10 @@ import java.util.concurrent.TimeUnit;
 /**
  * The controller's settings.
  *
- * @param sessionTimeout time without a heartbeat after which a broker is fenced
- * @param connectionGrace how long a broker whose connection broke has to reconnect before it is
- *     fenced
- * @param takeoverGrace how long a new controller waits for the first heartbeat of each broker
+ * @param sessions when a broker is fenced
  * @param rebalanceInterval how often leadership is returned to preferred replicas, in addition to
  *     the time after a broker returned; zero for never
- * @param defaultPartitions for topics created without a number of partitions
- * @param defaultReplicationFactor for topics created without a replication factor
- * @param maxPartitionsPerTopic more are rejected with INVALID_PARTITIONS
- * @param maxPartitionsPerRequest topics that exceed it are rejected with POLICY_VIOLATION
+ * @param topicLimits defaults and limits for new partitions
  * @param maxPendingOperations more are rejected, and the client retries
  * @param uncleanLeaderElection whether topics that do not set {@code
  *     unclean.leader.election.enable} allow it while this node is the active controller
@@ -28,18 +22,21 @@ import java.util.concurrent.TimeUnit;
  *     the metadata say otherwise; zero for any time
  */
 public record ControllerConfig(
-    Duration sessionTimeout,
-    Duration connectionGrace,
-    Duration takeoverGrace,
+    Sessions sessions,
     Duration rebalanceInterval,
-    int defaultPartitions,
-    int defaultReplicationFactor,
-    int maxPartitionsPerTopic,
-    int maxPartitionsPerRequest,
+    TopicLimits topicLimits,
     int maxPendingOperations,
     boolean uncleanLeaderElection,
     boolean autoRebalance,
     Duration healAfter) {
+
+  /**
+   * @param timeout time without a heartbeat after which a broker is fenced
+   * @param connectionGrace how long a broker whose connection broke has to reconnect before it is
+   *     fenced
+   * @param takeoverGrace how long a new controller waits for the first heartbeat of each broker
+   */
+  public record Sessions(Duration timeout, Duration connectionGrace, Duration takeoverGrace) {}
 
   /**
    * Sessions of six seconds, half a second to reconnect, one second under a new controller; one
@@ -47,30 +44,26 @@ public record ControllerConfig(
    */
   public static final ControllerConfig DEFAULTS =
       new ControllerConfig(
-          Duration.ofSeconds(6),
-          Duration.ofMillis(500),
-          Duration.ofSeconds(1),
+          new Sessions(Duration.ofSeconds(6), Duration.ofMillis(500), Duration.ofSeconds(1)),
           Duration.ofSeconds(300),
-          1,
-          1,
-          10_000,
-          10_000,
+          new TopicLimits(1, 1, 10_000, 10_000),
           10_000,
           false,
           true,
           Duration.ofMinutes(30));
 
   public ControllerConfig {
-    if (defaultPartitions < 1 || defaultReplicationFactor < 1) {
+    if (topicLimits.defaultPartitions() < 1 || topicLimits.defaultReplicationFactor() < 1) {
       throw new IllegalArgumentException(
           "defaults must be positive: partitions="
-              + defaultPartitions
+              + topicLimits.defaultPartitions()
               + " replicationFactor="
-              + defaultReplicationFactor);
+              + topicLimits.defaultReplicationFactor());
     }
-    if (maxPartitionsPerTopic > 1_000_000) {
+    if (topicLimits.maxPartitionsPerTopic() > 1_000_000) {
       throw new IllegalArgumentException(
-          "keys have six digits for a partition, not enough for " + maxPartitionsPerTopic);
+          "keys have six digits for a partition, not enough for "
+              + topicLimits.maxPartitionsPerTopic());
     }
   }
 
@@ -86,24 +79,15 @@ public record ControllerConfig(
         : TimeUnit.MILLISECONDS.toNanos(Long.parseLong(set.trim()));
   }
 
-  TopicLimits topicLimits() {
-    return new TopicLimits(
-        defaultPartitions,
-        defaultReplicationFactor,
-        maxPartitionsPerTopic,
-        maxPartitionsPerRequest);
-  }
-
   public ControllerConfig withDefaults(int partitions, int replicationFactor) {
     return new ControllerConfig(
-        sessionTimeout,
-        connectionGrace,
-        takeoverGrace,
+        sessions,
         rebalanceInterval,
-        partitions,
-        replicationFactor,
-        maxPartitionsPerTopic,
-        maxPartitionsPerRequest,
+        new TopicLimits(
+            partitions,
+            replicationFactor,
+            topicLimits.maxPartitionsPerTopic(),
+            topicLimits.maxPartitionsPerRequest()),
         maxPendingOperations,
         uncleanLeaderElection,
         autoRebalance,

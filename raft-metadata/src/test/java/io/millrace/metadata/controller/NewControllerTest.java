@@ -73,14 +73,9 @@ class NewControllerTest {
   private static ControllerConfig uncleanElectionAllowed() {
     ControllerConfig defaults = ControllerConfig.DEFAULTS;
     return new ControllerConfig(
-        defaults.sessionTimeout(),
-        defaults.connectionGrace(),
-        defaults.takeoverGrace(),
+        defaults.sessions(),
         Duration.ZERO,
-        defaults.defaultPartitions(),
-        defaults.defaultReplicationFactor(),
-        defaults.maxPartitionsPerTopic(),
-        defaults.maxPartitionsPerRequest(),
+        defaults.topicLimits(),
         defaults.maxPendingOperations(),
         true,
         defaults.autoRebalance(),

@@ -8,6 +8,7 @@ import io.millrace.metadata.kv.MetadataLogListener;
 import io.millrace.metadata.request.ConfigValidator;
 import io.millrace.metadata.request.ControllerRequest;
 import io.millrace.metadata.request.ControllerResponse;
+import io.millrace.metadata.request.DecisionContext.TopicLimits;
 import io.millrace.metadata.simulation.SimulatedQuorum;
 import io.millrace.metadata.simulation.SimulatedScheduler;
 import java.io.IOException;
@@ -47,14 +48,12 @@ final class SimulatedQuorumSide {
               time,
               random,
               new ControllerConfig(
-                  Duration.ofNanos(SimulatedMetadata.SESSION_NANOS),
-                  Duration.ofMillis(200),
-                  Duration.ofMillis(400),
+                  new ControllerConfig.Sessions(
+                      Duration.ofNanos(SimulatedMetadata.SESSION_NANOS),
+                      Duration.ofMillis(200),
+                      Duration.ofMillis(400)),
                   Duration.ofSeconds(2),
-                  1,
-                  1,
-                  100,
-                  100,
+                  new TopicLimits(1, 1, 100, 100),
                   1_000,
                   false,
                   false,
