@@ -320,6 +320,24 @@ final class Invariants {
     return producer.startsWith(SimulatedProducer.RISKY);
   }
 
+  /**
+   * Readers must not get a batch from memory that compaction has removed from disk.
+   *
+   * @param onDisk the last offset of each batch in the replica's files
+   */
+  static void checkCleanedVersion(Place partition, int node, PartitionLog log, Set<Long> onDisk) {
+    long written =
+        onDisk.stream().max(Long::compare).orElse(-1L); // later ones may still be written
+    for (ByteBuffer bytes : contentOf(partition, log).values()) {
+      long last = new RecordBatch(bytes, 0).lastOffset();
+      if (last < written && !onDisk.contains(last)) {
+        throw violated(
+            "readersGetTheCleanedVersion",
+            "partition " + partition + ": node " + node + " serves the removed offset " + last);
+      }
+    }
+  }
+
   private static Map<Long, ByteBuffer> contentOf(Place partition, PartitionLog log) {
     Map<Long, ByteBuffer> content = new TreeMap<>();
     long offset = log.logStartOffset();

@@ -152,6 +152,10 @@ final class SimulatedCluster implements AutoCloseable {
         ReplicatedPartition replica = replica(id, topic.id(), i);
         if (replica != null) {
           logs.put(id, replica.log());
+          if (compacted) {
+            Invariants.checkCleanedVersion(
+                new Invariants.Place(topic.id(), i), id, replica.log(), node(id).batches(TOPIC, i));
+          }
         }
       }
       invariants.checkFinalState(new Invariants.Place(topic.id(), i), logs);

@@ -173,8 +173,9 @@ final class SimulatedNode {
     Holder<SimulatedMetadata> metadata = new Holder<>();
     TopicSettings settings = new TopicSettings(id, () -> metadata.get().image(), topicDefaults);
     LogConfig logConfig = settings.nodeLogConfig();
-    // Without a tail everything is read from files, hence after compaction.
-    long tailBytes = logConfig.compaction().enabled() ? 0 : 1 << 20;
+    // Without a tail, readers of a compacted topic always get the cleaned files. With one, a
+    // cleaning must also replace what is in memory.
+    long tailBytes = logConfig.compaction().enabled() && random.nextBoolean() ? 0 : 1 << 20;
     LogManager logs =
         DirectoryLogManager.open(
             new LogManagerConfig(
