@@ -239,6 +239,7 @@ class CommandLineTest {
         "consume orders -g billing -n 3",
         "consume --topic orders --from-beginning --property print.key=true",
         "cluster info",
+        "quotas ls",
       })
   void commonForms_reachTheCluster(String line) {
     Ended ended = run((line + " -b 127.0.0.1:1").split(" "));

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 /** {@code millrace quotas list}. */
 @Command(
     name = "list",
-    aliases = "describe",
+    aliases = {"ls", "describe"},
     description = "Lists the quotas that are set.",
     mixinStandardHelpOptions = true,
     footerHeading = "%nExamples:%n",
