@@ -84,7 +84,11 @@ public record NodeState(long pid, long startedMillis, Phase phase, String messag
     }
   }
 
-  /** Writes the state so that a reader sees the old or the new one. */
+  /**
+   * Writes the state so that a reader sees the old or the new one. Does not flush, on purpose: the
+   * process that the file describes does not survive a power cut, and {@link #read} treats a
+   * damaged file as missing.
+   */
   public void write(Path file) throws IOException {
     Properties properties = new Properties();
     properties.setProperty("pid", Long.toString(pid));
