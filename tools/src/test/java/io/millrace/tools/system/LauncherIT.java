@@ -2,12 +2,16 @@ package io.millrace.tools.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.protocol.network.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -55,13 +59,101 @@ final class LauncherIT {
         .doesNotExist(); // the next start tries again
   }
 
+  @Test
+  void packagedArchive_runsWithoutTheSources(@TempDir Path elsewhere) throws Exception {
+    // given: a checkout with real jars, because a link would be archived as a link
+    Path lib = home.resolve("tools/target/dist/lib");
+    Path built = lib.toRealPath();
+    Files.delete(lib);
+    Files.createDirectory(lib);
+    try (Stream<Path> jars = Files.list(built)) {
+      for (Path jar : jars.toList()) {
+        Files.copy(jar, lib.resolve(jar.getFileName()));
+      }
+    }
+    Files.writeString(home.resolve("pom.xml"), "  <version>1.2.3</version>\n");
+    Files.createDirectory(home.resolve("docs"));
+    Files.createFile(home.resolve("README.md"));
+    Files.createFile(home.resolve("LICENSE"));
+
+    // when
+    String output = run(home, "package");
+    Path archive = home.resolve("target/millrace-1.2.3.tar.gz");
+    execute(elsewhere, List.of("tar", "-xzf", archive.toString()), Map.of());
+
+    // then
+    Path unpacked = elsewhere.resolve("millrace-1.2.3");
+    assertThat(output).contains(archive.toString());
+    assertThat(unpacked.resolve("millrace")).isExecutable();
+    assertThat(run(unpacked, "--version", Map.of("JAVA_HOME", System.getProperty("java.home"))))
+        .startsWith("millrace ");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "node start, true",
+    "quickstart, true",
+    "node start --daemon, false",
+    "node start --help, false",
+    "node status, false",
+    "topics list, false"
+  })
+  void jvmOptions_applyOnlyToAProcessThatRunsANode(String line, boolean apply) throws Exception {
+    Path java = fakeJava("#!/usr/bin/env bash\necho \"$@\"\n");
+
+    String arguments =
+        run(
+            home,
+            line,
+            Map.of(
+                "JAVA_HOME",
+                java.toString(),
+                "MILLRACE_NO_BUILD",
+                "1",
+                "MILLRACE_JVM_OPTS",
+                "-Da=1 -Db=2"));
+
+    assertThat(arguments.strip()).endsWith("io.millrace.tools.Main " + line);
+    assertThat(arguments.contains("-Da=1 -Db=2")).as(arguments).isEqualTo(apply);
+  }
+
+  @Test
+  void daemon_getsTheJvmOptions_andItsStartupWarningsAreShown() throws Exception {
+    Files.writeString(
+        home.resolve("node.properties"),
+        """
+        node.id=1
+        listeners=PLAINTEXT://localhost:0,CONTROLLER://localhost:%1$d
+        controller.quorum.voters=1@localhost:%1$d
+        num.io.threads=4
+        """
+            .formatted(FreePorts.find()));
+    Path gcLog = home.resolve("gc.log");
+    try {
+      String output =
+          run(
+              home,
+              "node start --daemon --wait-s 40",
+              Map.of(
+                  "JAVA_HOME",
+                  System.getProperty("java.home"),
+                  "MILLRACE_NO_BUILD",
+                  "1",
+                  "MILLRACE_JVM_OPTS",
+                  "-XX:TieredStopAtLevel=1 -Xlog:gc:file=" + gcLog));
+
+      assertThat(output)
+          .containsPattern("Warning: Ignored Kafka settings.*num.io.threads")
+          .contains("Ready: ");
+      assertThat(gcLog).exists();
+    } finally {
+      run(home, "node stop");
+    }
+  }
+
   /** A program in place of Java whose first runs of a node find their port taken. */
   private Path javaWithTakenPorts(int count) throws IOException {
-    Path java = home.resolve("jdk");
-    Path program = Files.createDirectories(java.resolve("bin")).resolve("java");
-    Files.writeString(java.resolve("release"), "JAVA_VERSION=\"17.0.1\"\n");
-    Files.writeString(
-        program,
+    return fakeJava(
         """
         #!/usr/bin/env bash
         [[ $* = *quickstart* ]] || exit 0
@@ -75,22 +167,37 @@ final class LauncherIT {
         done
         """
             .formatted(count));
+  }
+
+  /** Returns the home of a JDK whose {@code java} is this script. */
+  private Path fakeJava(String script) throws IOException {
+    Path java = home.resolve("jdk");
+    Path program = Files.createDirectories(java.resolve("bin")).resolve("java");
+    Files.writeString(java.resolve("release"), "JAVA_VERSION=\"17.0.1\"\n");
+    Files.writeString(program, script);
     assertThat(program.toFile().setExecutable(true)).isTrue();
     return java;
   }
 
-  private static String run(Path directory, String argument) throws Exception {
+  private static String run(Path directory, String arguments) throws Exception {
     return run(
         directory,
-        argument,
+        arguments,
         Map.of("JAVA_HOME", System.getProperty("java.home"), "MILLRACE_NO_BUILD", "1"));
   }
 
-  private static String run(Path directory, String argument, Map<String, String> environment)
+  private static String run(Path directory, String arguments, Map<String, String> environment)
       throws Exception {
+    List<String> command =
+        new ArrayList<>(List.of("bash", directory.resolve("millrace").toString()));
+    command.addAll(List.of(arguments.split(" ")));
+    return execute(directory, command, environment);
+  }
+
+  private static String execute(
+      Path directory, List<String> command, Map<String, String> environment) throws Exception {
     ProcessBuilder builder =
-        new ProcessBuilder("bash", directory.resolve("millrace").toString(), argument)
-            .redirectErrorStream(true);
+        new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
     builder.environment().putAll(environment);
     Process process = builder.start();
     try {
