@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 class ConfigFileTest {
 
@@ -24,6 +25,20 @@ class ConfigFileTest {
   void relativeDirectoriesOnTheCommandLine_areInTheCurrentDirectory() throws IOException {
     assertThat(logDirs("log.dirs=a", Map.of("log.dirs", "b")))
         .containsExactly(Path.of("b").toAbsolutePath());
+  }
+
+  /** Otherwise a node that is started after the quickstart would seem to have lost its topics. */
+  @Test
+  void defaultDirectory_isSeparateFromThatOfTheQuickstart() {
+    CommandLine quickstart = new CommandLine(new QuickstartCommand());
+    quickstart.parseArgs();
+    Path ofQuickstart = quickstart.getCommandSpec().findOption("--data-dir").getValue();
+
+    Path ofNode = ConfigFile.load(null, Map.of()).storage().metadataDir().toAbsolutePath();
+
+    assertThat(ofQuickstart).isEqualTo(QuickstartCommand.DATA); // the hint of 'node start' uses it
+    assertThat(ofQuickstart.toAbsolutePath().startsWith(ofNode)).isFalse();
+    assertThat(ofNode.startsWith(ofQuickstart.toAbsolutePath())).isFalse();
   }
 
   private Iterable<Path> logDirs(String text, Map<String, String> overrides) throws IOException {
