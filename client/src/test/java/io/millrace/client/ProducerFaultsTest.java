@@ -195,7 +195,7 @@ class ProducerFaultsTest {
   }
 
   @Test
-  void forgottenProducer_beginsItsSequenceAnew() throws Exception {
+  void forgottenProducer_restartsItsSequence() throws Exception {
     // given
     try (Producer<String, String> producer = builder().build()) {
       for (int i = 0; i < 10; i++) {

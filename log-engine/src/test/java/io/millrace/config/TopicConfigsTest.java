@@ -23,7 +23,7 @@ class TopicConfigsTest {
         kafkas.add((String) field.get(null));
       }
     }
-    // The formats that Kafka itself no longer heeds.
+    // The formats that Kafka itself now ignores.
     kafkas.remove("message.format.version");
     kafkas.remove("message.downconversion.enable");
     kafkas.remove("message.timestamp.difference.max.ms");

@@ -43,7 +43,7 @@ final class ArchitectureTest {
           .resideInAnyPackage("java.nio.channels..", "java.nio.file..");
 
   @ArchTest
-  static final ArchRule nobodyReadsTheSystemClock =
+  static final ArchRule noClassReadsTheSystemClock =
       noClasses()
           .should()
           .callMethod(System.class, "currentTimeMillis")
@@ -51,7 +51,7 @@ final class ArchitectureTest {
           .callMethod(System.class, "nanoTime");
 
   @ArchTest
-  static final ArchRule nobodyStartsThreads =
+  static final ArchRule noClassStartsThreads =
       noClasses()
           .should()
           .dependOnClassesThat()

@@ -177,8 +177,8 @@ final class CompactionPropertyTest {
     }
 
     /**
-     * Whoever reads the whole log within {@code delete.retention.ms} sees the tombstone of each
-     * deleted key that it saw.
+     * A consumer that reads the whole log within {@code delete.retention.ms} sees the tombstone of
+     * each deleted key that it saw.
      */
     private void read() {
       long now = fixture.clock.wallMillis();

@@ -50,7 +50,7 @@ final class LogDamageTest {
     fixture.run();
   }
 
-  /** Makes the damaged log anew, as the replica's owner does once nobody relies on it. */
+  /** Rebuilds the damaged log, as the replica's owner does once nothing relies on it. */
   private static void rebuild(LogFixture fixture) {
     fixture.log = fixture.manager.rebuild(LogFixture.ID, fixture.config);
     fixture.run();
@@ -366,7 +366,7 @@ final class LogDamageTest {
   }
 
   @Test
-  void backgroundCheck_findsWhatNobodyReads() throws IOException {
+  void backgroundCheck_findsDamageInUnreadRecords() throws IOException {
     LogFixture fixture = eight();
     fixture.configure(ProducerExpiration.DEFAULT, CleanerConfig.DEFAULT, 1_000);
     stop(fixture);
@@ -513,7 +513,7 @@ final class LogDamageTest {
   }
 
   @Test
-  void rebuiltLog_keepsWhatWasRemovedUntilItIsToldThatOthersHaveIt() throws IOException {
+  void rebuiltLog_keepsWhatWasRemovedUntilOtherReplicasAreKnownToHaveIt() throws IOException {
     LogFixture fixture = eight();
     stop(fixture);
     fixture.disk.corrupt(segment(2), 65); // in the first of two batches
@@ -551,7 +551,7 @@ final class LogDamageTest {
   }
 
   @Test
-  void damagedLogThatNobodyCanReplace_goesOnWithWhatItHas() throws IOException {
+  void damagedLogWithoutAnotherCopy_continuesWithWhatItHas() throws IOException {
     LogFixture fixture = eight();
     stop(fixture);
     fixture.disk.cut(segment(2), 10);

@@ -204,7 +204,7 @@ final class LogFailureTest {
   }
 
   @Test
-  void replicaThatMayLieInAMissingDirectory_isNotMadeAnew() {
+  void replicaThatMayLieInAMissingDirectory_isNotRecreated() {
     LogFixture fixture = new LogFixture();
     fixture.manager.shutdown();
     fixture.run();

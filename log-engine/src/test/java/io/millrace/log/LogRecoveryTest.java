@@ -152,8 +152,7 @@ final class LogRecoveryTest {
   }
 
   @Test
-  void damageOfASegmentThatIsNotWalked_isToldToWhoeverReadsThere_andToNobodyElse()
-      throws IOException {
+  void damageOfASegmentThatIsNotWalked_isReportedOnlyToReadersOfThatRange() throws IOException {
     LogFixture fixture = eightFlushedRecords();
     fixture.disk.corrupt(FIRST_SEGMENT, 16); // the magic
     try (LogFile second = fixture.disk.open("orders-3/00000000000000000002.log", false)) {

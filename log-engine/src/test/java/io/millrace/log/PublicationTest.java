@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A reader that looks at the log around every access of the disk, where the append loop spends its
- * time: whoever sees log end n can read up to n, and what is durable was forced.
+ * time: a reader that sees log end n can read up to n, and what is durable was forced.
  */
 final class PublicationTest {
 
@@ -29,7 +29,7 @@ final class PublicationTest {
 
   @ParameterizedTest
   @ValueSource(longs = {0, 1 << 20})
-  void whoeverSeesTheLogEnd_canReadUpToIt(long tailBytes) {
+  void readerThatSeesTheLogEnd_canReadUpToIt(long tailBytes) {
     // given: a log that rolls with every second batch
     ManualClock clock = new ManualClock(1_000_000);
     ManualLoop append = new ManualLoop("append", clock);

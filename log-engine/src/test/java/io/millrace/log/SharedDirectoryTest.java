@@ -81,7 +81,7 @@ final class SharedDirectoryTest {
   }
 
   @Test
-  void emptyDirectoryThatNobodyMayWriteTo_keepsItsOwnReplicaOfflineAndNoOther() throws IOException {
+  void emptyUnwritableDirectory_keepsItsOwnReplicaOfflineAndNoOther() throws IOException {
     fixture.disk.createDirectory("photos-0");
     fixture.disk.denyWrites("photos-0");
 
@@ -109,7 +109,7 @@ final class SharedDirectoryTest {
   }
 
   @Test
-  void directoryThatNobodyMayLookInto_keepsItsOwnReplicaOfflineAndNoOther() throws IOException {
+  void unreadableDirectory_keepsItsOwnReplicaOfflineAndNoOther() throws IOException {
     fixture.disk.createDirectory("photos-0");
     fixture.disk.deny("photos-0");
 
@@ -123,7 +123,7 @@ final class SharedDirectoryTest {
   }
 
   @Test
-  void logThatNobodyMayLookInto_isNotMadeAnew_andIsThereAgainOnceOneMay() throws IOException {
+  void unreadableLog_isNotRecreated_andReturnsOnceItIsReadable() throws IOException {
     fixture.append("a");
     fixture.clock.advanceMillis(10_000); // a checkpoint calls it flushed
     fixture.run();
@@ -139,7 +139,7 @@ final class SharedDirectoryTest {
   }
 
   @Test
-  void logThatCouldNotBeReadAtStart_isNotMadeAnewWhileTheNodeRuns() throws IOException {
+  void logThatCouldNotBeReadAtStart_isNotRecreatedWhileTheNodeRuns() throws IOException {
     fixture.append("a"); // no checkpoint knows of it yet
     fixture.disk.deny(LogFixture.ID.directoryName());
     assertThatThrownBy(fixture::killAndReopen).isInstanceOf(LogStorageException.class);

@@ -233,10 +233,9 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
       timers.clear();
       runQueuedTasks(Integer.MAX_VALUE);
       synchronized (lastDrain) {
-        // From here whoever has put a task into the queue and still reads CLOSING has done so
-        // before this store, hence the
-        // drain below runs it; whoever reads CLOSED waits for the drain and asks whether its task
-        // was in it.
+        // A thread that adds a task and still reads CLOSING added it before this store, so the
+        // drain below runs it. A thread that reads CLOSED waits for the drain and then checks
+        // whether its task was run.
         state = State.CLOSED;
         runQueuedTasks(Integer.MAX_VALUE);
       }

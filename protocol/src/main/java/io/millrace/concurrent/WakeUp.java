@@ -43,7 +43,7 @@ final class WakeUp {
   /** Consumer: awake, by a wake-up or by itself. */
   void awake() {
     ANNOUNCED.setOpaque(
-        this, 0); // a producer that still reads 1 wakes once too often, which harms nobody
+        this, 0); // a producer that still reads 1 wakes once too often, which is harmless
   }
 
   /**

@@ -59,7 +59,7 @@ class ApiKeyTest {
   }
 
   @Test
-  void numberThatNobodyUses_isNoApi() {
+  void unusedNumber_isNotAnApi() {
     assertThat(ApiKey.forId((short) -1)).isNull();
     assertThat(ApiKey.forId((short) 4)).isNull();
     assertThat(ApiKey.forId(Short.MAX_VALUE)).isNull();

@@ -355,7 +355,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
       return;
     }
     LOG.info(
-        "starting anew at the leader's log start partition={} from={} to={} leader={} leaderEpoch={}",
+        "restarting at the leader's log start partition={} from={} to={} leader={} leaderEpoch={}",
         log.id(),
         appendedEnd,
         leadersLogStart,

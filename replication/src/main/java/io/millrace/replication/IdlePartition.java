@@ -2,7 +2,9 @@ package io.millrace.replication;
 
 import java.util.List;
 
-/** A replica that neither leads nor follows: nobody leads, it was stopped, or its disk failed. */
+/**
+ * A replica that neither leads nor follows: there is no leader, it was stopped, or its disk failed.
+ */
 record IdlePartition(RoleSnapshot snapshot) implements PartitionRole {
 
   /** Before the first image. */

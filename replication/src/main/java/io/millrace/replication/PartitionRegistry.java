@@ -351,7 +351,7 @@ public final class PartitionRegistry implements ImageListener {
     ReplicatedPartition known = partitions.get(key);
     if (known == null && mustStartEmpty(id, state)) {
       moved.putIfAbsent(key, new MovedLog(id, CompletableFuture.completedFuture(null)));
-      return; // made anew when the former log is deleted
+      return; // created again when the former log is deleted
     }
     moved.remove(key); // if it is back before its log was deleted, it continues with the log
     ReplicatedPartition partition = known == null ? open(id, key, isNew, -1) : known;

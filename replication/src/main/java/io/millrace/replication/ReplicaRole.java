@@ -135,7 +135,7 @@ final class ReplicaRole {
    *
    * @param onNewRole told of the role under a new leader epoch, when a follower catches up or falls
    *     far behind, and when the log goes offline: a target to fetch for, or null when this replica
-   *     follows nobody
+   *     follows no leader
    */
   void apply(PartitionImage state, Consumer<@Nullable FetchTarget> onNewRole) {
     if (!isServing() || state.partitionEpoch() <= partitionEpoch) {
@@ -169,7 +169,7 @@ final class ReplicaRole {
   }
 
   /** Another fetcher is responsible from now on. What the former one still brings is ignored. */
-  private void followAnew(FollowerPartition before, Purpose purpose) {
+  private void followAgain(FollowerPartition before, Purpose purpose) {
     FollowerPartition next = before.withPurpose(purpose);
     role = next;
     before.close("another fetcher takes over");
@@ -203,7 +203,7 @@ final class ReplicaRole {
                   logEnd,
                   new CopyProgress(
                       Math.min(context.config().replicaFetchMaxBytes(), MovePace.BYTES_PER_FETCH)),
-                  this::followAnew);
+                  this::followAgain);
     } else {
       next =
           new IdlePartition(

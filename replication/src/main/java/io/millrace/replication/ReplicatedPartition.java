@@ -461,13 +461,13 @@ public final class ReplicatedPartition {
    * Takes a state from the image. States older than what is known are passed over.
    *
    * @param onRole told of the role under a new leader epoch, on the append loop: a target to fetch
-   *     for, or null when this replica follows nobody
+   *     for, or null when this replica follows no leader
    */
   void apply(PartitionImage state, Consumer<@Nullable FetchTarget> onRole) {
     loop.execute(() -> role.apply(state, onRole));
   }
 
-  /** Takes the log out of service, so that it can be made anew. */
+  /** Takes the log out of service, so that it can be rebuilt. */
   void takeOutOfService(String reason) {
     loop.execute(
         () -> {

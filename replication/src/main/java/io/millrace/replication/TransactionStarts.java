@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Appends the first batch of a transaction only after the coordinator has confirmed that the
  * partition belongs to it (KIP-890). Otherwise a batch that arrives late, after the marker, would
- * begin a transaction that nobody ends, and readers would wait forever.
+ * begin a transaction that never ends, and readers would wait forever.
  *
  * <p>Until the answer, further batches of the producer wait behind the first one. A marker that
  * arrives meanwhile makes the answer worthless: it may be about the transaction that has ended.

@@ -278,7 +278,7 @@ class FollowerPartitionTest {
   }
 
   @Test
-  void failureThatMayPass_isToldAndTheNextStartGoesOnAtTheLogsEnd() {
+  void transientFailure_isReportedAndTheNextStartResumesAtTheLogEnd() {
     FetchTarget target = follow(2, 3, 0);
     FetchPosition asked = last();
     MemoryRecords unreadable = MemoryRecords.copyOf(ByteBuffer.wrap(new byte[80]));
@@ -296,7 +296,7 @@ class FollowerPartitionTest {
   }
 
   @Test
-  void startThatBreaks_isTold_soThatItIsTriedAgain() {
+  void failedStart_isReported_soThatItIsRetried() {
     boolean[] breaks = {true};
     PartitionLog log =
         (PartitionLog)

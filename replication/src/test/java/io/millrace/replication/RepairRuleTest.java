@@ -46,7 +46,7 @@ class RepairRuleTest {
   }
 
   @Test
-  void withoutController_staysInServiceBecauseNobodyCanTakeOver() {
+  void withoutController_staysInServiceBecauseNoReplicaCanTakeOver() {
     BrokerImage other =
         new BrokerImage(
             2,

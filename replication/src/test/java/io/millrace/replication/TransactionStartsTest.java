@@ -103,7 +103,7 @@ class TransactionStartsTest {
   }
 
   @Test
-  void lateBatch_doesNotBeginATransactionThatNobodyEnds() {
+  void lateBatch_doesNotBeginATransactionThatNeverEnds() {
     produce(0, 0);
     answer(ErrorCode.NONE);
     assertThat(end(0, false)).isEqualTo(ErrorCode.NONE);
@@ -116,7 +116,7 @@ class TransactionStartsTest {
   }
 
   @Test
-  void fencedProducer_isToldSoWithoutAQuestion() {
+  void fencedProducer_isRejectedWithoutAskingTheCoordinator() {
     produce(0, 0);
     answer(ErrorCode.NONE);
     assertThat(end(1, true)).isEqualTo(ErrorCode.NONE);

@@ -53,7 +53,7 @@ final class Advertised {
   }
 
   /**
-   * The address of a voter that this node remembers. Its own address may have been configured anew
+   * The address of a voter that this node remembers. Its own address may have been reconfigured
    * since.
    */
   static VoterAddress current(VoterAddress remembered, NodeConfig config) {

@@ -30,7 +30,7 @@ class ArchitectureTest {
       noClasses().should().dependOnClassesThat().resideInAPackage("org.apache.kafka..");
 
   @ArchTest
-  static final ArchRule nobodyReadsTheSystemClock =
+  static final ArchRule noClassReadsTheSystemClock =
       noClasses()
           .should()
           .callMethod(System.class, "nanoTime")

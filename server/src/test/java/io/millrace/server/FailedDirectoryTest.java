@@ -68,7 +68,7 @@ class FailedDirectoryTest {
     try (Admin admin = admin(crippled)) {
       TestNodes.awaitTrue(
           () -> partitions(admin).stream().filter(one -> one.leader() == null).count() == 2);
-      // Not made anew in the good one: that would be a loss.
+      // Not created again in the good one: that would be a loss.
       assertThat(partitions(admin))
           .filteredOn(one -> one.leader() == null)
           .allMatch(one -> one.isr().size() == 1);
@@ -83,11 +83,11 @@ class FailedDirectoryTest {
 
     Files.delete(bad);
     Files.move(aside, bad);
-    Node mended = TestNodes.start(properties);
-    try (Admin admin = admin(mended)) {
+    Node repaired = TestNodes.start(properties);
+    try (Admin admin = admin(repaired)) {
       assertThat(ends(admin)).containsOnly(1L);
     } finally {
-      TestNodes.await(mended.stop());
+      TestNodes.await(repaired.stop());
     }
   }
 
@@ -119,11 +119,11 @@ class FailedDirectoryTest {
 
     Files.move(forgotten, directory.resolve("mount-point"));
     Files.move(disk, forgotten);
-    Node mended = TestNodes.start(properties);
-    try (Admin admin = admin(mended)) {
+    Node repaired = TestNodes.start(properties);
+    try (Admin admin = admin(repaired)) {
       assertThat(ends(admin)).containsOnly(1L);
     } finally {
-      TestNodes.await(mended.stop());
+      TestNodes.await(repaired.stop());
     }
   }
 

@@ -194,7 +194,7 @@ final class GroupStorm {
     thread.join();
   }
 
-  /** Nothing acknowledged is lost, nothing is made up, and nobody was put out. */
+  /** Nothing acknowledged is lost, nothing is made up, and no member was removed. */
   void verify() {
     for (Member member : members) {
       Node node = Objects.requireNonNull(coordinator(member.group), member.group);

@@ -211,7 +211,7 @@ class NodeStartTest {
   }
 
   @Test
-  void portsForClientsAndControllers_areToldApart() {
+  void portsForClientsAndControllers_areDistinguished() {
     try (Node node = TestNodes.start(TestNodes.single(directory.resolve("one")));
         NetworkLoops network = new NetworkLoops("test", 1)) {
       int controller = node.config().quorum().voters().get(0).port();

@@ -127,7 +127,7 @@ class RollingProtocolChangeTest {
       try {
         consumer.commitSync(Duration.ofSeconds(10));
       } catch (RebalanceInProgressException | CommitFailedException moved) {
-        // Whoever has the partitions now reads them again, from the last commit.
+        // The new owners of the partitions read them again, from the last commit.
       }
     }
 

@@ -42,7 +42,7 @@ class StartWaitTest {
   }
 
   @Test
-  void namesNobody_whenAllAnswer() {
+  void namesNoNode_whenAllAnswer() {
     assertThat(after(4_000)).isEqualTo("a majority of the voters");
   }
 

@@ -355,7 +355,7 @@ class CommandLineTest {
   }
 
   @Test
-  void fileWhereADirectoryBelongs_isToldInTermsOfLogDirs() throws IOException {
+  void fileWhereADirectoryBelongs_isReportedInTermsOfLogDirs() throws IOException {
     Path file = Files.writeString(directory.resolve("file"), "");
 
     Ended status = run("node", "status", "--override", "log.dirs=" + file);

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 final class GroupReader {
 
   private static final Logger LOG = LoggerFactory.getLogger(GroupReader.class);
-  private static final RebalanceListener NOBODY = new RebalanceListener() {};
+  private static final RebalanceListener NO_LISTENER = new RebalanceListener() {};
 
   private final GroupConfig config;
   private final GroupClient group;
@@ -49,7 +49,7 @@ final class GroupReader {
   private final ReadGate gate;
   private final Assignment assignment;
   private final EventQueue events;
-  private RebalanceListener listener = NOBODY;
+  private RebalanceListener listener = NO_LISTENER;
   private Progress progress = Progress.HANDED_OVER;
   private @Nullable Subscription subscription;
   private @Nullable RebalanceRound round;
@@ -305,8 +305,8 @@ final class GroupReader {
         offsets.put(cursor.partition, offset);
       }
     }
-    MemberIdentity nobody = new MemberIdentity(config.groupId(), "", -1, null);
-    return new Offsets(offsets, subscription == null ? () -> nobody : group::requireMember);
+    MemberIdentity nonMember = new MemberIdentity(config.groupId(), "", -1, null);
+    return new Offsets(offsets, subscription == null ? () -> nonMember : group::requireMember);
   }
 
   /** See {@link TransactionalReader#transactionEnded}. */
@@ -426,7 +426,7 @@ final class GroupReader {
     subscription = null;
     round = null;
     failed = null;
-    listener = NOBODY;
+    listener = NO_LISTENER;
     committing = null;
   }
 

@@ -191,7 +191,7 @@ final class Readers<K, V> {
     }
   }
 
-  /** One record after another; whoever asks for the next is done with the one before. */
+  /** One record after another; asking for the next one completes the previous one. */
   private final class Stream implements RecordSubscription.Source<K, V> {
     /** Another thread closes the consumer, or is about to leave the group. */
     private boolean isOver() {

@@ -165,7 +165,7 @@ final class RecordProcessing<K, V> implements Processing, Progress {
   public @Nullable OffsetAndMetadata of(PartitionCursor cursor) {
     ProcessingLane<K, V> lane = lanes.get(cursor.partition);
     if (lane == null || lane.cursor != cursor || (lane.isIdle() && !lane.isStopped())) {
-      return HANDED_OVER.of(cursor); // also behind records that nobody sees
+      return HANDED_OVER.of(cursor); // also past records that the user never sees
     }
     return lane.processed();
   }

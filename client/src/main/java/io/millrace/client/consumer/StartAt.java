@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The position at which to start reading.
  *
  * @param offset 0 or more, or -1 when it must be looked up
- * @param lookup what to look up when the offset is -1; null: nobody said, and there is no reset
+ * @param lookup what to look up when the offset is -1; null if none was given and there is no reset
  * @param fromGroup the group's committed offset goes before the lookup
  */
 record StartAt(long offset, @Nullable OffsetSpec lookup, boolean fromGroup) {

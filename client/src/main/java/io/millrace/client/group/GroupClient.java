@@ -41,7 +41,7 @@ public final class GroupClient {
 
   /**
    * @param memberId for the consumer's whole life
-   * @param nudge wakes whoever reads, after each event; runs on the loop
+   * @param nudge wakes the reading thread after each event; runs on the loop
    */
   public GroupClient(
       GroupConfig config, String rack, String memberId, ClusterClient cluster, Runnable nudge) {

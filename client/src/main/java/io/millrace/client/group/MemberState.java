@@ -199,7 +199,7 @@ final class MemberState {
     }
   }
 
-  /** A heartbeat failed, and nobody knows whether it had arrived. */
+  /** A heartbeat failed, and may or may not have arrived. */
   void failed() {
     sayAll = true;
   }

@@ -48,7 +48,7 @@ final class OffsetCommitter {
       CompletableFuture<Void> result) {}
 
   /**
-   * @param identity who commits, as of now; throws when nobody may
+   * @param identity who commits, as of now; throws when no commit is allowed
    * @param onDoubt the coordinator says that this member is not who it thinks it is
    */
   OffsetCommitter(

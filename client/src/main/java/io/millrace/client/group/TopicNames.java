@@ -39,7 +39,7 @@ final class TopicNames {
     this.learnt = learnt;
   }
 
-  /** Null, and asked for, while nobody knows. */
+  /** Null while it is unknown; it is then requested. */
   @Nullable String nameOf(Uuid id) {
     String known = names.get(id);
     if (known == null) {
@@ -53,7 +53,7 @@ final class TopicNames {
     return known;
   }
 
-  /** Asks for the names that are missing; forgets those of topics that nobody wants any more. */
+  /** Asks for the names that are missing; forgets those of topics that are no longer needed. */
   void ask(Collection<Uuid> wanted) {
     missing.retainAll(wanted);
     names.keySet().retainAll(wanted);

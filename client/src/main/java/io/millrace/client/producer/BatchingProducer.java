@@ -297,7 +297,7 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
     }
   }
 
-  /** The end is certain before anything is tried: whoever closes waits for it. */
+  /** Schedules the end first, because the closing thread waits for it even if a step fails. */
   private void beginClose(Duration timeout) {
     runtime.loop().schedule(this::finishClose, Math.max(0, timeout.toNanos()));
     inbox.takeAll();

@@ -90,7 +90,10 @@ final class MemoryBudget {
     }
   }
 
-  /** Completes, without reserving anything, when so many bytes are free and nobody waits before. */
+  /**
+   * Completes, without reserving anything, when so many bytes are free and no earlier waiter is
+   * left.
+   */
   CompletableFuture<Void> whenFree(long bytes) {
     CompletableFuture<Void> ready = new CompletableFuture<>();
     long wanted = Math.min(bytes, capacity);

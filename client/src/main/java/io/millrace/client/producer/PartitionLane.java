@@ -151,7 +151,7 @@ final class PartitionLane {
    * ready.
    */
   @Nullable ProducerBatch take() {
-    mendChain();
+    restartChain();
     ProducerBatch head = waiting.pollFirst();
     if (head == null) {
       return null;
@@ -193,7 +193,7 @@ final class PartitionLane {
       verdict = SendVerdict.FAIL; // a new sequence needs a new transaction
     } else if (verdict == SendVerdict.OUT_OF_SEQUENCE && isHead(batch)) {
       LOG.info(
-          "sequence begins anew partition={} error={} sequence={}",
+          "restarting the sequence partition={} error={} sequence={}",
           partition,
           error,
           batch.baseSequence());
@@ -338,7 +338,7 @@ final class PartitionLane {
   }
 
   /** Begins the chain again once nothing numbered by the old one is in flight. */
-  private void mendChain() {
+  private void restartChain() {
     if (chainBreak == ChainBreak.NONE || !inFlight.isEmpty()) {
       return;
     }

@@ -146,7 +146,7 @@ final class ProducerBatch {
     numbered = true;
   }
 
-  /** Its chain begins again: the next attempt numbers it anew. */
+  /** Its chain begins again: the next attempt gives it a new sequence. */
   void loseNumber() {
     numbered = false;
     mayBeWritten = false;

@@ -55,7 +55,7 @@ class ConfigOperationsTest {
   }
 
   @Test
-  void brokerThatHangs_costsASecond_whoeverCanAnswer() {
+  void hangingBroker_costsASecond_ifAnyBrokerCanAnswer() {
     ConfigResource orders = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
     long begin = loop.monotonicNanos();
 

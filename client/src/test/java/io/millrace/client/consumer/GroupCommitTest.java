@@ -121,7 +121,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void commit_ofATopicThatNobodyHereKnows_goesByName() {
+  void commit_ofATopicUnknownToTheClient_goesByName() {
     // given
     Member member = harness.member(builder -> builder);
 

@@ -26,7 +26,7 @@ class GroupMembershipTest {
   private final FakeGroup group = brokers.group;
 
   @Test
-  void fencedMember_isTold_andJoinsAgainWithTheSameId() {
+  void fencedMember_isNotified_andJoinsAgainWithTheSameId() {
     // given
     Member member = harness.alone();
     String id = member.consumer().memberIdentity().memberId();
@@ -177,7 +177,7 @@ class GroupMembershipTest {
     // given
     Member member = harness.alone();
 
-    // when: it dies, for two seconds nobody coordinates, then another does, and loads
+    // when: it dies, there is no coordinator for two seconds, then another one loads
     harness.links.down(9091);
     brokers.coordinator = -1;
     int before = brokers.requests + harness.links.connects();
@@ -278,7 +278,7 @@ class GroupMembershipTest {
   }
 
   @Test
-  void memberThatDoesNotPoll_leaves_isTold_andComesBack() {
+  void memberThatDoesNotPoll_leaves_isNotified_andRejoins() {
     // given
     brokers.produce(4);
     Member lazy = harness.subscribed(builder -> builder.maxPollInterval(Duration.ofSeconds(3)));

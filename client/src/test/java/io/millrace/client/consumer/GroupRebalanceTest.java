@@ -157,7 +157,7 @@ class GroupRebalanceTest {
   }
 
   @Test
-  void partitionsThatTheApplicationMayTakeAtAnyMoment_areFreeForNobodyElse() {
+  void partitionsThatTheApplicationMayTakeAtAnyMoment_areNotReleasedToOthers() {
     // given: one has been given everything, and has not come to take it
     brokers.produce(8);
     Member one = harness.subscribed(builder -> builder);
@@ -189,7 +189,7 @@ class GroupRebalanceTest {
 
   @Test
   void topicsOfAPattern_areLearntByTheirIds() {
-    // given: nobody here has heard the topic's name
+    // given: this client does not know the topic's name
     brokers.produce(4);
     Member member = harness.member(builder -> builder);
 

@@ -195,7 +195,7 @@ class GroupSimulationTest {
           if (dice >= 8) {
             return null;
           }
-          if (dice < 4 && !(request instanceof FetchRequest)) { // done, but nobody hears of it
+          if (dice < 4 && !(request instanceof FetchRequest)) { // done, but the response is lost
             brokers.answer(port, request, Short.MAX_VALUE);
           }
           return dice == 7

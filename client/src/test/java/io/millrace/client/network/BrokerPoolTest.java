@@ -73,7 +73,7 @@ class BrokerPoolTest {
 
   @Test
   void requestThatWasGivenUp_isNotSentOverALateConnection() {
-    // given: whoever sent it was told that nothing was, and may have sent it again
+    // given: the caller was told that it was not sent, and may have sent it again
     AtomicReference<RequestMessage> sent = new AtomicReference<>();
     CompletableFuture<ResponseMessage> answer = send(2 * SECOND);
     loop.advanceNanos(2 * SECOND);
@@ -127,7 +127,7 @@ class BrokerPoolTest {
           @Override
           public CompletableFuture<ResponseMessage> send(
               RequestMessage request, short maxVersion, long timeoutNanos) {
-            throw new IllegalArgumentException("nobody can write this");
+            throw new IllegalArgumentException("cannot be encoded");
           }
         });
 
@@ -136,7 +136,7 @@ class BrokerPoolTest {
     loop.run();
 
     // then: one that is retriable would be encoded in vain until its time is over
-    assertFailed(answer, ErrorCode.INVALID_REQUEST, "nobody can write this");
+    assertFailed(answer, ErrorCode.INVALID_REQUEST, "cannot be encoded");
   }
 
   private static void assertFailed(

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Never more than the capacity, nobody sleeps beside free memory, nothing is lost. */
+/** Never more than the capacity, no thread waits while memory is free, nothing is lost. */
 class MemoryBudgetConcurrencyTest {
 
   private static boolean reserve(MemoryBudget budget, long bytes) {

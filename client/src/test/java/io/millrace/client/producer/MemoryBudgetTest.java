@@ -64,7 +64,7 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void watcher_isToldWhenMemoryIsFree() throws Exception {
+  void watcher_isNotifiedWhenMemoryIsFree() throws Exception {
     // given
     assertThat(budget.tryReserve(100)).isTrue();
     CompletableFuture<Void> ready = budget.whenFree(30);

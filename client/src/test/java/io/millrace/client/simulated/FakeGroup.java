@@ -21,9 +21,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A coordinator's side of one group of KIP-848 with one topic: epochs, a partition given to nobody
- * before its last owner has reported that it let go, sessions, fenced commits. Written from the
- * protocol's description, independent of our server.
+ * A coordinator's side of one group of KIP-848 with one topic: epochs, a partition given to no
+ * member before its last owner has reported that it let go, sessions, fenced commits. Written from
+ * the protocol's description, independent of our server.
  */
 public final class FakeGroup {
 

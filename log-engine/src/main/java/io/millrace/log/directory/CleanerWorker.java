@@ -36,7 +36,7 @@ final class CleanerWorker {
 
   private static final Logger LOG = LoggerFactory.getLogger(CleanerWorker.class);
 
-  /** Read in one go, before other tasks of the loop have their turn and a limit is heeded. */
+  /** Read in one go, before other tasks of the loop have their turn and a limit is checked. */
   private static final int STEP_BYTES = 1 << 20;
 
   /** After a failure that may pass, a full disk for one. */

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds the producer table anew: from the newest good snapshot, then from the headers of the
+ * Builds the producer table again: from the newest good snapshot, then from the headers of the
  * batches behind it. Finds the aborted transactions of a segment on the way, if they are lost.
  */
 final class ProducerReplay {

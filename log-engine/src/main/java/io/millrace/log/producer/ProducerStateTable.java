@@ -267,7 +267,7 @@ public final class ProducerStateTable {
    * Forgets the batches from an offset on.
    *
    * @return false if the table does not know what was before them. Nothing has changed then, and
-   *     the table must be built anew
+   *     the table must be built again
    */
   public boolean truncateTo(long offset) {
     boolean known =

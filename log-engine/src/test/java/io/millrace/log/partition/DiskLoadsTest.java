@@ -59,7 +59,7 @@ final class DiskLoadsTest {
   }
 
   @Test
-  void failure_isToldWithoutReadingAgain() {
+  void failure_isReportedWithoutReadingAgain() {
     LogRead.Failed failed = new LogRead.Failed(ErrorCode.KAFKA_STORAGE_ERROR, "bad sector");
     answer = failed;
 

@@ -80,7 +80,7 @@ public final class SimulatedStorage implements LogStorage {
     forcesFail = fail;
   }
 
-  /** Forces end with an exception that nobody expects. */
+  /** Forces end with an unexpected exception. */
   public void breakForces(boolean fail) {
     forcesThrow = fail;
   }
@@ -94,12 +94,12 @@ public final class SimulatedStorage implements LogStorage {
     writesFail = fail;
   }
 
-  /** Nobody may look into this directory; null lets everybody look everywhere. */
+  /** Denies reading this directory; null allows all. */
   public void deny(@Nullable String directory) {
     denied = directory;
   }
 
-  /** Nobody may make a file in this directory; null lets everybody write everywhere. */
+  /** Denies creating files in this directory; null allows all. */
   public void denyWrites(@Nullable String directory) {
     readOnly = directory;
   }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Futures complete on the network loop. Callbacks that need more than a few microseconds must
  *       use another thread.
  *   <li>An answer's records live on the heap and need no release, unless {@link
- *       ConnectionConfig#shareFrames} was chosen: then whoever gets the answer calls {@code
+ *       ConnectionConfig#shareFrames} was chosen: then the receiver of the answer calls {@code
  *       release()} on it, once, when it is done with the records.
  *   <li>At most {@link ConnectionConfig#maxInFlight} requests wait for answers; one more fails at
  *       once with {@link Kind#TOO_MANY_IN_FLIGHT}, and nothing is sent.

@@ -11,9 +11,9 @@ import java.time.Duration;
  * @param connectTimeout for the TCP connection and for the negotiation of versions, each
  * @param maxInFlight requests without an answer; a further one fails at once
  * @param limits of answers
- * @param shareFrames true: the records of an answer are slices of pooled network memory, and
- *     whoever receives the answer releases it with {@code Message.release()}, once. False: answers
- *     are copied to the heap as they come, and releasing them is not needed
+ * @param shareFrames true: the records of an answer are slices of pooled network memory, and the
+ *     receiver of the answer releases it with {@code Message.release()}, once. False: answers are
+ *     copied to the heap as they come, and releasing them is not needed
  * @param softwareName what we call ourselves in the negotiation
  */
 public record ConnectionConfig(

@@ -11,7 +11,7 @@ public final class ConnectionException extends IOException {
 
   /** The reason, which tells the caller how to react. */
   public enum Kind {
-    /** Nobody answered at the address, or the negotiation of versions failed. */
+    /** The address did not answer, or the negotiation of versions failed. */
     NOT_CONNECTED,
     /**
      * The connection ended before the answer came; the request may or may not have been carried

@@ -12,7 +12,7 @@ import java.util.BitSet;
  * with gaps. Records are copied byte by byte.
  *
  * <p>A batch with tombstones carries in its base timestamp when they may go (KIP-534); timestamps
- * of records are relative to the base, so they are written anew when it is set.
+ * of records are relative to the base, so they are rewritten when it is set.
  */
 public final class BatchThinner {
 

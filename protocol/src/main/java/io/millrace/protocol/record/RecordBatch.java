@@ -247,14 +247,14 @@ public final class RecordBatch {
     buffer.putInt(start + LEADER_EPOCH, epoch);
   }
 
-  /** Makes the append time the timestamp of every record, and computes the checksum anew. */
+  /** Makes the append time the timestamp of every record, and recomputes the checksum. */
   public void setLogAppendTime(long wallMillis) {
     buffer.putShort(start + ATTRIBUTES, (short) (attributes() | LOG_APPEND_TIME_BIT));
     buffer.putLong(start + MAX_TIMESTAMP, wallMillis);
     updateCrc();
   }
 
-  /** Corrects a maximum that the producer got wrong, and computes the checksum anew. */
+  /** Corrects a maximum that the producer got wrong, and recomputes the checksum. */
   void setMaxTimestamp(long maxTimestamp) {
     buffer.putLong(start + MAX_TIMESTAMP, maxTimestamp);
     updateCrc();
@@ -262,7 +262,7 @@ public final class RecordBatch {
 
   /**
    * Says who sends the batch, for a producer that learns it when the batch is full; computes the
-   * checksum anew.
+   * checksum again.
    */
   public void setProducerState(long producerId, short producerEpoch, int baseSequence) {
     buffer.putLong(start + PRODUCER_ID, producerId);

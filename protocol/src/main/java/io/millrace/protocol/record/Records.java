@@ -20,7 +20,7 @@ public interface Records {
   void writeTo(WireWriter out);
 
   /**
-   * The bytes in memory of their own, which nobody has to release. May wait for the disk.
+   * The bytes in memory of their own, which need not be released. May wait for the disk.
    *
    * @throws java.io.UncheckedIOException when they cannot be read, because their file is gone, say
    */

@@ -368,7 +368,7 @@ class ConnectionTest {
   }
 
   @Test
-  void addressWhereNobodyListens_isNotConnected() throws Exception {
+  void addressWithoutAListener_isNotConnected() throws Exception {
     int port;
     try (ScriptedPeer peer = answering((request, out) -> {})) {
       port = peer.port();

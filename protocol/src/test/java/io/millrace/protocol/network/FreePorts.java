@@ -17,7 +17,7 @@ public final class FreePorts {
 
   private FreePorts() {}
 
-  /** Different ones, on which nobody listens now. */
+  /** Distinct ports that are free now. */
   public static List<Integer> find(int count) {
     List<Integer> ports = new ArrayList<>();
     int from = ThreadLocalRandom.current().nextInt(COUNT);

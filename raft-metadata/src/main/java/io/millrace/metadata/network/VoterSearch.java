@@ -196,7 +196,7 @@ public final class VoterSearch implements AutoCloseable {
           JoinAnswer.newBuilder()
               .setStatus(JoinAnswer.Status.NOT_LEADER)
               .setLeaderId(QuorumStatus.NO_LEADER)
-              .setReason("node " + nodeId + " looks for the voters itself")
+              .setReason("node " + nodeId + " is still searching for the voters")
               .build());
     }
 
@@ -212,7 +212,7 @@ public final class VoterSearch implements AutoCloseable {
 
     /** Closes the connection. The other side retries. */
     private IllegalStateException notYet() {
-      return new IllegalStateException("node " + nodeId + " looks for the voters itself");
+      return new IllegalStateException("node " + nodeId + " is still searching for the voters");
     }
   }
 }

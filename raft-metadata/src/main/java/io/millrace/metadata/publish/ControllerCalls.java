@@ -32,7 +32,7 @@ final class ControllerCalls {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerCalls.class);
   private static final long RETRY_NANOS = 40_000_000L;
 
-  /** A controller that has answered nobody for this long is probably gone. */
+  /** A controller that has not answered any request for this long is probably gone. */
   private static final long SILENCE_NANOS = 3_000_000_000L;
 
   private final Voters voters;

@@ -15,7 +15,7 @@ import java.util.Map;
  *   <li>If a member's list contains this incarnation, start with that list. This voter belongs to
  *       the quorum and has never voted.
  *   <li>If a member's list does not contain it, ask to be added to the quorum.
- *   <li>If all voters answer and are empty, nobody has ever voted: start with all of them. Voters
+ *   <li>If all voters answer and are empty, none has ever voted: start with all of them. Voters
  *       that do this at the same time use the same list.
  *   <li>Otherwise wait, because a voter that does not answer may be a member.
  * </ul>

@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
  * port refuses connections, the process has ended, and this voter does not wait.
  *
  * <p>The other voters start elections {@link #STAGGER_MILLIS} apart, so that they do not split the
- * votes, and only once for each leader and term. If nobody wins, or if the port does not answer at
- * all (no power, no network), the timeout of Ratis applies.
+ * votes, and only once for each leader and term. If no candidate wins, or if the port does not
+ * answer at all (no power, no network), the timeout of Ratis applies.
  *
  * <p>Confined to the maintenance thread.
  */

@@ -42,7 +42,7 @@ final class VoterFile {
   static VoterFile open(Path file, VoterAddress self, Uuid directoryId) throws IOException {
     if (!Files.exists(file)) {
       VoterFile fresh = new VoterFile(file, VoterStatus.getDefaultInstance());
-      fresh.startAnew(self, directoryId, Formation.EMPTY);
+      fresh.reset(self, directoryId, Formation.EMPTY);
       return fresh;
     }
     VoterStatus.Builder read = VoterStatus.newBuilder();
@@ -97,11 +97,10 @@ final class VoterFile {
 
   /** Starts with a new incarnation that joins the quorum, and never forms one itself. */
   void rejoin(VoterAddress self, Uuid directoryId) throws IOException {
-    startAnew(self, directoryId, Formation.JOINING);
+    reset(self, directoryId, Formation.JOINING);
   }
 
-  private void startAnew(VoterAddress self, Uuid directoryId, Formation formation)
-      throws IOException {
+  private void reset(VoterAddress self, Uuid directoryId, Formation formation) throws IOException {
     byte[] random = new byte[INCARNATION_BYTES];
     new SecureRandom().nextBytes(random);
     write(

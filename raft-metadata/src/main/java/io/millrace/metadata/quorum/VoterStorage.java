@@ -57,7 +57,7 @@ final class VoterStorage implements AutoCloseable {
         new StorageGuard(RaftNode.groupDirectory(raft), saved).check(index.stored());
       } catch (QuorumStartException e) {
         if (voter.isOnlyMember()) {
-          throw e; // nobody else has the metadata
+          throw e; // no other node has the metadata
         }
         // In this order: after a crash in between, the storage is found damaged again.
         voter.rejoin(config.self(), config.disk().directoryId());

@@ -47,7 +47,7 @@ class BrokerRevisionsTest {
     revisions.check(List.of(1, 2), 8, BrokerRevisions.LIMIT_NANOS);
     assertThat(first).isDone();
 
-    // Behind still: nobody waits.
+    // Still behind, but no request waits for it.
     revisions.report(2, 7);
     CompletableFuture<Void> second = revisions.reached(9, 0);
     revisions.check(List.of(1, 2), 9, 1);

@@ -85,7 +85,7 @@ class ControllerInvariantsTest {
   }
 
   @Test
-  void pauseOfTheControllerAndItsBrokers_fencesNobody() {
+  void pauseOfTheControllerAndItsBrokers_fencesNoBroker() {
     SimulatedControllers cluster = new SimulatedControllers(5, Weather.FAIR);
     cluster.quorum.elect(1);
     for (int id = 11; id <= 13; id++) {

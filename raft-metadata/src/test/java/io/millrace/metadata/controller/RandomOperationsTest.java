@@ -95,7 +95,7 @@ class RandomOperationsTest {
         candidates.removeIf(id -> state.isBeingAdded(id) && !state.isr().contains(id));
       }
       assertThat(candidates)
-          .as("nobody leads %s at revision %d", state, image.revision())
+          .as("no leader for %s at revision %d", state, image.revision())
           .noneMatch(id -> image.cluster().serves(id, topic.id(), state.partition()));
     }
   }

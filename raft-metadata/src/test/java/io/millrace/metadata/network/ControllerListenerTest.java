@@ -173,7 +173,7 @@ class ControllerListenerTest {
   }
 
   @Test
-  void requestThatCannotBeWritten_isRejected_soThatNobodyRepeatsIt() throws Exception {
+  void requestThatCannotBeWritten_isRejected_soThatItIsNotRetried() throws Exception {
     AlterConfigs change =
         new AlterConfigs(
             List.of(

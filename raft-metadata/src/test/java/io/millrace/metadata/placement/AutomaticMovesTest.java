@@ -122,7 +122,7 @@ class AutomaticMovesTest {
   }
 
   @Test
-  void partitionWithoutALeader_isNotMoved_becauseNobodyHasItsRecords() {
+  void partitionWithoutALeader_isNotMoved_becauseItsRecordsAreUnavailable() {
     MetadataImage image = cluster(4, 0, 4);
     for (int id = 1; id <= 3; id++) {
       image = fenced(image, id);

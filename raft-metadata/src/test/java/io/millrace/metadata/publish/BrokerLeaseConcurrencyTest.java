@@ -5,7 +5,7 @@ import static io.millrace.concurrent.Interleavings.check;
 import io.millrace.concurrent.Interleavings;
 import org.junit.jupiter.api.Test;
 
-/** Whoever asks for the lease sees one moment of it. */
+/** A reader of the lease sees a consistent snapshot. */
 class BrokerLeaseConcurrencyTest {
 
   private static final long LEASE = 66;

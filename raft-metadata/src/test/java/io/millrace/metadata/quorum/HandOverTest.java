@@ -56,7 +56,7 @@ class HandOverTest implements HandOver.Raft {
   }
 
   @Test
-  void leaderThatNobodyAnswers_stopsAtOnce() {
+  void leaderThatGetsNoAnswers_stopsAtOnce() {
     voters = List.of(voter(1, 9, 0), voter(2, 8, HandOver.CONTACT_MILLIS), voter(3, 9, -1));
     CompletableFuture<Void> ended = handOver.begin();
     run(1);

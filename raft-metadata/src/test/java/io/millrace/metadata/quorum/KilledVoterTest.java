@@ -74,7 +74,7 @@ class KilledVoterTest {
         .start();
   }
 
-  /** The process: one voter that puts for ever, many at a time. */
+  /** The process: one voter that puts forever, many at a time. */
   static final class Writer implements VoterDirectory {
 
     public static void main(String[] args) throws Exception {

@@ -184,12 +184,12 @@ class LeaderWatchTest {
 
     @Override
     public CompletableFuture<VoterStatus> probe(VoterAddress voter) {
-      throw new AssertionError("nobody is asked");
+      throw new AssertionError("unexpected request");
     }
 
     @Override
     public CompletableFuture<JoinAnswer> join(VoterAddress voter, JoinRequest request) {
-      throw new AssertionError("nobody is asked");
+      throw new AssertionError("unexpected request");
     }
   }
 }

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands for a voter's controller port: copies bytes both ways between whoever connects and Ratis'
- * private port, and can be cut to play a broken network. Blocking threads, for tests.
+ * Stands for a voter's controller port: copies bytes both ways between a client and Ratis' private
+ * port, and can be cut to play a broken network. Blocking threads, for tests.
  */
 final class SpliceProxy implements AutoCloseable {
 
@@ -44,7 +44,7 @@ final class SpliceProxy implements AutoCloseable {
     sockets.forEach(SpliceProxy::closeQuietly);
   }
 
-  void mend() {
+  void restore() {
     cut = false;
   }
 

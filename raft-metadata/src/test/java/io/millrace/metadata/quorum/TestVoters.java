@@ -127,7 +127,7 @@ final class TestVoters implements AutoCloseable, VoterDirectory {
     return Objects.requireNonNull(doors.get(nodeId), () -> "no voter " + nodeId);
   }
 
-  /** Stops a voter in good order: the others reach it until it has stopped. */
+  /** Stops a voter cleanly: the others reach it until it has stopped. */
   void stop(int nodeId) {
     RatisQuorum quorum = running.get(nodeId);
     if (quorum != null) {
@@ -264,7 +264,7 @@ final class TestVoters implements AutoCloseable, VoterDirectory {
     return () -> lines.remove(line);
   }
 
-  /** The lines to the voter find nobody: its process is gone. */
+  /** Connections to the voter are refused, as if its process were gone. */
   void tellGone(int nodeId) {
     lines.stream().filter(line -> line.to == nodeId).forEach(line -> line.gone.run());
   }

@@ -119,7 +119,7 @@ class BrokerOperationsTest {
   }
 
   @Test
-  void staleEpoch_isRefused_andFencesNobody() {
+  void staleEpoch_isRefused_andFencesNoBroker() {
     assertThat(decide(image, new Heartbeat(1, 77, 99, false)).response().result().error())
         .isEqualTo(ErrorCode.STALE_BROKER_EPOCH);
     assertThat(decide(image, new Heartbeat(9, 1, 99, false)).response().result().error())

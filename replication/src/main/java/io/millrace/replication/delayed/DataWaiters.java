@@ -54,8 +54,8 @@ public final class DataWaiters {
    */
   public void register(DelayedFetch fetch, long seenEnd) {
     push(new Node(fetch, seenEnd));
-    // Pushed first, looked second; the loop publishes first and takes second. One of the two sees
-    // the other.
+    // This adds the waiter and then reads the end. The loop publishes the end and then takes the
+    // waiters. So at least one of the two sees the other's write.
     if (publishedEnd.getAsLong() > seenEnd) {
       fetch.complete();
     }

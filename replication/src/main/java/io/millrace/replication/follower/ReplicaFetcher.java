@@ -247,7 +247,7 @@ public final class ReplicaFetcher {
     }
   }
 
-  /** What was waited for is here or given up: the next wait begins anew. */
+  /** The wait has succeeded or was abandoned, so the next one starts from zero. */
   private void endGrace() {
     graceOver = false;
     if (grace != null) {

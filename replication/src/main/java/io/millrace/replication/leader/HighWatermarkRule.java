@@ -3,8 +3,8 @@ package io.millrace.replication.leader;
 /**
  * How far a partition is committed: up to the lowest <em>durable</em> end among the leader and
  * every member of the maximal in-sync set. The maximal set is the set that the controller last
- * accepted, the eligible leader replicas, and members whose admission is proposed: whoever may be
- * elected next must have every committed record on disk. A proposed removal counts only once
+ * accepted, the eligible leader replicas, and members whose admission is proposed: any replica that
+ * may be elected next must have every committed record on disk. A proposed removal counts only once
  * accepted, for the same reason.
  *
  * <p>Pure; any thread.

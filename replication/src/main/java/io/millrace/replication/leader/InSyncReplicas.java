@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * the partition epoch on, after which the refused proposal can never be accepted; until then it
  * still counts.
  *
- * <p>While a proposal is out it may have been accepted already, so whoever it adds counts for the
- * high watermark, and whoever it removes still counts too.
+ * <p>While a proposal is out it may have been accepted already, so a replica that it adds counts
+ * for the high watermark, and one that it removes still counts too.
  */
 @ConfinedTo("the append loop of the partition's log")
 public final class InSyncReplicas {

@@ -405,7 +405,7 @@ class ReplicaFetcherTest {
     return slow;
   }
 
-  /** Records that nobody can look at. */
+  /** Records that cannot be read. */
   private static final class BrokenRecords extends CountedRecords {
     @Override
     public int sizeInBytes() {
@@ -546,7 +546,7 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void partitionsThatAreReady_waitAMomentForTheFlushOfOthers_eachTimeAnew() {
+  void partitionsThatAreReady_waitAMomentForTheFlushOfOthers_everyTime() {
     Target slow = slowBesideAnother();
     leader.answers.forEach(answer -> answer.complete(NO_NEWS));
     run();

@@ -47,7 +47,7 @@ final class CompactedContent {
     return removed;
   }
 
-  /** A consumer was given a batch: an offset has the same record for ever. */
+  /** A consumer was given a batch: the record at an offset never changes. */
   void read(RecordBatch batch) {
     for (Record record : batch.records()) {
       String value = Invariants.text(Objects.requireNonNull(record.value()));
@@ -80,7 +80,7 @@ final class CompactedContent {
         if (offsets.put(value, record.offset()) != null) {
           throw Invariants.violated("eachRecordOnce", where(record.offset()) + "again " + value);
         }
-        // Who waits for no replica is told nothing of what arrived late.
+        // A producer that waits for no replica does not learn of late arrivals.
         boolean inOrder = !value.startsWith(SimulatedProducer.RISKY);
         Integer before = lastOfProducer.put(producer(value), number(value));
         if (inOrder && before != null && number(value) <= before) {

@@ -364,7 +364,7 @@ final class Fate {
     loop.schedule(
         () -> {
           cluster.note("disk of " + id + " works");
-          node.mendDisk();
+          node.repairDisk();
           restartIfNeeded(node);
         },
         random.nextLong(3 * SECOND));

@@ -79,7 +79,7 @@ final class Invariants {
       Place index = new Place(partition.id().topicId(), partition.id().partition());
       PartitionLog log = partition.log();
       long committed = committedOf.merge(log, log.highWatermark(), Math::max);
-      // Outside the in-sync set, a replica may start anew, such as after damage to its disk.
+      // Outside the in-sync set, a replica may start over, such as after damage to its disk.
       if (log.logEndOffset() < committed && role.isr().contains(life.node)) {
         throw violated(
             "inSyncReplicaKeepsCommittedRecords",
@@ -282,7 +282,7 @@ final class Invariants {
         String producer = value.substring(0, value.indexOf(':'));
         int number = Integer.parseInt(value.substring(value.indexOf(':') + 1));
         if (isRisky(producer) && !acknowledgedValues.contains(value)) {
-          continue; // sent once, and nobody knows when it arrived
+          continue; // sent once, and its arrival time is unknown
         }
         Integer before = lastSeen.put(producer, number);
         if (before != null && number <= before) {

@@ -400,7 +400,7 @@ final class SimulatedCluster implements AutoCloseable {
     if (!quorum.hasLeader()) {
       quorum.elect();
     }
-    nodes.values().forEach(SimulatedNode::mendDisk);
+    nodes.values().forEach(SimulatedNode::repairDisk);
     nodes.values().forEach(fate::restartIfNeeded);
     keepATopic();
     time.runUntil(

@@ -119,7 +119,7 @@ final class SimulatedNetwork {
     /**
      * Sends a request.
      *
-     * @param handler runs where the request arrives; null when nobody is there
+     * @param handler runs where the request arrives; null when the node is down
      */
     <A> CompletableFuture<A> send(Supplier<CompletableFuture<A>> handler) {
       CompletableFuture<A> answer = new CompletableFuture<>();

@@ -149,7 +149,7 @@ final class SimulatedNode {
   }
 
   /** The disk works again; what the broker took out of service may need a new start. */
-  void mendDisk() {
+  void repairDisk() {
     disk.failWrites(false);
     disk.failForces(false);
     disk.limitBytes(Long.MAX_VALUE);
@@ -162,7 +162,7 @@ final class SimulatedNode {
   }
 
   void start() {
-    mendDisk();
+    repairDisk();
     Life life = new Life(id, ++lives);
     boolean slowDisk = random.nextInt(3) == 0;
     LongSupplier flushTime =
@@ -268,7 +268,7 @@ final class SimulatedNode {
     }
   }
 
-  /** Stops in good order: everything is flushed, and the disk remembers how it was left. */
+  /** Stops cleanly: everything is flushed, and the disk remembers how it was left. */
   void stop(Runnable stopped) {
     Running ended = Objects.requireNonNull(running);
     ended

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * new epoch at once, and every batch that is not settled gets a new sequence, even if it is in
  * flight. The broker cannot recognize a batch that it already has under the old epoch.
  *
- * <p>When the topic is deleted and created again, the producer starts anew with another producer
+ * <p>When the topic is deleted and created again, the producer starts over with another producer
  * id.
  */
 final class SimulatedProducer {
@@ -144,7 +144,7 @@ final class SimulatedProducer {
     if (!topicId.equals(route.topicId())) {
       if (!topicId.equals(Uuid.ZERO)) {
         formerTopics.add(topicId);
-        startAnew();
+        startOver();
       }
       topicId = route.topicId();
       leaderEpoch = -1;
@@ -155,7 +155,7 @@ final class SimulatedProducer {
     }
   }
 
-  private void startAnew() {
+  private void startOver() {
     producerId = cluster.nextProducerId();
     fresh.clear();
     unsettled.clear();

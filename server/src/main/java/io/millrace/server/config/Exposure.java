@@ -37,7 +37,7 @@ public final class Exposure {
     return Optional.of(
         "Other machines can connect in plain text to "
             + plain.stream().map(Endpoint::toString).collect(Collectors.joining(", "))
-            + (controller ? ". Whoever reaches the controller port controls the cluster" : "")
+            + (controller ? ". Anyone who can reach the controller port controls the cluster" : "")
             + (isPartlySecured
                 ? ". To encrypt them, change listener.security.protocol.map"
                 : ". To protect this node: millrace secure"));

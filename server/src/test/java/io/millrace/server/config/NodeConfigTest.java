@@ -40,7 +40,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void filesOfBrokersWithZooKeeper_areToldHowToFormOneCluster() {
+  void filesOfBrokersWithZooKeeper_getAHintOnFormingOneCluster() {
     assertThat(config("zookeeper.connect", "zk:2181").warnings())
         .singleElement()
         .asString()
@@ -246,7 +246,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void replicationFactorThatNobodyChose_isCappedAtTheBrokersThereAre() {
+  void defaultReplicationFactor_isCappedAtTheNumberOfBrokers() {
     assertThat(config().topics().replicationFactorFor(1)).isEqualTo((short) 1);
     assertThat(config().topics().replicationFactorFor(5)).isEqualTo((short) 3);
     assertThat(config("default.replication.factor", "3").topics().replicationFactorFor(1))

@@ -23,7 +23,7 @@ class TlsConfigTest {
         .contains("PLAINTEXT://:9092, CONTROLLER://:9093", "millrace secure");
     assertThat(
             Exposure.warning(config("listeners", "SSL://:9092,CONTROLLER://:9093")).orElseThrow())
-        .contains("to CONTROLLER://:9093. Whoever");
+        .contains("to CONTROLLER://:9093. Anyone");
   }
 
   @Test

@@ -200,7 +200,7 @@ class ClientConnectionTest {
   }
 
   @Test
-  void nextRequest_isToldBeforeItIsHandled() {
+  void nextRequest_isAnnouncedBeforeItIsHandled() {
     EmbeddedChannel client = connect();
     client.writeInbound(fetch());
     peers.get(0).whenNextRequestArrives(asked -> heard.add("next: " + asked));

@@ -153,7 +153,7 @@ final class GroupLag {
         .toList();
   }
 
-  /** 0 for a topic that does not exist; without topics that nobody answers for in time. */
+  /** 0 for a topic that does not exist; without topics for which no broker answers in time. */
   private Map<String, Integer> partitionCounts(Set<String> topics) {
     Map<String, Integer> counts = new HashMap<>();
     if (topics.isEmpty()) {

@@ -189,7 +189,9 @@ final class LeadersElectCommand implements Callable<Integer> {
   private void confirm() {
     if (!Console.isInteractive()) {
       throw new CommandFailure(
-          ExitCode.USAGE, "not elected, because nobody can confirm it", "In scripts, add --yes.");
+          ExitCode.USAGE,
+          "not elected, because there is no terminal to confirm it",
+          "In scripts, add --yes.");
     }
     console.err().print("Elect these leaders? [y/N] ");
     console.err().flush();

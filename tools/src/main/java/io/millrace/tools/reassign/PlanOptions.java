@@ -89,7 +89,7 @@ final class PlanOptions {
     return new TopicPartition(one.topic(), one.partition());
   }
 
-  /** Whoever empties a broker will stop it next, so no replica may be left there unnoticed. */
+  /** A broker is emptied in order to stop it, so no replica may be left there unnoticed. */
   private void checkLeft(List<Replicas> partitions, Map<TopicPartition, List<Integer>> targets) {
     if (brokers.isEmpty()) {
       return;

@@ -33,7 +33,7 @@ public final class TransactionText {
         : transaction.clientId() + " at " + transaction.clientHost();
   }
 
-  /** {@code 120 records in 2 partitions}; a dash if nobody waits. */
+  /** {@code 120 records in 2 partitions}; a dash if none are waiting. */
   static String waiting(Collection<HeldPartition> held) {
     long records = held.stream().mapToLong(HeldPartition::waiting).sum();
     return held.isEmpty()

@@ -114,7 +114,7 @@ class GroupsCommandTest {
   }
 
   @Test
-  void lag_isToldInRecordsAndInTime() {
+  void lag_isShownInRecordsAndInTime() {
     // given
     groups(
         "reset-offsets", "--group", "lag", "--topic", "orders:0", "--to-offset", "7", "--execute");

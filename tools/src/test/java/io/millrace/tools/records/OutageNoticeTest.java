@@ -25,7 +25,7 @@ class OutageNoticeTest {
   }
 
   @Test
-  void outage_isToldOnce_andSoIsItsEnd() {
+  void outage_isReportedOnce_andSoIsItsEnd() {
     wait(10);
     assertThat(printed.toString())
         .isEqualToIgnoringNewLines(
@@ -42,7 +42,7 @@ class OutageNoticeTest {
   }
 
   @Test
-  void failedQuestion_isToldWithItsReason() {
+  void failedRequest_isReportedWithItsReason() {
     answer.completeExceptionally(new IllegalStateException("topic orders does not exist"));
     wait(3);
 

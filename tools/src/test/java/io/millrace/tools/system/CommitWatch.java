@@ -42,7 +42,7 @@ final class CommitWatch implements AutoCloseable {
       try {
         look();
       } catch (ExecutionException e) {
-        // nobody coordinates just now
+        // there is no coordinator at the moment
       } catch (InterruptedException e) {
         return;
       }

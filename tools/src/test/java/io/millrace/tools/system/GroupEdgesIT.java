@@ -56,7 +56,7 @@ class GroupEdgesIT {
   }
 
   @Test
-  void classicMemberOfTenMegabytes_isRefusedAndHarmsNobody() throws Exception {
+  void oversizedClassicMember_isRejectedWithoutAffectingOthers() throws Exception {
     assertHarmless(
         "monster-classic",
         connection -> {
@@ -105,7 +105,7 @@ class GroupEdgesIT {
   }
 
   @Test
-  void consumerMemberOfTenMegabytes_isRefusedAndHarmsNobody() throws Exception {
+  void oversizedConsumerMember_isRejectedWithoutAffectingOthers() throws Exception {
     List<String> names =
         IntStream.range(0, TEN_MEGABYTES / 100)
             .mapToObj(i -> "topic-" + i + "-" + "x".repeat(85))

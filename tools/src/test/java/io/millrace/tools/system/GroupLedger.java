@@ -72,7 +72,7 @@ final class GroupLedger implements Consumer<MemberEvent> {
     return held;
   }
 
-  /** Waits until these members, and nobody else, hold all partitions, each of them at least one. */
+  /** Waits until these members, and no others, hold all partitions, each of them at least one. */
   void awaitOwners(Set<TopicPartition> partitions, Duration limit, String... members) {
     try {
       Await.until(
@@ -226,7 +226,7 @@ final class GroupLedger implements Consumer<MemberEvent> {
       wrong.add("a commit was lost: " + acknowledged + " was committed, but " + first);
     }
     if (start > asked) {
-      wrong.add("records skipped: nobody committed more than " + asked + ", but " + first);
+      wrong.add("records skipped: no member committed more than " + asked + ", but " + first);
     }
   }
 
@@ -249,7 +249,7 @@ final class GroupLedger implements Consumer<MemberEvent> {
           long covered = 0;
           for (long[] run : list) {
             if (run[0] > covered) {
-              wrong.add("nobody read " + partition + " from " + covered + " to " + run[0]);
+              wrong.add("no member read " + partition + " from " + covered + " to " + run[0]);
             }
             covered = Math.max(covered, run[1]);
           }

@@ -162,7 +162,7 @@ class GroupsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"classic", "consumer"})
-  void staticMemberThatReturnsInTime_keepsItsPartitionsAndDisturbsNobody(String protocol)
+  void staticMemberThatReturnsInTime_keepsItsPartitionsWithoutAffectingOthers(String protocol)
       throws Exception {
     String group = "static-" + protocol;
     Set<TopicPartition> partitions = topics(group, 1, 4);

@@ -177,7 +177,7 @@ final class ApiWriter {
       }
 
       /**
-       * The version of the header in front of a response of that version. Always 0 for ApiVersions: whoever asks does not
+       * The version of the header in front of a response of that version. Always 0 for ApiVersions: the client does not
        * know yet what we speak.
        */
       public short responseHeaderVersion(short version) {

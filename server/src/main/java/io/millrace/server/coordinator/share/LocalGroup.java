@@ -75,7 +75,7 @@ final class LocalGroup {
     try {
       loop.execute(task);
     } catch (RejectedExecutionException stopping) {
-      // Nobody is left to answer.
+      // No request is left to answer.
     }
   }
 

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   IDLE --> LOADING --> STARTING <--reset--> RUNNING        each of them --> CLOSED
- *     ^---------' no state, and nobody asked to create it
+ *     ^---------' no state, and no request to create it
  * </pre>
  *
  * <p>Nothing is handed out before the load has fenced earlier leaders and the start offset is
@@ -406,7 +406,7 @@ final class PartitionHost {
       markUsed();
     }
     if (state == State.IDLE || group.nowMillis() - usedMillis > IDLE_MS) {
-      close("nobody uses it");
+      close("it is idle");
     } else if (verifyOpen() && running != null) {
       running.check();
     }

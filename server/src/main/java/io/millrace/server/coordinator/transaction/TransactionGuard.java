@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Asks the coordinator whether partitions belong to the open transaction of a producer (KIP-890).
  * The leader of a partition asks before it appends the first batch of a transaction. Otherwise a
- * batch that arrives after the end of its transaction could begin one that nobody ends.
+ * batch that arrives after the end of its transaction could begin one that never ends.
  *
  * <p>Any thread.
  */

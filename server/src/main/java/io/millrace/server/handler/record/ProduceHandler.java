@@ -356,7 +356,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
     }
 
     void started() {
-      // The counter's release and acquire publish the results to whoever takes the last one.
+      // The counter's release and acquire publish the results to the thread that finishes last.
       if (missing.decrementAndGet() == 0) {
         try {
           done.complete(request.acks() == 0 ? silent() : Reply.of(response()));

@@ -67,7 +67,7 @@ final class TransactionQuestion {
           return;
         }
       }
-      asked.forEach(TransactionQuestion.this::ask); // nobody adds to it any more
+      asked.forEach(TransactionQuestion.this::ask); // it no longer changes
     }
   }
 

@@ -53,7 +53,7 @@ final class FindCoordinatorHandler implements RequestHandler<FindCoordinatorRequ
           case TRANSACTION -> TransactionCoordinator.TOPIC;
           default -> ShareCoordinator.TOPIC;
         };
-    // A transaction can contain the offsets of a group whose coordinator nobody has looked for.
+    // A transaction can contain the offsets of a group whose coordinator was never looked up.
     Set<String> missing = new HashSet<>(List.of(topic, GroupCoordinator.TOPIC));
     missing.removeIf(name -> metadata.image().topics().topic(name) != null);
     if (missing.isEmpty()) {

@@ -402,7 +402,7 @@ class ClassicGroupTest {
     assertThat(again.generationId()).isEqualTo(2);
     assertThat(fixture.now(two).generationId()).isEqualTo(2);
 
-    fixture.failOver(); // nobody has assigned generation 2
+    fixture.failOver(); // generation 2 has no assignment yet
 
     assertThat(fixture.state()).isEqualTo("PreparingRebalance");
     assertThat(fixture.heartbeat(one, 1)).isEqualTo(ErrorCode.ILLEGAL_GENERATION.code());

@@ -306,7 +306,7 @@ class HeldHeartbeatsTest {
     fixture.leave(two.get(0));
     assertThat(fixture.state()).isEqualTo("Empty");
     JoinGroupResponse next = fixture.now(fixture.joinNew());
-    assertThat(next.generationId()).isEqualTo(4); // 3 was that of nobody
+    assertThat(next.generationId()).isEqualTo(4); // 3 had no members
   }
 
   // ---- vacant places

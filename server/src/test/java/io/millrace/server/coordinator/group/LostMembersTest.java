@@ -344,7 +344,7 @@ class LostMembersTest {
       fixture.join(9, joining(members.get(i)).build());
     }
     fixture.closed(1);
-    fixture.closed(2); // most are gone: nobody is put out for it
+    fixture.closed(2); // most are gone: no member is removed for it
     fixture.loop.advanceMillis(SESSION / 2);
     assertThat(beat(2)).isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS.code());
     fixture.loop.advanceMillis(SESSION / 2);

@@ -219,7 +219,7 @@ final class SimulatedWorld {
     log = log.next();
     leaseIsLost = false;
     runtime.start(0, ++leaderEpoch, log);
-    if (random.nextBoolean()) { // nobody hears what it would have said last
+    if (random.nextBoolean()) { // its last responses are lost
       for (SimulatedClient client : clients) {
         client.disconnect(SimulatedClient.MEMBERSHIP);
         client.disconnect(SimulatedClient.OFFSETS);

@@ -125,7 +125,7 @@ class ClassicGroupHandlersTest extends GroupApiFixture {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 4, 9})
-  void joinOfTenMegabytes_isRefusedAndHarmsNobody(int version) {
+  void oversizedJoin_isRejectedWithoutAffectingOtherMembers(int version) {
     JoinGroupResponse other = join(9, "g");
     JoinGroupRequest large =
         joining("g", "")

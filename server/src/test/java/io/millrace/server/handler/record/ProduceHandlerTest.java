@@ -156,7 +156,7 @@ class ProduceHandlerTest {
   }
 
   @Test
-  void refusalOfTheCoordinator_isToldAsTheClientKnowsIt() {
+  void refusalOfTheCoordinator_isMappedToAnErrorThatTheClientKnows() {
     confirmation = ErrorCode.TRANSACTION_ABORTABLE;
     assertThat(errorOf(produce(10, "t", inTransaction(0)))).isEqualTo(ErrorCode.INVALID_TXN_STATE);
     assertThat(errorOf(produce(12, "t", inTransaction(0))))

@@ -106,7 +106,7 @@ final class UniformAssignor implements Assignor {
         }
       }
       if (best == null) {
-        throw new IllegalStateException("nobody subscribes to " + partition);
+        throw new IllegalStateException("no member subscribes to " + partition);
       }
       return best;
     }

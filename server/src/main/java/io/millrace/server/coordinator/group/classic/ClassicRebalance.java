@@ -171,7 +171,7 @@ final class ClassicRebalance {
     member.answerHeartbeat(turn, group.id(), error);
   }
 
-  /** Starts the member's session timeout anew. */
+  /** Restarts the member's session timeout. */
   void startSession(CoordinatorTurn<GroupRecord> turn, ClassicGroup group, ClassicMember member) {
     int timeout =
         member.isNew() ? config.classic().newMemberJoinTimeoutMs() : member.sessionTimeoutMs();

@@ -104,7 +104,7 @@ final class VacantPlaces {
   /**
    * Whether the member owned no partitions that the last assignment took from it. A cooperative
    * member revokes such partitions and joins again, so that they can be assigned to another member.
-   * Its successor does not know of them, so nobody would ever read them.
+   * Its successor does not know of them, so they would never be read.
    */
   static boolean hasNothingToRevoke(ClassicMember member, String protocol, MetadataImage image) {
     Subscription subscription = ConsumerProtocol.subscription(member.metadata(protocol));

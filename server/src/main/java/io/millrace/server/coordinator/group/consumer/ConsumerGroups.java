@@ -366,7 +366,7 @@ public final class ConsumerGroups {
     }
   }
 
-  /** Starts the member's session timeout anew. */
+  /** Restarts the member's session timeout. */
   void startSession(CoordinatorTurn<GroupRecord> turn, ConsumerGroup group, String memberId) {
     turn.timers()
         .set(

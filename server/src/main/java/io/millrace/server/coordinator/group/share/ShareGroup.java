@@ -148,7 +148,7 @@ public final class ShareGroup implements WithoutClassicMembers, MemberChecks.Mem
 
   // ---- state
 
-  /** Whether an administrator is changing the share partitions. Nobody can join meanwhile. */
+  /** Whether an administrator is changing the share partitions. No member can join meanwhile. */
   public boolean isClosed() {
     return closed;
   }

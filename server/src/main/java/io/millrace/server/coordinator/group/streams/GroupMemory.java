@@ -47,7 +47,7 @@ final class GroupMemory {
     describable = described != null;
   }
 
-  /** Computes the plan anew. */
+  /** Recomputes the plan. */
   void update(Topology topology, TopicsImage newTopics) {
     topics = newTopics;
     plan = TopologyPlan.of(topology, newTopics);

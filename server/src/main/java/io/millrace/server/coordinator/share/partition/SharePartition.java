@@ -193,7 +193,7 @@ public final class SharePartition {
     Reservation reserved =
         share <= 0 ? null : backlog.take((int) Math.min(maxRecords, share), rules, alone);
     if (reserved != null && reserved.lastAttempt()) {
-      // Otherwise a record that brings down its broker would be delivered for ever.
+      // Otherwise a record that brings down its broker would be delivered forever.
       Run only = reserved.runs().get(0);
       journal.record(
           new Change.Open(only.from(), new Attempts(only.deliveryCount(), 0, Fate.DELIVER)));

@@ -139,7 +139,7 @@ class TopologyPlanTest {
   }
 
   @Test
-  void repartitionTopicThatNobodyWrites_isAProblem() {
+  void repartitionTopicWithoutAWriter_isAProblem() {
     assertThat(problem(plan(Map.of(), COUNTS))).isEqualTo((byte) 2);
   }
 
