@@ -274,7 +274,7 @@ public final class MetadataNode implements AutoCloseable {
       // The port stays open while leadership is transferred, because the votes use it.
       quorum
           .stop()
-          .completeOnTimeout(null, STOP_SECONDS, TimeUnit.SECONDS)
+          .orTimeout(STOP_SECONDS, TimeUnit.SECONDS)
           .exceptionally(
               failure -> {
                 LOG.warn("The quorum did not stop cleanly, cause={}", failure.toString());

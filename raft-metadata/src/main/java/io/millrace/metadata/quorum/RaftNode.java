@@ -441,6 +441,7 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
   void close() {
     RaftServer.Division division = division();
     if (division != null) {
+      CacheEviction.stop(division.getRaftLog());
       division.close();
     }
     Thread rest =
