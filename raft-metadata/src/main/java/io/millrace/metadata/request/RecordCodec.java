@@ -306,6 +306,7 @@ final class RecordCodec {
     private final Class<?> type;
     private final RecordComponent[] components;
     private final Value[] values;
+    private final boolean[] nullable;
     private final Constructor<?> constructor;
 
     RecordValue(Class<?> type) {
@@ -313,6 +314,10 @@ final class RecordCodec {
       this.components = type.getRecordComponents();
       this.values =
           Arrays.stream(components).map(c -> valueOf(c.getGenericType())).toArray(Value[]::new);
+      this.nullable = new boolean[components.length];
+      for (int i = 0; i < components.length; i++) {
+        nullable[i] = components[i].getAnnotatedType().isAnnotationPresent(Nullable.class);
+      }
       try {
         this.constructor =
             type.getDeclaredConstructor(
@@ -355,7 +360,7 @@ final class RecordCodec {
         }
       }
       for (int i = 0; i < arguments.length; i++) {
-        if (arguments[i] == null && !isNullable(components[i])) {
+        if (arguments[i] == null && !nullable[i]) {
           arguments[i] = values[i].absent();
           if (arguments[i] == null) {
             throw new IOException(components[i].getName() + " is missing");
@@ -369,10 +374,6 @@ final class RecordCodec {
       } catch (ReflectiveOperationException e) {
         throw new IllegalStateException("cannot make " + type, e);
       }
-    }
-
-    private static boolean isNullable(RecordComponent component) {
-      return component.getAnnotatedType().isAnnotationPresent(Nullable.class);
     }
   }
 }
