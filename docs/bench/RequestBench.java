@@ -28,7 +28,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 public final class RequestBench {
 
   /** Counters since the start. Flushes are those that reach any disk of the machine. */
-  private record Sample(long nanos, long records, double requests, double cpuSeconds, long switches, long flushes) {}
+  private record Sample(long nanos, long records, double requests, double cpuSeconds, double clientCpuSeconds, long switches, long flushes) {}
 
   private final List<Path> brokers = new ArrayList<>();
   private final List<KafkaProducer<byte[], byte[]>> producers = new ArrayList<>();
@@ -148,6 +148,7 @@ public final class RequestBench {
     figure("cpu-per-gigabyte", cpu / (records * recordBytes / 1e9));
     figure("cpu-per-record", cpu * 1e6 / records);
     figure("cpu-per-request", cpu * 1e6 / requests);
+    figure("client-cpu-per-request", (after.clientCpuSeconds - before.clientCpuSeconds) * 1e6 / requests);
     figure("switches", (after.switches - before.switches) / requests);
     figure("flushes", (after.flushes - before.flushes) / requests);
   }
@@ -163,13 +164,13 @@ public final class RequestBench {
             .filter(metric -> metric.metricName().name().equals("request-total") && metric.metricName().group().equals("producer-metrics"))
             .mapToDouble(metric -> (Double) metric.metricValue())
             .sum();
-    return new Sample(System.nanoTime(), acknowledged.sum(), requests, cpuSeconds(), switches(), flushes());
+    return new Sample(System.nanoTime(), acknowledged.sum(), requests, cpuSeconds(brokers), cpuSeconds(List.of(Path.of("/proc/self"))), switches(), flushes());
   }
 
-  private double cpuSeconds() throws IOException {
+  private static double cpuSeconds(List<Path> processes) throws IOException {
     long ticks = 0;
-    for (Path broker : brokers) {
-      String stat = Files.readString(broker.resolve("stat"));
+    for (Path process : processes) {
+      String stat = Files.readString(process.resolve("stat"));
       String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
       ticks += Long.parseLong(fields[11]) + Long.parseLong(fields[12]); // user and system
     }
