@@ -18,6 +18,10 @@ public final class LogTail {
 
   private static final int FIRST_CAPACITY = 4 << 10;
   private static final int LARGEST_CAPACITY = 1 << 20;
+
+  /** Up to this size, a read continues in the next chunk. That needs a copy. */
+  private static final int JOINED_BYTES = 64 << 10;
+
   private static final TailChunk[] NONE = {};
 
   private static final VarHandle CHUNKS;
@@ -185,9 +189,24 @@ public final class LogTail {
     for (int i = now.length - 1; i >= 0; i--) {
       TailChunk.Run run = now[i].read(fromOffset, maxBytes, upToOffset, minOneBatch);
       if (run != null) {
-        return run;
+        return continued(run, now, i + 1, Math.min(maxBytes, JOINED_BYTES), upToOffset);
       }
     }
     return null;
+  }
+
+  /** Adds the batches that follow a run in later chunks, as far as they fit. */
+  private static TailChunk.Run continued(
+      TailChunk.Run first, TailChunk[] chunks, int next, int maxBytes, long upToOffset) {
+    TailChunk.Run run = first;
+    for (int i = next; i < chunks.length; i++) {
+      int room = maxBytes - run.records().sizeInBytes();
+      TailChunk.Run more = chunks[i].read(run.nextOffset(), room, upToOffset, false);
+      if (more == null) {
+        break;
+      }
+      run = run.join(more);
+    }
+    return run;
   }
 }

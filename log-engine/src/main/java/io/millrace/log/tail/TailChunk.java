@@ -28,7 +28,23 @@ import org.jspecify.annotations.Nullable;
 public final class TailChunk {
 
   /** Batches, and the offset behind them. */
-  public record Run(MemoryRecords records, long nextOffset) {}
+  public record Run(MemoryRecords records, long nextOffset) {
+
+    /** Copies this run and the next into one. Releases both. */
+    Run join(Run next) {
+      try {
+        ByteBuf both =
+            PooledByteBufAllocator.DEFAULT
+                .directBuffer(records.sizeInBytes() + next.records.sizeInBytes())
+                .writeBytes(records.nioBuffer())
+                .writeBytes(next.records.nioBuffer());
+        return new Run(MemoryRecords.wrap(both), next.nextOffset);
+      } finally {
+        records.release();
+        next.records.release();
+      }
+    }
+  }
 
   private static final VarHandle SHOWN;
   private static final VarHandle REFERENCES;

@@ -136,14 +136,32 @@ class DiskReadTest {
     assertThat(values(fetch(OLD, FRESH))).containsExactly("a", "b", "c");
   }
 
-  @Test
-  void readThatEndsBeforeTheLogDoes_doesNotWaitForMoreBytes() {
-    produce(fresh, "x".repeat(30_000)); // too large for the buffer that has "c"
+  private CompletableFuture<Reply> fetchAllOfFresh(int minBytes) {
     FetchWish wish =
         new FetchWish(
             "fresh", Uuid.ZERO, 0, -1, 0, -1, 1 << 20, -1, FetchWish.UNKNOWN_HIGH_WATERMARK);
+    return fetch(5_000, minBytes, List.of(wish));
+  }
 
-    assertThat(values(fetch(5_000, 16_384, List.of(wish)))).startsWith("c");
+  @Test
+  void readThatEndsBeforeTheLogDoes_doesNotWaitForMoreBytes() {
+    produce(fresh, "x".repeat(100_000)); // too large for the buffer that has "c"
+
+    assertThat(values(fetchAllOfFresh(16_384))).startsWith("c");
+  }
+
+  @Test
+  void tooFewBytesInSeveralBuffers_areSentTogetherAfterTheWait() {
+    for (int i = 0; i < 20; i++) {
+      produce(fresh, "x".repeat(1_000));
+    }
+
+    CompletableFuture<Reply> answer = fetchAllOfFresh(1 << 20);
+    assertThat(answer).isNotDone();
+    clock.advanceMillis(5_000);
+    ManualLoop.runAll(connection);
+
+    assertThat(values(answer)).hasSize(21);
   }
 
   @Test
