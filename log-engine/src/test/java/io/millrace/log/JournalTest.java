@@ -239,6 +239,18 @@ final class JournalTest {
   }
 
   @Test
+  void newLogWithEntries_isKeptIfItsMetadataFileIsDamaged() throws IOException {
+    LogFixture fixture = with("a", "b");
+    long size = fixture.log.sizeInBytes();
+    fixture.disk.crash();
+    fixture.disk.cut("orders-3/partition.metadata", size(fixture, "orders-3/partition.metadata"));
+
+    fixture.reopenDirectory();
+
+    assertThat(size(fixture, SEGMENT)).isEqualTo(size);
+  }
+
+  @Test
   void segmentThatEndsBeforeItsEntries_isDamagedUntilItIsRebuilt() throws IOException {
     LogFixture fixture = with("a", "b", "c");
     fixture.disk.cut(SEGMENT, fixture.log.sizeInBytes());

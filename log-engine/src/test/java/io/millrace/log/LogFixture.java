@@ -143,14 +143,19 @@ final class LogFixture {
 
   /** Starts again on what the disk has. The loops forget what they had to do. */
   void reopen() {
+    reopenDirectory();
+    log = manager.getOrCreate(ID, config);
+    log.setAllReplicasInSync(true);
+    run();
+  }
+
+  /** Like {@link #reopen}, but does not ask for the log. */
+  void reopenDirectory() {
     appendLoop.clear();
     flushLoop.clear();
     cleanerLoop.clear();
     manager.abandon();
     manager = open();
-    log = manager.getOrCreate(ID, config);
-    log.setAllReplicasInSync(true);
-    run();
   }
 
   void killAndReopen() {

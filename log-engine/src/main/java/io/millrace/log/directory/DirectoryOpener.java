@@ -221,6 +221,15 @@ final class DirectoryOpener {
       refuse(runtime, flushed.id(), flushed, PartitionMetadata.FILE + " is missing or damaged", 0);
       return false;
     }
+    if (id == null && journal.durableEnds().containsKey(name)) {
+      LOG.error(
+          "ignoring a log with acknowledged records, because its {} is missing or damaged path={}/{}",
+          PartitionMetadata.FILE,
+          storage.describe(),
+          name);
+      unreadable.add(name);
+      return false;
+    }
     if (id == null) {
       if (occupant == Occupant.LOG) {
         LOG.warn("removing a log that was never durable path={}/{}", storage.describe(), name);
