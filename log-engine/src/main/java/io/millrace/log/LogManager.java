@@ -61,7 +61,7 @@ public interface LogManager {
   boolean hasAllLogs();
 
   /**
-   * Makes a damaged log anew, with what is good of it at its beginning, perhaps nothing. It lacks
+   * Rebuilds a damaged log from its segments before the damage, if there are any. It then lacks
    * what the replica once acknowledged: the cluster must not rely on this replica any more. Blocks
    * on the disk; any thread.
    *

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.concurrent.ManualLoop;
+import io.millrace.log.partition.PartitionMetadata;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.simulated.Batches;
 import io.millrace.log.simulated.SimulatedStorage;
@@ -189,6 +190,114 @@ final class LogDamageTest {
     assertThat(fixture.log.logEndOffset()).isEqualTo(8);
     assertThat(fixture.log.read(3, 100, Long.MAX_VALUE, true)).isInstanceOf(LogRead.Failed.class);
     assertThat(fixture.valuesFrom(4)).containsExactly("v4", "v5", "v6", "v7");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void missingFirstSegment_isDamage_andDoesNotMoveTheLogStart(boolean clean) throws IOException {
+    LogFixture fixture = eight();
+    fixture.clock.advanceMillis(10_000); // a checkpoint
+    fixture.run();
+    if (clean) {
+      stop(fixture);
+    }
+    fixture.disk.kill();
+    fixture.disk.delete(segment(0));
+
+    for (int start = 0; start < 2; start++) {
+      fixture.killAndReopen();
+
+      assertThat(fixture.log.damage()).contains("lacks the offsets from 0 to 2");
+      assertThat(fixture.log.logStartOffset()).isZero();
+      assertThat(fixture.log.read(0, 100, Long.MAX_VALUE, true)).isInstanceOf(LogRead.Failed.class);
+      assertThat(fixture.valuesFrom(2)).hasSize(6);
+    }
+  }
+
+  @Test
+  void missingFirstSegment_doesNotStopRetention() throws IOException {
+    LogFixture fixture = eight("retention.ms", "1000");
+    stop(fixture);
+    fixture.disk.delete(segment(0));
+    fixture.reopen();
+
+    fixture.clock.advanceMillis(2_000);
+    fixture.manager.retain();
+    fixture.run();
+
+    assertThat(fixture.log.logStartOffset()).isEqualTo(8);
+    assertThat(fixture.log.damage()).isNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void crashAtAnyStepOfRetention_isNoDamage(boolean losesPower) {
+    for (int steps = 0; steps < 40; steps++) {
+      LogFixture fixture = eight("retention.ms", "20000", "file.delete.delay.ms", "0");
+      for (int i = 0; i < 2; i++) {
+        fixture.run();
+        fixture.clock.advanceMillis(10_500); // a checkpoint
+      }
+      fixture.run();
+      fixture.manager.retain();
+      fixture.runSteps(steps);
+
+      if (losesPower) {
+        fixture.crashAndReopen();
+      } else {
+        fixture.killAndReopen();
+      }
+
+      assertThat(fixture.log.damage()).as("after %d steps", steps).isNull();
+      assertThat(fixture.values()).hasSize(8 - (int) fixture.log.logStartOffset());
+    }
+  }
+
+  @Test
+  void missingSegmentAndDamagedCheckpoint_doNotCostTheLaterSegments() throws IOException {
+    LogFixture fixture = eight();
+    fixture.clock.advanceMillis(10_000); // a checkpoint
+    fixture.run();
+    fixture.disk.kill();
+    fixture.disk.delete(segment(2));
+    fixture.disk.cut("offsets-checkpoint", 3);
+
+    fixture.reopen();
+
+    assertThat(fixture.log.damage()).isNotNull();
+    assertThat(fixture.valuesFrom(4)).containsExactly("v4", "v5", "v6", "v7");
+  }
+
+  @Test
+  void damagedPartitionMetadata_isReplacedAfterACleanStop() throws IOException {
+    LogFixture fixture = eight();
+    stop(fixture);
+    fixture.disk.cut("orders-3/partition.metadata", 30);
+
+    fixture.reopen();
+    fixture.crashAndReopen();
+
+    assertThat(fixture.values()).hasSize(8);
+  }
+
+  @Test
+  void logThatNothingNames_isKeptUntilItsPartitionMetadataIsBack() throws IOException {
+    LogFixture fixture = eight();
+    fixture.disk.kill();
+    fixture.disk.cut("orders-3/partition.metadata", 30);
+    fixture.disk.cut("offsets-checkpoint", 3);
+
+    for (int start = 0; start < 2; start++) {
+      fixture.reopenDirectory();
+      assertThatThrownBy(() -> fixture.manager.getOrCreate(LogFixture.ID, fixture.config, false))
+          .hasMessageContaining("could not be opened at the start");
+      fixture.disk.kill();
+    }
+
+    PartitionMetadata.write(fixture.disk, LogFixture.ID);
+    fixture.reopen();
+    assertThat(fixture.log.damage()).isNull();
+    assertThat(fixture.values()).hasSize(8);
   }
 
   @Test
@@ -399,6 +508,7 @@ final class LogDamageTest {
 
     fixture.log.setHighWatermark(8);
     fixture.log.advanceLogStart(4);
+    fixture.run();
     assertThat(fixture.log.damage()).isNull();
     fixture.stopAndReopen();
     assertThat(fixture.log.damage()).isNull();

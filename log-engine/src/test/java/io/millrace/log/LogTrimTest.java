@@ -137,6 +137,7 @@ final class LogTrimTest {
     long before = fixture.log.sizeInBytes();
 
     fixture.log.advanceLogStart(9);
+    fixture.run();
 
     assertThat(fixture.log.logStartOffset()).isEqualTo(6);
     assertThat(fixture.log.sizeInBytes()).isLessThan(before);

@@ -57,6 +57,9 @@ final class DirectoryOpener {
   private final Set<String> unreadable = new HashSet<>();
   private Journal.Replayed journal = new Journal.Replayed(Map.of(), Map.of());
 
+  /** Whether nothing says which logs were flushed. Then no records are taken for unflushed ones. */
+  private boolean checkpointLost;
+
   DirectoryOpener(LogStorage storage, LogManagerConfig config, Clock clock) {
     this.storage = storage;
     this.config = config;
@@ -106,7 +109,9 @@ final class DirectoryOpener {
     long startNanos = clock.monotonicNanos();
     boolean clean = storage.exists(CLEAN_FILE);
     boolean isNew = !storage.exists(OffsetsCheckpoint.FILE);
-    Map<String, OffsetsCheckpoint.Entry> checkpoint = new OffsetsCheckpoint(storage).read();
+    Map<String, OffsetsCheckpoint.Entry> stored = new OffsetsCheckpoint(storage).read();
+    Map<String, OffsetsCheckpoint.Entry> checkpoint = stored == null ? Map.of() : stored;
+    checkpointLost = stored == null;
     journal = runtime.journal().open(clean);
     if (!clean && !isNew && runtime.journal().wasDamaged()) {
       LOG.warn(
@@ -207,6 +212,10 @@ final class DirectoryOpener {
         id = PartitionMetadata.read(storage, name);
         occupant = id == null ? Occupant.of(storage, name) : Occupant.LOG;
       }
+      if (id == null && occupant == Occupant.LOG && clean && known != null) {
+        id = known.id(); // after a clean stop, the checkpoint names exactly the logs that are here
+        PartitionMetadata.restore(storage, id);
+      }
     } catch (IOException e) {
       if (flushed == null) {
         LOG.warn(
@@ -221,13 +230,8 @@ final class DirectoryOpener {
       refuse(runtime, flushed.id(), flushed, PartitionMetadata.FILE + " is missing or damaged", 0);
       return false;
     }
-    if (id == null && journal.durableEnds().containsKey(name)) {
-      LOG.error(
-          "ignoring a log with acknowledged records, because its {} is missing or damaged path={}/{}",
-          PartitionMetadata.FILE,
-          storage.describe(),
-          name);
-      unreadable.add(name);
+    if (id == null && mayHaveAcknowledgedRecords(name, occupant)) {
+      keepUnnamed(name);
       return false;
     }
     if (id == null) {
@@ -243,31 +247,59 @@ final class DirectoryOpener {
       }
       return false;
     }
-    known = withJournal(id, known);
+    long durableEnd = journal.durableEnds().getOrDefault(name, 0L);
     try {
       if (notRestored != null) {
         throw notRestored;
       }
+      if (checkpointLost) {
+        durableEnd = Math.max(durableEnd, LogRecovery.indexedEnd(storage, name));
+      }
       LogRecovery recovery =
-          new LogRecovery(storage, id, config.defaults(), clean, known, clock.wallMillis());
+          new LogRecovery(
+              storage, id, config.defaults(), clean, known, durableEnd, clock.wallMillis());
       runtime.catalog().adopt(id, config.defaults(), recovery.recover());
       return true;
     } catch (DiskFullException e) {
       throw e; // nothing is wrong with the log
     } catch (DamagedSegmentException e) {
-      refuse(runtime, id, known, String.valueOf(e.getMessage()), e.offset());
+      refuse(runtime, id, flushedTo(durableEnd, id, known), String.valueOf(e.getMessage()), e.offset());
     } catch (IOException | IllegalArgumentException e) {
       LOG.debug("cannot recover log path={}/{}", storage.describe(), name, e);
-      refuse(runtime, id, known, String.valueOf(e.getMessage()), UNREADABLE);
+      refuse(runtime, id, flushedTo(durableEnd, id, known), String.valueOf(e.getMessage()), UNREADABLE);
     }
     return false;
   }
 
-  /** The journal knows of durable records that are newer than the checkpoint. */
-  private OffsetsCheckpoint.@Nullable Entry withJournal(
-      TopicPartitionId id, OffsetsCheckpoint.@Nullable Entry known) {
-    Long end = journal.durableEnds().get(id.directoryName());
-    if (end == null) {
+  /** For a directory that does not say whose log it is. */
+  private boolean mayHaveAcknowledgedRecords(String name, Occupant occupant) throws IOException {
+    return journal.durableEnds().containsKey(name)
+        || (occupant == Occupant.LOG
+            && (storage.exists(AtomicFile.join(name, LogDamage.FILE))
+                || (checkpointLost && LogRecovery.hasRecords(storage, name))));
+  }
+
+  /** Leaves such a log alone, and tells later starts to do the same. */
+  private void keepUnnamed(String name) throws IOException {
+    LOG.error(
+        "ignoring a log that may have acknowledged records, because its {} is missing or damaged."
+            + " Copy that file from another replica, or move the directory away. Then restart the"
+            + " node. path={}/{}",
+        PartitionMetadata.FILE,
+        storage.describe(),
+        name);
+    if (!storage.exists(AtomicFile.join(name, LogDamage.FILE))) {
+      // The offset is beyond the log's end, so recovery removes the note when it opens the log.
+      new LogDamage(Long.MAX_VALUE, PartitionMetadata.FILE + " is missing or damaged")
+          .remember(storage, name);
+    }
+    unreadable.add(name);
+  }
+
+  /** The entry of a log that has durable records up to an offset, whatever the checkpoint says. */
+  private static OffsetsCheckpoint.@Nullable Entry flushedTo(
+      long end, TopicPartitionId id, OffsetsCheckpoint.@Nullable Entry known) {
+    if (end == 0) {
       return known;
     }
     return known != null && known.id().equals(id)

@@ -231,7 +231,7 @@ final class LogCatalog {
   }
 
   /**
-   * Makes a damaged log anew with the segments before the damage, which look good. Without any it
+   * Rebuilds a damaged log from the segments before the damage, which look good. Without any it
    * begins empty: a follower then starts at its leader's log start. What is left of a compacted log
    * might have keys whose tombstones are gone everywhere else, so it always begins empty. The other
    * segments become {@link FormerSegments}.
@@ -401,7 +401,7 @@ final class LogCatalog {
 
   private LogRecovery.RecoveredLog recover(OffsetsCheckpoint.Entry known, LogConfig logConfig)
       throws IOException {
-    return new LogRecovery(storage, known.id(), logConfig, false, known, clock.wallMillis())
+    return new LogRecovery(storage, known.id(), logConfig, false, known, 0, clock.wallMillis())
         .recover();
   }
 

@@ -18,7 +18,7 @@ public record LogDamage(long offset, String what) {
   public static final String FILE = "damage";
 
   /** Writes the file and returns once it is durable. */
-  void remember(LogStorage storage, String directory) throws IOException {
+  public void remember(LogStorage storage, String directory) throws IOException {
     AtomicFile.write(
         storage, directory, FILE, (offset + " " + what).getBytes(StandardCharsets.UTF_8));
   }

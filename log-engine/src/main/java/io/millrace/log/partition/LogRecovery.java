@@ -84,6 +84,10 @@ public final class LogRecovery {
   private final boolean clean;
   private final OffsetsCheckpoint.Entry checkpoint;
   private final long nowMs;
+
+  /** Whether the checkpoint itself says that there are records from its log start on. */
+  private final boolean hadRecords;
+
   private final List<Segment> segments = new ArrayList<>();
   private Set<Long> indexed = Set.of();
   private Set<Long> withAborted = Set.of();
@@ -96,21 +100,27 @@ public final class LogRecovery {
   private long gapBeforeEnd = -1;
   private @Nullable LogDamage damage;
 
+  /**
+   * @param durableEnd the records before this offset were flushed, whatever the checkpoint says
+   */
   public LogRecovery(
       LogStorage storage,
       TopicPartitionId id,
       LogConfig config,
       boolean clean,
       OffsetsCheckpoint.@Nullable Entry checkpoint,
+      long durableEnd,
       long nowMs) {
     this.storage = storage;
     this.directory = id.directoryName();
     this.config = config;
     this.clean = clean && checkpoint != null;
-    this.checkpoint =
+    OffsetsCheckpoint.Entry known =
         checkpoint != null && checkpoint.id().equals(id)
             ? checkpoint
             : OffsetsCheckpoint.Entry.unknown(id);
+    this.hadRecords = known.recoveryPoint() > known.logStart();
+    this.checkpoint = known.flushedTo(durableEnd);
     this.nowMs = nowMs;
   }
 
@@ -148,7 +158,11 @@ public final class LogRecovery {
     List<String> names = storage.list(directory);
     List<Long> bases = bases(names, SegmentFiles.LOG);
     removeOrphans(names, bases);
-    indexed = Set.copyOf(bases(names, SegmentFiles.INDEX));
+    indexed = new HashSet<>(bases(names, SegmentFiles.INDEX));
+    indexed.retainAll(Set.copyOf(bases));
+    if (hadRecords && !bases.isEmpty() && bases.get(0) > checkpoint.logStart()) {
+      replaceLostStart(bases);
+    }
     withAborted = new HashSet<>(bases(names, SegmentFiles.ABORTED));
     withAborted.retainAll(indexed);
     boolean epochsKnown = readEpochs();
@@ -197,6 +211,17 @@ public final class LogRecovery {
   }
 
   /**
+   * Puts an empty segment in the place of the first ones, which are lost: retention stores the log
+   * start before it removes a segment. If the log began later instead, it would tell the other
+   * replicas to delete their copies when it leads.
+   */
+  private void replaceLostStart(List<Long> bases) throws IOException {
+    note(missing(checkpoint.logStart(), bases.get(0)));
+    Segment.create(storage, directory, checkpoint.logStart()).close();
+    bases.add(0, checkpoint.logStart());
+  }
+
+  /**
    * Compares the log with what the checkpoint says of it.
    *
    * @throws DamagedSegmentException when its end is missing: its offsets would be given out again
@@ -207,10 +232,6 @@ public final class LogRecovery {
         !clean || checkpoint.sizeInBytes() < 0 || bytes == checkpoint.sizeInBytes();
     if (logEnd >= checkpoint.recoveryPoint() && asItWasLeft) {
       return;
-    }
-    long first = segments.get(0).baseOffset();
-    if (first > checkpoint.logStart()) {
-      note(missing(checkpoint.logStart(), first));
     }
     for (int i = 1; i < segments.size(); i++) {
       checkSealed(segments.get(i - 1).baseOffset(), segments.get(i).baseOffset());
@@ -314,6 +335,25 @@ public final class LogRecovery {
     }
   }
 
+  /**
+   * An offset before which a log was flushed, for a log whose checkpoint is lost. A segment gets
+   * its index after it and all earlier ones were flushed.
+   */
+  public static long indexedEnd(LogStorage storage, String directory) throws IOException {
+    List<Long> indexed = bases(storage.list(directory), SegmentFiles.INDEX);
+    return indexed.isEmpty() ? 0 : indexed.get(indexed.size() - 1);
+  }
+
+  /** Whether any segment in a directory has bytes. */
+  public static boolean hasRecords(LogStorage storage, String directory) throws IOException {
+    for (long base : bases(storage.list(directory), SegmentFiles.LOG)) {
+      if (!SegmentLoader.isEmpty(storage, directory, base)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private static List<Long> bases(List<String> names, String suffix) {
     List<Long> bases = new ArrayList<>();
     for (String name : names) {
@@ -327,7 +367,8 @@ public final class LogRecovery {
 
   private boolean isFlushedWhole(long base, long nextBase) throws IOException {
     return nextBase <= checkpoint.recoveryPoint()
-        && SegmentLoader.isIndexed(storage, directory, base);
+        && (SegmentLoader.isIndexed(storage, directory, base)
+            || SegmentLoader.isEmpty(storage, directory, base));
   }
 
   /** Opens a segment; false when it was cut, so that what follows it is no continuation. */

@@ -24,6 +24,9 @@ final class LogTrimmer {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogTrimmer.class);
 
+  /** Deciding whether a segment has expired may read its index, so only so many go at a time. */
+  private static final int SEGMENTS_PER_STEP = 64;
+
   private final SegmentedLog log;
   private final LogState state;
   private final LogHost host;
@@ -33,6 +36,11 @@ final class LogTrimmer {
 
   /** The last removed segment, until that flush. */
   private @Nullable Segment lastRemoved;
+
+  /** The checkpoint on disk has at least this log start. */
+  private long storedStart;
+
+  private boolean storingStart;
 
   LogTrimmer(SegmentedLog log, LogState state, LogHost host) {
     this.log = log;
@@ -146,6 +154,7 @@ final class LogTrimmer {
     offsets.releaseHighWatermark(Math.min(offsets.highWatermarkAcquire(), end));
     offsets.releaseDurableEnd(Math.min(offsets.durableEndAcquire(), end));
     offsets.releaseLogStart(logStart);
+    storedStart = Math.min(storedStart, logStart);
     offsets.releaseLogEnd(end);
     state.nextOffset = end;
     state.cleaning.cutTo(end);
@@ -244,16 +253,66 @@ final class LogTrimmer {
   }
 
   /**
-   * Removes the oldest segment if it may go. The next one has to wait for the flush loop: if
-   * several names were removed at once, a crash could bring back an older one and leave a gap.
+   * Takes the next step towards the removal of expired segments. The log start moves behind them
+   * and is stored first, so that recovery can tell a removed segment from a lost one.
    */
   private void removeExpired(long nowMs) throws IOException {
     List<Segment> segments = state.segments.snapshot();
-    Segment oldest = segments.get(0);
     if (removal != null
+        || storingStart
         || state.cleaning.swap != null // the next check comes after it
-        || segments.size() == 1
-        || !mayGo(oldest, state.config, nowMs)) {
+        || segments.size() == 1) {
+      return;
+    }
+    if (segments.get(1).baseOffset() <= storedStart) {
+      removeOldest(segments);
+      return;
+    }
+    int expired = countExpired(segments, nowMs);
+    if (expired > 0) {
+      long start = Math.max(state.offsets.logStartAcquire(), segments.get(expired).baseOffset());
+      state.startAt(start);
+      state.changeEpochs(state.epochs.startingAt(start));
+      storeStart(start);
+    }
+  }
+
+  private void storeStart(long start) {
+    int generation = state.generation;
+    storingStart = true;
+    host.checkpointSoon(
+        () -> {
+          storingStart = false;
+          if (state.generation == generation) {
+            storedStart = start;
+          }
+          log.whileServing(() -> removeExpired(state.clock.wallMillis()));
+        });
+  }
+
+  /** How many of the oldest segments may go. The active one never does. */
+  private int countExpired(List<Segment> segments, long nowMs) throws IOException {
+    long bytes = state.segments.sizeInBytes();
+    int expired = 0;
+    for (int i = 0; i < Math.min(segments.size() - 1, SEGMENTS_PER_STEP); i++) {
+      Segment segment = segments.get(i);
+      bytes -= segment.endPosition();
+      if (mayGo(segment, bytes, nowMs)) {
+        expired = i + 1;
+      } else if (segment.endPosition() > 0) { // an empty one has no time, and goes with the next
+        break;
+      }
+    }
+    return expired;
+  }
+
+  /**
+   * Removes the oldest segment. The next one has to wait for the flush loop: if several names were
+   * removed at once, a crash could bring back an older one and leave a gap.
+   */
+  private void removeOldest(List<Segment> segments) throws IOException {
+    Segment oldest = segments.get(0);
+    if (!isCommitted(oldest)) {
       return;
     }
     try {
@@ -264,14 +323,12 @@ final class LogTrimmer {
       return;
     }
     List<Segment> kept = segments.subList(1, segments.size());
-    long start = Math.max(state.offsets.logStartAcquire(), kept.get(0).baseOffset());
+    long start = state.offsets.logStartAcquire();
     LOG.info(
         "removing an old segment partition={} segment={} logStart={}",
         state.id,
         oldest.baseOffset(),
         start);
-    state.startAt(start);
-    state.changeEpochs(state.epochs.startingAt(start));
     state.segments.replace(kept);
     remove(oldest);
     lastRemoved = oldest;
@@ -282,17 +339,18 @@ final class LogTrimmer {
     host.flushSoon(log);
   }
 
-  private boolean mayGo(Segment oldest, LogConfig config, long nowMs) throws IOException {
-    if (oldest.nextOffset() > Math.min(state.offsets.highWatermarkAcquire(), state.flushedEnd)) {
-      return false;
-    }
+  private boolean mayGo(Segment segment, long bytesAfter, long nowMs) throws IOException {
+    LogConfig config = state.config;
     boolean tooMuch =
-        config.delete()
-            && config.retentionBytes() >= 0
-            && state.segments.sizeInBytes() - oldest.endPosition() >= config.retentionBytes();
-    return oldest.nextOffset() <= state.offsets.logStartAcquire()
-        || tooMuch
-        || isExpired(oldest, config, nowMs);
+        config.delete() && config.retentionBytes() >= 0 && bytesAfter >= config.retentionBytes();
+    return isCommitted(segment)
+        && (segment.nextOffset() <= state.offsets.logStartAcquire()
+            || tooMuch
+            || isExpired(segment, config, nowMs));
+  }
+
+  private boolean isCommitted(Segment segment) {
+    return segment.nextOffset() <= Math.min(state.offsets.highWatermarkAcquire(), state.flushedEnd);
   }
 
   private void remove(Segment segment) throws IOException {

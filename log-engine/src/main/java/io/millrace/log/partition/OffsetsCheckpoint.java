@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,11 +82,11 @@ public final class OffsetsCheckpoint {
     }
   }
 
-  /** What the file says, by directory name; nothing when it is missing or damaged. */
-  public Map<String, Entry> read() throws IOException {
+  /** What the file says, by directory name; null if it is missing or damaged. */
+  public @Nullable Map<String, Entry> read() throws IOException {
     byte[] bytes = AtomicFile.read(storage, FILE);
     if (bytes == null) {
-      return Map.of();
+      return null;
     }
     try {
       return decode(new String(bytes, StandardCharsets.UTF_8));
@@ -95,7 +96,7 @@ public final class OffsetsCheckpoint {
           storage.describe(),
           FILE,
           e.getMessage());
-      return Map.of();
+      return null;
     }
   }
 

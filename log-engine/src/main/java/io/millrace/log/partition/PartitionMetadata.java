@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The file {@code partition.metadata} of a partition's directory: which topic it belongs to, in
@@ -17,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 public final class PartitionMetadata {
 
   public static final String FILE = "partition.metadata";
+
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionMetadata.class);
 
   private static final String VERSION_LINE = "version: 0";
   private static final String ID_PREFIX = "topic_id: ";
@@ -29,6 +33,13 @@ public final class PartitionMetadata {
     try (LogFile file = storage.open(AtomicFile.join(id.directoryName(), FILE), true)) {
       file.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0);
     }
+  }
+
+  /** Replaces a damaged file, and returns once that is durable. */
+  public static void restore(LogStorage storage, TopicPartitionId id) throws IOException {
+    LOG.warn("replacing a damaged {} path={}/{}", FILE, storage.describe(), id.directoryName());
+    write(storage, id); // in place: a directory without the file is not taken for a log
+    force(storage, id.directoryName());
   }
 
   static void force(LogStorage storage, String directory) throws IOException {

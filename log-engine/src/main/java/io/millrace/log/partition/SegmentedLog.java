@@ -90,6 +90,17 @@ public final class SegmentedLog implements PartitionLog {
     }
   }
 
+  /** Runs work that nobody waits for, unless the log is out of service by now. */
+  void whileServing(DiskWork work) {
+    try {
+      if (isServing()) {
+        work.run();
+      }
+    } catch (IOException e) {
+      failed(e);
+    }
+  }
+
   /** The files of a deleted log may be missing. That is not a disk failure. */
   private void failed(IOException cause) {
     if (!state.deleted) {

@@ -51,6 +51,15 @@ public final class SegmentLoader {
             AtomicFile.join(directory, SegmentFiles.name(baseOffset, SegmentFiles.TIME_INDEX)));
   }
 
+  /** Whether a segment's file has no bytes. */
+  public static boolean isEmpty(LogStorage storage, String directory, long baseOffset)
+      throws IOException {
+    String path = AtomicFile.join(directory, SegmentFiles.name(baseOffset, SegmentFiles.LOG));
+    try (LogFile file = storage.open(path, false)) {
+      return file.size() == 0;
+    }
+  }
+
   /**
    * Checks that a segment's file ends where it should. Reads the last batches only.
    *
