@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -80,6 +81,9 @@ final class StorageGuard {
     for (Path open : matching(current, OPEN)) {
       segments.put(numberIn(open, OPEN, 1), checkOpenSegment(open, appliedIndex));
     }
+    if (!segments.isEmpty()) {
+      checkTermAndVote(current.resolve("raft-meta"));
+    }
     long end = checkSnapshots(segments);
     if (end < appliedIndex) {
       throw new QuorumStartException(
@@ -90,6 +94,17 @@ final class StorageGuard {
               + ", but this node had applied index "
               + appliedIndex
               + ": files are missing or were cut");
+    }
+  }
+
+  /** Without this file, the voter could vote a second time in a term. */
+  private static void checkTermAndVote(Path file) throws IOException {
+    List<String> lines =
+        Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1) : List.of();
+    if (lines.stream().noneMatch(line -> line.matches("term=\\d{1,18}"))
+        || lines.stream().noneMatch(line -> line.startsWith("votedFor="))) {
+      throw new QuorumStartException(
+          "the file " + file + " with the term and the vote of this node is missing or damaged");
     }
   }
 

@@ -8,6 +8,7 @@ import io.millrace.metadata.quorum.proto.VoterStatus.Formation;
 import io.millrace.protocol.Uuid;
 import io.millrace.storage.DurableFiles;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +38,7 @@ final class VoterFile {
   /**
    * Reads the file, or creates it.
    *
-   * @throws QuorumStartException when the directory belongs to another node
+   * @throws QuorumStartException if the file is damaged or belongs to another node
    */
   static VoterFile open(Path file, VoterAddress self, Uuid directoryId) throws IOException {
     if (!Files.exists(file)) {
@@ -48,10 +49,13 @@ final class VoterFile {
     VoterStatus.Builder read = VoterStatus.newBuilder();
     try {
       TextFormat.merge(Files.readString(file, StandardCharsets.UTF_8), read);
-    } catch (TextFormat.ParseException e) {
-      throw new QuorumStartException("cannot read " + file + ": " + e.getMessage());
+    } catch (TextFormat.ParseException | CharacterCodingException e) {
+      throw damaged(file, String.valueOf(e.getMessage()));
     }
-    if (read.getSelf().getNodeId() != self.nodeId() || read.getSelf().getIncarnation().isEmpty()) {
+    if (read.getSelf().getIncarnation().isEmpty()) {
+      throw damaged(file, "it names no node");
+    }
+    if (read.getSelf().getNodeId() != self.nodeId()) {
       throw new QuorumStartException(
           file
               + " belongs to node "
@@ -65,6 +69,17 @@ final class VoterFile {
       opened.write(opened.status.toBuilder().setSelf(identity).build());
     }
     return opened;
+  }
+
+  private static QuorumStartException damaged(Path file, String reason) {
+    return new QuorumStartException(
+        file
+            + " is damaged: "
+            + reason
+            + ". If the quorum has other voters, move "
+            + file.getParent()
+            + " away and start again: this node then copies the metadata from them. Otherwise"
+            + " restore the file from a backup");
   }
 
   /** The members in the file; none if it is missing or cannot be read. */

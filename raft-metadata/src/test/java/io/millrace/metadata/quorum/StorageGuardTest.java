@@ -95,6 +95,25 @@ class StorageGuardTest {
   }
 
   @Test
+  void emptyOrMissingTermAndVote_countsAsADamagedLog() throws Exception {
+    voters.stop(1);
+    Path file = voters.log(1).resolve("raft-meta");
+
+    Files.writeString(file, "");
+    assertRefused("the term and the vote");
+    Files.delete(file);
+    assertRefused("the term and the vote");
+  }
+
+  @Test
+  void emptyVoterFile_refusesToStartAndSaysWhatToDo() throws Exception {
+    voters.stop(1);
+    Files.writeString(voters.directory(1).resolve("voter"), "");
+
+    assertRefused("is damaged: it names no node. If the quorum has other voters, move");
+  }
+
+  @Test
   void damagedLogBesideOtherVoters_isMovedAwayAndCopiedFromThem() throws Exception {
     try (TestVoters three = new TestVoters(directory.resolve("three"), 3)) {
       three.startAll();
