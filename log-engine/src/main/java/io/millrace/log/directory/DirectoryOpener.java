@@ -263,10 +263,20 @@ final class DirectoryOpener {
     } catch (DiskFullException e) {
       throw e; // nothing is wrong with the log
     } catch (DamagedSegmentException e) {
-      refuse(runtime, id, flushedTo(durableEnd, id, known), String.valueOf(e.getMessage()), e.offset());
+      refuse(
+          runtime,
+          id,
+          flushedTo(durableEnd, id, known),
+          String.valueOf(e.getMessage()),
+          e.offset());
     } catch (IOException | IllegalArgumentException e) {
       LOG.debug("cannot recover log path={}/{}", storage.describe(), name, e);
-      refuse(runtime, id, flushedTo(durableEnd, id, known), String.valueOf(e.getMessage()), UNREADABLE);
+      refuse(
+          runtime,
+          id,
+          flushedTo(durableEnd, id, known),
+          String.valueOf(e.getMessage()),
+          UNREADABLE);
     }
     return false;
   }

@@ -127,12 +127,12 @@ public final class LogScrubber {
     SegmentedLog log = piece.log().get();
     Segment segment = piece.segment().get();
     long read = 0;
-    if (log != null && segment != null && log.isServing() && log.segments().contains(segment)) {
+    if (log != null && segment != null && isWorthChecking(log, segment)) {
       long from = checked == null ? 0 : checked.position();
       checked = check(log, segment);
       long to = checked == null ? segment.endPosition() : checked.position();
       read = Math.max(0, to - from);
-    } else { // compacted or removed meanwhile
+    } else {
       checked = null;
     }
     if (checked == null) {
@@ -146,6 +146,19 @@ public final class LogScrubber {
             (int) Math.min(100, 100 * roundRead / Math.max(1, roundBytes)),
             before.lastRoundMs());
     after((long) (read * 1e9 / bytesPerSecond), this::step);
+  }
+
+  /** False if the segment was compacted or removed, or if its rest is left for the next round. */
+  private boolean isWorthChecking(SegmentedLog log, Segment segment) {
+    if (!log.isServing() || !log.segments().contains(segment)) {
+      return false;
+    }
+    try {
+      long offset = checked == null ? segment.baseOffset() : checked.nextOffset();
+      return !log.isRecent(segment, offset, STEP_BYTES);
+    } catch (IOException e) {
+      return true; // the check finds out why
+    }
   }
 
   /** Checks some batches; null at the end of the segment, and where it cannot go on. */

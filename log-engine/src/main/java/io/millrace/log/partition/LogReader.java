@@ -47,7 +47,17 @@ final class LogReader {
         && fromOffset < state.offsets.logEndAcquire() // first: it was in memory by then
         && fromOffset >= state.offsets.logStartAcquire()
         && !state.tail.holds(fromOffset)
-        && !loads.isLoaded(fromOffset, maxBytes);
+        && !loads.isLoaded(fromOffset, maxBytes)
+        && !isRecent(fromOffset, maxBytes);
+  }
+
+  private boolean isRecent(long fromOffset, int maxBytes) {
+    try {
+      return !state.config.compaction().enabled()
+          && state.recent.isInMemory(state.segments.floor(fromOffset), fromOffset, maxBytes);
+    } catch (IOException e) {
+      return false; // a reader of the directory finds out why
+    }
   }
 
   CompletableFuture<Void> load(long fromOffset, int maxBytes) {
@@ -148,7 +158,9 @@ final class LogReader {
         "read of " + state.path() + " at offset " + fromOffset + " failed: " + e.getMessage());
   }
 
-  /** On a reader of the directory. The check of the batches brings them into the page cache. */
+  /**
+   * On a reader of the directory. Batches that are not in the page cache are read to check them.
+   */
   private LogRead loadNow(long fromOffset, int maxBytes) {
     LogRead read = fromFiles(fromOffset, maxBytes, state.offsets.logEndAcquire(), true);
     read.asRecords().release();
@@ -187,9 +199,11 @@ final class LogReader {
       throws IOException {
     Segment segment = state.segments.floor(fromOffset);
     while (segment != null && segment.baseOffset() < upTo) {
+      long checkedTo = loads.checkedTo(fromOffset);
+      long intactUntil = checkedTo < 0 ? state.intactUntil(segment, fromOffset, maxBytes) : 0;
       Segment.Run run = segment.select(fromOffset, maxBytes, upTo, minOneBatch);
       if (run != null) {
-        if (run.nextOffset() > loads.checkedTo(fromOffset)) {
+        if (run.nextOffset() > checkedTo && run.endPosition() > intactUntil) {
           run = checked(segment, run, fromOffset, maxBytes);
         }
         return new LogRead.Data(segment.slice(run), run.nextOffset());
@@ -257,6 +271,7 @@ final class LogReader {
     long start = state.offsets.logStartAcquire();
     for (Segment segment : state.segments.snapshot()) {
       if (segment.nextOffset() > start && segment.maxTimestamp() >= timestamp) {
+        state.recent.forget(segment);
         Segment.Timed found = segment.findTimestamp(timestamp, start);
         if (found != null) {
           return new TimestampOffset(found.timestamp(), found.offset(), found.leaderEpoch());
@@ -281,6 +296,7 @@ final class LogReader {
       throws IOException {
     long largest = -1;
     for (Segment segment : segments) {
+      state.recent.forget(segment);
       BatchScanner batches = segment.scanFrom(segment.baseOffset());
       while (batches.next()) {
         if (batches.recordCount() > 0) {

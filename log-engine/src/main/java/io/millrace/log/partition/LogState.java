@@ -31,6 +31,7 @@ public final class LogState {
   final SegmentList segments;
   final LogTail tail;
   final PublishedOffsets offsets;
+  final RecentRecords recent;
   final ProducerStateTable producers;
   volatile LogConfig config;
   volatile LeaderEpochs epochs;
@@ -109,6 +110,7 @@ public final class LogState {
             recovered.highWatermark(),
             recovered.logEnd(),
             recovered.logEnd());
+    this.recent = new RecentRecords(clock, recovered.logEnd());
     this.refused = new RefusedBatches(clock.monotonicNanos());
     this.cleaning = new CleaningState(recovered.cleanedTo());
     this.unit = new FlushUnit(directory);
@@ -137,6 +139,11 @@ public final class LogState {
   /** The log continues with damage that was found before. */
   public void keepDamage(@Nullable LogDamage known) {
     damage = known;
+  }
+
+  /** See {@link RecentRecords#intactUntil}. The cleaner reads without asking. Any thread. */
+  long intactUntil(Segment segment, long offset, int bytes) throws IOException {
+    return config.compaction().enabled() ? 0 : recent.intactUntil(segment, offset, bytes);
   }
 
   String directory() {

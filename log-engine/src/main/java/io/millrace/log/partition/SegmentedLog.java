@@ -207,6 +207,7 @@ public final class SegmentedLog implements PartitionLog {
   /** Writes what is staged; called by the directory once for all appends of a turn. */
   public void writeStaged() throws IOException {
     waitsForWrite = false;
+    state.recent.beforeWrite(state.offsets.logEndAcquire());
     appender.write();
     if (!state.config.flushBeforeAck()) {
       writeOut(); // so that acknowledged records survive the death of the process
@@ -625,6 +626,16 @@ public final class SegmentedLog implements PartitionLog {
     LOG.error("flushed data is damaged partition={} reason={}", state.id, damage.what());
     state.damage = damage;
     onFlushLoop(() -> damage.remember(state.storage, state.directory()));
+  }
+
+  /**
+   * Whether the records from an offset on are new and still in the page cache, so that reading them
+   * says nothing about the disk. Any thread.
+   *
+   * @param bytes about how many would be read
+   */
+  public boolean isRecent(Segment segment, long offset, int bytes) throws IOException {
+    return state.intactUntil(segment, offset, bytes) > 0;
   }
 
   /** The leader epoch that wrote an offset, -1 when not known. Any thread. */

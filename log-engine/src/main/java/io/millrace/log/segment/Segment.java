@@ -38,7 +38,11 @@ public final class Segment {
   public record Timed(long timestamp, long offset, int leaderEpoch) {}
 
   /** A run of whole batches. */
-  public record Run(Place first, int length, long nextOffset) {}
+  public record Run(Place first, int length, long nextOffset) {
+    public long endPosition() {
+      return first.position() + length;
+    }
+  }
 
   /** Where checked batches end. */
   public record Checked(long position, long nextOffset) {}
@@ -411,7 +415,7 @@ public final class Segment {
    */
   public void verify(Run run, long offset, LongToIntFunction epochAt) throws IOException {
     Place first = run.first();
-    long until = first.position() + run.length();
+    long until = run.endPosition();
     if (first.offset() > offset) {
       // A gap that compaction left, or a damaged base offset before the first batch or in it.
       verify(startBefore(offset), until, Long.MAX_VALUE, epochAt);

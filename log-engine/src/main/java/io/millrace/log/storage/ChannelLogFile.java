@@ -16,6 +16,9 @@ final class ChannelLogFile implements LogFile {
   private final FileChannel channel;
   private final Path root;
 
+  /** Keeps the file from shrinking while a part of it is being mapped. */
+  private final Object sizeLock = new Object();
+
   /** Guarded by this. */
   private @Nullable IOException failedFlush;
 
@@ -55,6 +58,14 @@ final class ChannelLogFile implements LogFile {
   }
 
   @Override
+  public boolean isCached(long position, int length) throws IOException {
+    synchronized (sizeLock) {
+      long inFile = Math.min(length, channel.size() - position);
+      return inFile <= 0 || PageCache.holds(channel, position, (int) inFile);
+    }
+  }
+
+  @Override
   public void write(ByteBuffer from, long position) throws IOException {
     long at = position;
     try {
@@ -78,7 +89,9 @@ final class ChannelLogFile implements LogFile {
   @Override
   public void truncate(long size) throws IOException {
     try {
-      channel.truncate(size);
+      synchronized (sizeLock) {
+        channel.truncate(size);
+      }
     } catch (IOException e) {
       throw new IOException(
           "truncation of " + path + " to " + size + " failed: " + e.getMessage(), e);

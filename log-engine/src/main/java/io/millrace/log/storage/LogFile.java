@@ -26,6 +26,12 @@ public interface LogFile extends Closeable {
    */
   int read(ByteBuffer into, long position, int needed) throws IOException;
 
+  /**
+   * Whether these bytes are in the page cache, as far as the file reaches; false if that is not
+   * known. Does not wait for the disk.
+   */
+  boolean isCached(long position, int length) throws IOException;
+
   /** Writes all remaining bytes at a position. */
   void write(ByteBuffer from, long position) throws IOException;
 

@@ -132,6 +132,11 @@ public final class WriteBehindFile implements LogFile {
     }
   }
 
+  @Override
+  public boolean isCached(long position, int length) throws IOException {
+    return file.isCached(position, length);
+  }
+
   private static ByteBuffer bytes(Appended appended, long from, long to) {
     return appended.chunk().slice((int) (from - appended.start()), (int) (to - from));
   }

@@ -69,9 +69,15 @@ public final class SimulatedStorage implements LogStorage {
   private int openFiles;
   private long changesLeft = Long.MAX_VALUE;
   private boolean died;
+  private boolean cached;
 
   public SimulatedStorage(String name) {
     this.name = name;
+  }
+
+  /** Whether the files say that they are in the page cache. At first they do not. */
+  public void setCached(boolean cached) {
+    this.cached = cached;
   }
 
   // ---- faults
@@ -437,6 +443,11 @@ public final class SimulatedStorage implements LogStorage {
     public long size() throws IOException {
       check();
       return content.bytes.length;
+    }
+
+    @Override
+    public boolean isCached(long position, int length) {
+      return cached;
     }
 
     @Override

@@ -1,0 +1,124 @@
+package io.millrace.log.partition;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.log.PartitionLog;
+import io.millrace.log.segment.Segment;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows which records of a log have never been read from the disk: this process checked and wrote
+ * them a few minutes ago, and the page cache has held them since. The disk cannot have damaged
+ * those bytes, so they need no second check.
+ *
+ * <p>Ask before each read of a segment, because the read brings missing pages back. The age limit
+ * covers reads that this class cannot see, such as those of a backup.
+ *
+ * <p>The append loop reports writes. Any thread may ask.
+ */
+final class RecentRecords {
+
+  static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+  /** One answer of the kernel serves several reads of a client that reads in order. */
+  private static final int READS_AHEAD = 16;
+
+  private static final int MAX_BYTES_AHEAD = 16 << 20;
+
+  /** These positions of a segment were in the page cache at this time. */
+  private record Cached(long segment, long from, long to, long nanos) {}
+
+  /** The records from the offset on were written at this time or later. */
+  private record Mark(long offset, long nanos) {}
+
+  private final Clock clock;
+
+  /** Records before this offset may have come from the disk. */
+  private final AtomicLong rereadEnd = new AtomicLong();
+
+  private volatile Mark older;
+  private volatile Mark newer;
+  private volatile @Nullable Cached cached;
+
+  RecentRecords(Clock clock, long logEnd) {
+    this.clock = clock;
+    this.older = new Mark(logEnd, clock.monotonicNanos());
+    this.newer = older;
+  }
+
+  /** Called before records are written at the end of the log. */
+  // hot: LogBenchmark
+  void beforeWrite(long logEnd) {
+    long now = clock.monotonicNanos();
+    if (now - newer.nanos > MAX_AGE_NANOS / 2) {
+      older = newer;
+      newer = new Mark(logEnd, now);
+    }
+  }
+
+  /**
+   * How far the bytes of a segment need no check, from the batch with an offset on.
+   *
+   * @param bytes about how many are going to be read
+   * @return a position in the segment; 0 if all of them need a check
+   */
+  long intactUntil(Segment segment, long offset, int bytes) throws IOException {
+    if (segment.nextOffset() <= firstOffset()) {
+      return 0;
+    }
+    Cached known = lastAnswer(segment, offset, bytes);
+    if (known == null) {
+      long from = segment.positionBefore(offset);
+      long ahead = Math.min(MAX_BYTES_AHEAD, (long) READS_AHEAD * bytes);
+      int length = (int) Math.min(Integer.MAX_VALUE, Math.max(ahead, reach(bytes)));
+      known = new Cached(segment.baseOffset(), from, from + length, clock.monotonicNanos());
+      if (segment.file().isCached(from, length)) {
+        cached = known;
+      } else {
+        forget(segment); // all of it, because the kernel reads ahead
+      }
+    }
+    // After the page cache was asked: another reader may just have brought the pages back.
+    return offset >= firstOffset() ? known.to : 0;
+  }
+
+  /** Whether a read is known to need neither the disk nor a check. Makes no system call. */
+  boolean isInMemory(Segment segment, long offset, int bytes) throws IOException {
+    return offset >= firstOffset() && lastAnswer(segment, offset, bytes) != null;
+  }
+
+  /** The last answer of the kernel, if it is fresh and covers a read. */
+  private @Nullable Cached lastAnswer(Segment segment, long offset, int bytes) throws IOException {
+    Cached last = cached;
+    if (last == null
+        || last.segment != segment.baseOffset()
+        || clock.monotonicNanos() - last.nanos > PartitionLog.LOADED_NANOS) {
+      return null;
+    }
+    long position = segment.positionBefore(offset);
+    return position >= last.from && position + reach(bytes) <= last.to ? last : null;
+  }
+
+  /** How far a read gets from the indexed position, which lies a little before its first batch. */
+  private static long reach(int bytes) {
+    return 2L * Math.max(1, bytes);
+  }
+
+  /** Called before a segment is read without asking. */
+  void forget(Segment segment) {
+    rereadEnd.accumulateAndGet(segment.nextOffset(), Math::max);
+  }
+
+  private long firstOffset() {
+    long now = clock.monotonicNanos();
+    Mark mark = older;
+    if (now - mark.nanos > MAX_AGE_NANOS) {
+      mark = newer;
+    }
+    return now - mark.nanos > MAX_AGE_NANOS
+        ? Long.MAX_VALUE
+        : Math.max(mark.offset, rereadEnd.get());
+  }
+}
