@@ -11,6 +11,7 @@ import io.millrace.replication.follower.FetcherConfig;
 import io.millrace.replication.follower.ReplicaFetcher;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The fetchers of this broker: for each leader that it follows, one for each purpose. Those that
@@ -34,6 +35,9 @@ final class FetcherPool {
 
   /** How many targets each fetcher has. */
   private final Map<Source, Integer> targets = new HashMap<>();
+
+  /** How many fetchers copy moved partitions. Their loops read it. */
+  private final AtomicInteger movers = new AtomicInteger();
 
   FetcherPool(ReplicaContext context, EventLoop loop, FetcherSource connections) {
     this.loop = loop;
@@ -62,7 +66,14 @@ final class FetcherPool {
     fetchers.computeIfAbsent(source, this::start).add(target);
   }
 
+  private void countMover(Source source, int change) {
+    if (source.purpose() == Purpose.MOVE) {
+      movers.addAndGet(change);
+    }
+  }
+
   private ReplicaFetcher start(Source source) {
+    countMover(source, 1);
     int leaderId = source.leaderId();
     return new ReplicaFetcher(
         leaderId,
@@ -76,7 +87,7 @@ final class FetcherPool {
     return switch (purpose) {
       case FOLLOW -> CopyLimit.NONE;
       case CATCH_UP -> throttle;
-      case MOVE -> new MovePace(throttle, clock);
+      case MOVE -> new MovePace(throttle, clock, movers::get);
     };
   }
 
@@ -93,6 +104,7 @@ final class FetcherPool {
     fetcher.remove(assignment.target());
     if (targets.merge(assignment.source(), -1, Integer::sum) == 0) {
       fetchers.remove(assignment.source());
+      countMover(assignment.source(), -1);
       fetcher.close();
     }
   }

@@ -4,12 +4,14 @@ import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.replication.follower.CopyLimit;
+import java.util.function.IntSupplier;
 
 /**
  * The pace at which moved partitions are copied from one leader. After each fetch, the fetcher
  * rests for a multiple of the time that the fetch and its flush took. So most of the time of the
  * disks and processors involved is left to producers, and a busy machine is copied from more
- * slowly. A limit that an operator has set applies as well.
+ * slowly. The rests grow with the number of leaders that this broker copies from, so that they do
+ * not fill each other's. A limit that an operator has set applies as well.
  */
 @ConfinedTo("the fetcher's loop")
 final class MovePace implements CopyLimit {
@@ -20,16 +22,19 @@ final class MovePace implements CopyLimit {
 
   private final CopyLimit throttle;
   private final Clock clock;
+  private final IntSupplier leaders;
   private long sentNanos;
   private long restUntilNanos;
   private boolean copied;
 
   /**
    * @param throttle the limit of the operator
+   * @param leaders from how many leaders this broker copies moved partitions now
    */
-  MovePace(CopyLimit throttle, Clock clock) {
+  MovePace(CopyLimit throttle, Clock clock, IntSupplier leaders) {
     this.throttle = throttle;
     this.clock = clock;
+    this.leaders = leaders;
     this.restUntilNanos = clock.monotonicNanos();
   }
 
@@ -39,7 +44,8 @@ final class MovePace implements CopyLimit {
     long now = clock.monotonicNanos();
     if (copied) {
       copied = false;
-      restUntilNanos = now + Math.min(LONGEST_REST_NANOS, REST_FACTOR * (now - sentNanos));
+      long rest = (now - sentNanos) * REST_FACTOR * Math.max(1, leaders.getAsInt());
+      restUntilNanos = now + Math.min(LONGEST_REST_NANOS, rest);
     }
     long wait = Math.max(restUntilNanos - now, throttle.waitNanos(id));
     if (wait <= 0) {

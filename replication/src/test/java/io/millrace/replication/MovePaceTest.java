@@ -17,18 +17,25 @@ class MovePaceTest {
 
   @Test
   void slowFetchesMakeLongerRests() {
-    MovePace pace = new MovePace(CopyLimit.NONE, clock);
+    MovePace pace = new MovePace(CopyLimit.NONE, clock, () -> 1);
     assertThat(restAfterFetch(pace, 10)).isEqualTo(30);
     assertThat(restAfterFetch(pace, 100)).isEqualTo(300);
     assertThat(restAfterFetch(pace, 10_000)).isEqualTo(1_000);
   }
 
   @Test
+  void moreLeadersMakeLongerRests() {
+    assertThat(restAfterFetch(new MovePace(CopyLimit.NONE, clock, () -> 3), 10)).isEqualTo(90);
+  }
+
+  @Test
   void limitOfTheOperator_canOnlySlowTheCopyDown() {
-    assertThat(restAfterFetch(new MovePace(limit(5), clock), FETCH_MS)).isEqualTo(3 * FETCH_MS);
-    assertThat(restAfterFetch(new MovePace(limit(500), clock), FETCH_MS)).isEqualTo(500);
-    assertThat(new MovePace(limit(5), clock).bytesPerFetch(MOVED)).isEqualTo(1_000);
-    assertThat(new MovePace(CopyLimit.NONE, clock).bytesPerFetch(MOVED)).isEqualTo(1 << 20);
+    assertThat(restAfterFetch(new MovePace(limit(5), clock, () -> 1), FETCH_MS))
+        .isEqualTo(3 * FETCH_MS);
+    assertThat(restAfterFetch(new MovePace(limit(500), clock, () -> 1), FETCH_MS)).isEqualTo(500);
+    assertThat(new MovePace(limit(5), clock, () -> 1).bytesPerFetch(MOVED)).isEqualTo(1_000);
+    assertThat(new MovePace(CopyLimit.NONE, clock, () -> 1).bytesPerFetch(MOVED))
+        .isEqualTo(1 << 20);
   }
 
   /** Milliseconds between the end of a fetch that takes this long and the next one. */
