@@ -61,6 +61,9 @@ final class LeaderHints {
 
   /** The addresses of the leaders in the hints so far. */
   <T> List<T> endpoints(EndpointFactory<T> factory) {
+    if (endpoints.isEmpty()) { // nearly always, and a stream would cost more than the answer
+      return List.of();
+    }
     return endpoints.values().stream()
         .map(
             leader ->
