@@ -20,15 +20,10 @@ enum BrokerKind {
 
     @Override
     List<String> command(Path config) {
-      return List.of(
-          "-Xmx256m",
-          "-cp",
-          System.getProperty("java.class.path"),
-          "io.millrace.tools.Main",
-          "node",
-          "start",
-          "--config",
-          config.toString());
+      List<String> command = new ArrayList<>(NodeClasses.OPTIONS);
+      command.addAll(List.of("-Xmx256m", "io.millrace.tools.Main", "node", "start"));
+      command.addAll(List.of("--config", config.toString()));
+      return command;
     }
 
     @Override
