@@ -11,9 +11,13 @@ import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
-import java.util.Objects;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
 
 /** The entry point of the {@code millrace} command. */
 public final class Main {
@@ -26,30 +30,67 @@ public final class Main {
   public static void main(String[] args) {
     // A command that runs a node changes these before its first log line.
     LogSettings.command().apply();
-    int code = commandLine().execute(args);
+    int code = commandLineFor(args).execute(args);
     StopSignal.exit(code);
   }
 
   /** All commands. They print UTF-8, whatever the platform's charset is. */
   public static CommandLine commandLine() {
+    return commandLine(MillraceCommand.SUBCOMMANDS);
+  }
+
+  /** Only the command that the arguments name, because reading all of them takes half a second. */
+  static CommandLine commandLineFor(String... args) {
+    for (Class<?> command : MillraceCommand.SUBCOMMANDS) {
+      boolean needsOthers = command == HelpCommand.class || command == GenerateCompletion.class;
+      if (args.length > 0 && !needsOthers && namesOf(command).contains(args[0])) {
+        return commandLine(List.of(command));
+      }
+    }
+    return commandLine();
+  }
+
+  private static List<String> namesOf(Class<?> command) {
+    Command annotation = command.getAnnotation(Command.class);
+    List<String> names = new ArrayList<>(List.of(annotation.aliases()));
+    names.add(annotation.name());
+    return names;
+  }
+
+  private static CommandLine commandLine(List<Class<?>> subcommands) {
     CommandLine commandLine = new CommandLine(new MillraceCommand());
+    subcommands.forEach(commandLine::addSubcommand);
     addHelp(commandLine); // before the settings below, which apply to all present commands
     PrintWriter out = new PrintWriter(System.out, false, StandardCharsets.UTF_8);
     Writer err = new OutputStreamWriter(System.err, StandardCharsets.UTF_8);
     String typed = System.getProperty("millrace.command", "millrace"); // set by the launcher
-    Set<String> commands = commandLine.getSubcommands().keySet();
+    Set<String> commands = new HashSet<>(commandLine.getSubcommands().keySet());
+    MillraceCommand.SUBCOMMANDS.forEach(command -> commands.addAll(namesOf(command)));
     commandLine.setOut(new CommandNameWriter(out, false, typed, commands));
     commandLine.setErr(new CommandNameWriter(new TerminalSafeWriter(err), true, typed, commands));
     commandLine.setExecutionExceptionHandler(new FailureReporter());
-    commandLine.setParameterExceptionHandler(new UsageReporter());
+    commandLine.setParameterExceptionHandler(
+        (mistake, args) -> {
+          // The report may suggest another command.
+          MillraceCommand.SUBCOMMANDS.stream()
+              .filter(command -> !subcommands.contains(command))
+              .forEach(commandLine::addSubcommand);
+          return new UsageReporter().handleParseException(mistake, args);
+        });
     commandLine.setCaseInsensitiveEnumValuesAllowed(true);
     // For pipes and files. Wide enough to keep examples on one line.
     commandLine.setUsageHelpWidth(HELP_WIDTH);
     commandLine.setUsageHelpAutoWidth(true);
     commandLine.setAbbreviatedSubcommandsAllowed(false);
     shortenSynopsis(commandLine);
-    CommandLine completion =
-        Objects.requireNonNull(commandLine.getSubcommands().get("generate-completion"));
+    CommandLine completion = commandLine.getSubcommands().get("generate-completion");
+    if (completion != null) {
+      describeCompletion(completion, out);
+    }
+    return commandLine;
+  }
+
+  private static void describeCompletion(CommandLine completion, PrintWriter out) {
     completion.setOut(out); // a script for the shell, not a text
     completion
         .getCommandSpec()
@@ -58,7 +99,6 @@ public final class Main {
             "Prints a completion script for bash and zsh.",
             "",
             "Example: source <(millrace generate-completion)");
-    return commandLine;
   }
 
   /** The options are listed below the synopsis; it would need several lines to repeat them. */

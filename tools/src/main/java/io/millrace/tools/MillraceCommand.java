@@ -21,6 +21,7 @@ import io.millrace.tools.secure.SecureCommand;
 import io.millrace.tools.topics.TopicsCommand;
 import io.millrace.tools.transactions.TransactionsCommand;
 import io.millrace.tools.users.UsersCommand;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine.Command;
@@ -34,31 +35,6 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {
-      QuickstartCommand.class,
-      NodeCommand.class,
-      SecureCommand.class,
-      TopicsCommand.class,
-      GroupsCommand.class,
-      TransactionsCommand.class,
-      ProduceCommand.class,
-      ConsumeCommand.class,
-      QueueCommand.class,
-      ClusterCommand.class,
-      BrokerCommand.class,
-      QuorumCommand.class,
-      ReassignCommand.class,
-      ConfigsCommand.class,
-      QuotasCommand.class,
-      UsersCommand.class,
-      AclsCommand.class,
-      LeadersCommand.class,
-      MetadataCommand.class,
-      LogCommand.class,
-      PackageCommand.class,
-      GenerateCompletion.class,
-      HelpCommand.class,
-    },
     footerHeading = "%nExamples:%n",
     footer = {
       "  millrace quickstart                          a cluster of three nodes on this machine",
@@ -73,6 +49,33 @@ import picocli.CommandLine.Spec;
       "For the options of a command: millrace COMMAND --help"
     })
 final class MillraceCommand implements Callable<Integer> {
+
+  /** In the order of the help. {@link Main} adds those that it needs. */
+  static final List<Class<?>> SUBCOMMANDS =
+      List.of(
+          QuickstartCommand.class,
+          NodeCommand.class,
+          SecureCommand.class,
+          TopicsCommand.class,
+          GroupsCommand.class,
+          TransactionsCommand.class,
+          ProduceCommand.class,
+          ConsumeCommand.class,
+          QueueCommand.class,
+          ClusterCommand.class,
+          BrokerCommand.class,
+          QuorumCommand.class,
+          ReassignCommand.class,
+          ConfigsCommand.class,
+          QuotasCommand.class,
+          UsersCommand.class,
+          AclsCommand.class,
+          LeadersCommand.class,
+          MetadataCommand.class,
+          LogCommand.class,
+          PackageCommand.class,
+          GenerateCompletion.class,
+          HelpCommand.class);
 
   @Spec private CommandSpec spec;
 

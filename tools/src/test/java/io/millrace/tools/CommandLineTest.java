@@ -26,7 +26,7 @@ class CommandLineTest {
   private record Ended(int code, String out, String err) {}
 
   private static Ended run(String... arguments) {
-    CommandLine commandLine = Main.commandLine();
+    CommandLine commandLine = Main.commandLineFor(arguments);
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     commandLine.setOut(new PrintWriter(out));
