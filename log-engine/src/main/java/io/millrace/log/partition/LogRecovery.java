@@ -153,9 +153,12 @@ public final class LogRecovery {
   }
 
   private RecoveredLog open() throws IOException {
-    removeLeftovers(storage.list(directory));
-    SwapRecovery.settle(storage, directory);
     List<String> names = storage.list(directory);
+    removeLeftovers(names);
+    if (!bases(names, SegmentFiles.SWAP).isEmpty()) {
+      SwapRecovery.settle(storage, directory);
+      names = storage.list(directory);
+    }
     List<Long> bases = bases(names, SegmentFiles.LOG);
     removeOrphans(names, bases);
     indexed = new HashSet<>(bases(names, SegmentFiles.INDEX));
@@ -186,7 +189,7 @@ public final class LogRecovery {
     if (clean) {
       checkLastBatches();
     }
-    ProducerStateTable producers = recoverProducers(logEnd);
+    ProducerStateTable producers = recoverProducers(names, logEnd);
     if (!clean) {
       makeDurable();
     }
@@ -517,9 +520,9 @@ public final class LogRecovery {
     }
   }
 
-  private ProducerStateTable recoverProducers(long logEnd) throws IOException {
+  private ProducerStateTable recoverProducers(List<String> names, long logEnd) throws IOException {
     List<Long> usable = new ArrayList<>();
-    for (long offset : bases(storage.list(directory), SegmentFiles.PRODUCERS)) {
+    for (long offset : bases(names, SegmentFiles.PRODUCERS)) {
       if (offset <= logEnd) {
         usable.add(offset);
       } else {
