@@ -215,6 +215,43 @@ final class LogDamageTest {
   }
 
   @Test
+  void missingFirstSegmentThatWasActiveAtTheCheckpoint_leavesTheEndUsable() throws IOException {
+    LogFixture fixture = LogFixture.withoutJournal("segment.bytes", "200");
+    fixture.append("v0");
+    fixture.clock.advanceMillis(10_000); // a checkpoint
+    fixture.run();
+    fixture.append("v1");
+    fixture.append("v2");
+    fixture.disk.kill();
+    fixture.disk.delete(segment(0));
+
+    fixture.reopen();
+
+    assertThat(fixture.log.damage()).contains("lacks the offsets from 0 to 2");
+    assertThat(fixture.valuesFrom(2)).containsExactly("v2");
+  }
+
+  @Test
+  void missingFirstSegment_isNotHiddenByCompaction() throws IOException {
+    LogFixture fixture = LogFixture.withoutJournal("segment.bytes", "200");
+    for (int i = 0; i < 8; i++) {
+      CompactedLog.put(fixture, "k" + i, "v");
+    }
+    fixture.log.setHighWatermark(8);
+    stop(fixture);
+    fixture.disk.delete(segment(0));
+    fixture.config = fixture.configWith("cleanup.policy", "compact");
+    fixture.reopen();
+
+    for (int i = 0; i < 4; i++) {
+      fixture.clock.advanceMillis(15_000);
+      fixture.run();
+    }
+
+    assertThat(fixture.log.read(0, 100, Long.MAX_VALUE, true)).isInstanceOf(LogRead.Failed.class);
+  }
+
+  @Test
   void missingFirstSegment_doesNotStopRetention() throws IOException {
     LogFixture fixture = eight("retention.ms", "1000");
     stop(fixture);

@@ -79,7 +79,7 @@ final class PublicationTest {
         type.getClassLoader(),
         new Class<?>[] {type},
         (proxy, method, arguments) -> {
-          boolean isRead = method.getName().equals("read") || method.getName().equals("slice");
+          boolean isRead = List.of("read", "slice", "isCached").contains(method.getName());
           if (isRead) { // the look's own
             return call(target, method, arguments);
           }

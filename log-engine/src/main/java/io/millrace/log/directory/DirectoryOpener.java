@@ -57,7 +57,7 @@ final class DirectoryOpener {
   private final Set<String> unreadable = new HashSet<>();
   private Journal.Replayed journal = new Journal.Replayed(Map.of(), Map.of());
 
-  /** Whether nothing says which logs were flushed. Then no records are taken for unflushed ones. */
+  /** Whether the checkpoint is missing or damaged. Any record may then have been flushed. */
   private boolean checkpointLost;
 
   DirectoryOpener(LogStorage storage, LogManagerConfig config, Clock clock) {
@@ -231,7 +231,7 @@ final class DirectoryOpener {
       return false;
     }
     if (id == null && mayHaveAcknowledgedRecords(name, occupant)) {
-      keepUnnamed(name);
+      keepUnnamed(name, occupant);
       return false;
     }
     if (id == null) {
@@ -284,13 +284,12 @@ final class DirectoryOpener {
   /** For a directory that does not say whose log it is. */
   private boolean mayHaveAcknowledgedRecords(String name, Occupant occupant) throws IOException {
     return journal.durableEnds().containsKey(name)
-        || (occupant == Occupant.LOG
-            && (storage.exists(AtomicFile.join(name, LogDamage.FILE))
-                || (checkpointLost && LogRecovery.hasRecords(storage, name))));
+        || (occupant.hasOnlyLogFiles() && storage.exists(AtomicFile.join(name, LogDamage.FILE)))
+        || (occupant == Occupant.LOG && checkpointLost && LogRecovery.hasRecords(storage, name));
   }
 
   /** Leaves such a log alone, and tells later starts to do the same. */
-  private void keepUnnamed(String name) throws IOException {
+  private void keepUnnamed(String name, Occupant occupant) {
     LOG.error(
         "ignoring a log that may have acknowledged records, because its {} is missing or damaged."
             + " Copy that file from another replica, or move the directory away. Then restart the"
@@ -298,12 +297,16 @@ final class DirectoryOpener {
         PartitionMetadata.FILE,
         storage.describe(),
         name);
-    if (!storage.exists(AtomicFile.join(name, LogDamage.FILE))) {
-      // The offset is beyond the log's end, so recovery removes the note when it opens the log.
-      new LogDamage(Long.MAX_VALUE, PartitionMetadata.FILE + " is missing or damaged")
-          .remember(storage, name);
-    }
     unreadable.add(name);
+    try {
+      if (occupant.hasOnlyLogFiles() && !storage.exists(AtomicFile.join(name, LogDamage.FILE))) {
+        // The offset is beyond the log's end, so recovery removes the note when it opens the log.
+        new LogDamage(Long.MAX_VALUE, PartitionMetadata.FILE + " is missing or damaged")
+            .remember(storage, name);
+      }
+    } catch (IOException e) { // the other logs of the directory can still be used
+      LOG.warn("cannot mark a log as damaged path={}/{}", storage.describe(), name, e);
+    }
   }
 
   /** The entry of a log that has durable records up to an offset, whatever the checkpoint says. */

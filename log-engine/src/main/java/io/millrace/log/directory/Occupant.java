@@ -52,6 +52,10 @@ enum Occupant {
     return files.contains(PartitionMetadata.FILE) ? LOG : UNMARKED;
   }
 
+  boolean hasOnlyLogFiles() {
+    return this == LOG || this == UNMARKED;
+  }
+
   private static boolean isOfALog(String file) {
     return file.equals(PartitionMetadata.FILE)
         || file.equals(FlushUnit.EPOCHS_FILE)

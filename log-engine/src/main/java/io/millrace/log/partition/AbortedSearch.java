@@ -40,6 +40,7 @@ final class AbortedSearch {
   }
 
   private AbortedIndex rebuild(Segment segment) throws IOException {
+    state.recent.forgetBefore(segment.nextOffset());
     List<Segment> upToIt = new ArrayList<>(state.segments.snapshot());
     upToIt.removeIf(other -> other.baseOffset() > segment.baseOffset());
     ProducerStateTable producers = new ProducerStateTable();

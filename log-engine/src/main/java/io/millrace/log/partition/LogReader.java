@@ -53,8 +53,7 @@ final class LogReader {
 
   private boolean isRecent(long fromOffset, int maxBytes) {
     try {
-      return !state.config.compaction().enabled()
-          && state.recent.isInMemory(state.segments.floor(fromOffset), fromOffset, maxBytes);
+      return state.isInMemory(fromOffset, maxBytes);
     } catch (IOException e) {
       return false; // a reader of the directory finds out why
     }
@@ -204,6 +203,7 @@ final class LogReader {
       Segment.Run run = segment.select(fromOffset, maxBytes, upTo, minOneBatch);
       if (run != null) {
         if (run.nextOffset() > checkedTo && run.endPosition() > intactUntil) {
+          state.recent.forgetBefore(segment.nextOffset());
           run = checked(segment, run, fromOffset, maxBytes);
         }
         return new LogRead.Data(segment.slice(run), run.nextOffset());
@@ -271,7 +271,7 @@ final class LogReader {
     long start = state.offsets.logStartAcquire();
     for (Segment segment : state.segments.snapshot()) {
       if (segment.nextOffset() > start && segment.maxTimestamp() >= timestamp) {
-        state.recent.forget(segment);
+        state.recent.forgetBefore(segment.nextOffset());
         Segment.Timed found = segment.findTimestamp(timestamp, start);
         if (found != null) {
           return new TimestampOffset(found.timestamp(), found.offset(), found.leaderEpoch());
@@ -296,7 +296,7 @@ final class LogReader {
       throws IOException {
     long largest = -1;
     for (Segment segment : segments) {
-      state.recent.forget(segment);
+      state.recent.forgetBefore(segment.nextOffset());
       BatchScanner batches = segment.scanFrom(segment.baseOffset());
       while (batches.next()) {
         if (batches.recordCount() > 0) {

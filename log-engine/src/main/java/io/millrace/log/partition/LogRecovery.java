@@ -370,14 +370,18 @@ public final class LogRecovery {
 
   private boolean isFlushedWhole(long base, long nextBase) throws IOException {
     return nextBase <= checkpoint.recoveryPoint()
-        && (SegmentLoader.isIndexed(storage, directory, base)
-            || SegmentLoader.isEmpty(storage, directory, base));
+        && SegmentLoader.isIndexed(storage, directory, base);
+  }
+
+  /** Whether a segment has lost all its records, as the one from {@link #replaceLostStart}. */
+  private boolean isLost(long base) throws IOException {
+    return base < checkpoint.recoveryPoint() && SegmentLoader.isEmpty(storage, directory, base);
   }
 
   /** Opens a segment; false when it was cut, so that what follows it is no continuation. */
   private boolean open(long base, long nextBase) throws IOException {
     boolean last = nextBase == Long.MAX_VALUE;
-    if (!last && (clean || isFlushedWhole(base, nextBase))) {
+    if (!last && (clean || isFlushedWhole(base, nextBase) || isLost(base))) {
       if (!clean) { // else all sizes are compared at once
         checkSealed(base, nextBase);
       }

@@ -141,9 +141,24 @@ public final class LogState {
     damage = known;
   }
 
-  /** See {@link RecentRecords#intactUntil}. The cleaner reads without asking. Any thread. */
+  /** See {@link RecentRecords#intactUntil}. Any thread. */
   long intactUntil(Segment segment, long offset, int bytes) throws IOException {
-    return config.compaction().enabled() ? 0 : recent.intactUntil(segment, offset, bytes);
+    return trustsRecent() ? recent.intactUntil(segment, offset, atLeastOneBatch(bytes)) : 0;
+  }
+
+  /** See {@link RecentRecords#isInMemory}. Any thread. */
+  boolean isInMemory(long offset, int bytes) throws IOException {
+    return trustsRecent()
+        && recent.isInMemory(segments.floor(offset), offset, atLeastOneBatch(bytes));
+  }
+
+  /** The cleaner reads segments without asking whether they are in memory. */
+  private boolean trustsRecent() {
+    return !config.compaction().enabled() && damage == null;
+  }
+
+  private int atLeastOneBatch(int bytes) {
+    return Math.max(bytes, config.maxMessageBytes());
   }
 
   String directory() {

@@ -60,6 +60,7 @@ final class LogTrimmer {
       return;
     }
     LOG.info("truncating partition={} from={} to={}", state.id, state.nextOffset, offset);
+    state.recent.forgetBefore(offset);
     state.tail.writeOut();
     state.settleSwap();
     log.releaseJournal();
@@ -253,8 +254,8 @@ final class LogTrimmer {
   }
 
   /**
-   * Takes the next step towards the removal of expired segments. The log start moves behind them
-   * and is stored first, so that recovery can tell a removed segment from a lost one.
+   * Takes the next step towards the removal of expired segments. The log start moves past them and
+   * is stored first, so that recovery can tell a removed segment from a lost one.
    */
   private void removeExpired(long nowMs) throws IOException {
     List<Segment> segments = state.segments.snapshot();

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The file of a directory that says, for each log, up to where it was flushed, where it begins, and
- * its high watermark. A line per log, and a checksum. Without the file every log is checked from
- * its beginning.
+ * its high watermark. A line per log, and a checksum. Without the file, every log is checked from
+ * its last segment with an index on.
  *
  * <p>Thread-safe: the flush loop writes on schedule, the append loop after a truncation; the
  * later-gathered one wins.
@@ -92,7 +92,7 @@ public final class OffsetsCheckpoint {
       return decode(new String(bytes, StandardCharsets.UTF_8));
     } catch (IllegalArgumentException e) {
       LOG.warn(
-          "offsets checkpoint is damaged, every log will be checked whole path={}/{} reason={}",
+          "offsets checkpoint is damaged, the last segments of every log will be checked path={}/{} reason={}",
           storage.describe(),
           FILE,
           e.getMessage());

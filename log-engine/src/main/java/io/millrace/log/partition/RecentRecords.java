@@ -77,7 +77,7 @@ final class RecentRecords {
       if (segment.file().isCached(from, length)) {
         cached = known;
       } else {
-        forget(segment); // all of it, because the kernel reads ahead
+        forgetBefore(segment.nextOffset()); // all of it, because the kernel reads ahead
       }
     }
     // After the page cache was asked: another reader may just have brought the pages back.
@@ -106,9 +106,9 @@ final class RecentRecords {
     return 2L * Math.max(1, bytes);
   }
 
-  /** Called before a segment is read without asking. */
-  void forget(Segment segment) {
-    rereadEnd.accumulateAndGet(segment.nextOffset(), Math::max);
+  /** Called before records up to an offset are read without asking. */
+  void forgetBefore(long offset) {
+    rereadEnd.accumulateAndGet(offset, Math::max);
   }
 
   private long firstOffset() {

@@ -296,6 +296,9 @@ public final class SegmentedLog implements PartitionLog {
   @Override
   public void reconfigure(LogConfig config) {
     assert appendLoop.owns("reconfigure");
+    if (state.config.compaction().enabled()) {
+      state.recent.forgetBefore(state.nextOffset);
+    }
     state.config = config;
   }
 
@@ -395,6 +398,10 @@ public final class SegmentedLog implements PartitionLog {
         Math.min(
             state.flushedEnd,
             Math.min(state.offsets.highWatermarkAcquire(), state.offsets.lastStableAcquire()));
+    LogDamage damage = state.damage;
+    if (damage != null) { // after a cleaning, missing records would look like a normal gap
+      limit = Math.min(limit, damage.offset());
+    }
     Segment active = state.segments.active();
     List<Segment> settled = new ArrayList<>();
     for (Segment segment : state.segments.snapshot()) {

@@ -53,7 +53,7 @@ final class VoterFile {
       throw damaged(file, String.valueOf(e.getMessage()));
     }
     if (read.getSelf().getIncarnation().isEmpty()) {
-      throw damaged(file, "it names no node");
+      throw damaged(file, "it does not identify a voter");
     }
     if (read.getSelf().getNodeId() != self.nodeId()) {
       throw new QuorumStartException(

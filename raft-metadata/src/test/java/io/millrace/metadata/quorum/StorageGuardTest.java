@@ -110,7 +110,7 @@ class StorageGuardTest {
     voters.stop(1);
     Files.writeString(voters.directory(1).resolve("voter"), "");
 
-    assertRefused("is damaged: it names no node. If the quorum has other voters, move");
+    assertRefused("is damaged: it does not identify a voter. If the quorum has other voters, move");
   }
 
   @Test
