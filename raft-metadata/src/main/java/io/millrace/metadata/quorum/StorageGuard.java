@@ -81,9 +81,6 @@ final class StorageGuard {
     for (Path open : matching(current, OPEN)) {
       segments.put(numberIn(open, OPEN, 1), checkOpenSegment(open, appliedIndex));
     }
-    if (!segments.isEmpty()) {
-      checkTermAndVote(current.resolve("raft-meta"));
-    }
     long end = checkSnapshots(segments);
     if (end < appliedIndex) {
       throw new QuorumStartException(
@@ -94,6 +91,9 @@ final class StorageGuard {
               + ", but this node had applied index "
               + appliedIndex
               + ": files are missing or were cut");
+    }
+    if (!segments.isEmpty()) {
+      checkTermAndVote(current.resolve("raft-meta"));
     }
   }
 
