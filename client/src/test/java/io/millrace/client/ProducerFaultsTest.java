@@ -275,7 +275,7 @@ class ProducerFaultsTest {
   @Test
   void fullMemory_refusesOrWaits_untilBrokersTakeRecords() throws Exception {
     // given
-    AtomicBoolean silent = new AtomicBoolean(true);
+    AtomicBoolean silent = new AtomicBoolean();
     cluster.faults(
         (node, request) ->
             request instanceof ProduceRequest && silent.get() ? Fault.DROP_BEFORE : Fault.NONE);
@@ -285,6 +285,12 @@ class ProducerFaultsTest {
             .bufferMemory(4_000)
             .maxBlock(Duration.ofMillis(300))
             .build()) {
+      // On a busy machine, the metadata can take longer than max.block.ms.
+      for (int attempt = 0; !silent.get(); attempt++) {
+        assertThat(attempt).as("attempts to send the first record").isLessThan(100);
+        silent.set(
+            producer.send(ProducerRecord.of(TOPIC, "x")).handle((ok, e) -> e == null).join());
+      }
       List<CompletableFuture<RecordMetadata>> taken = new ArrayList<>();
       CompletableFuture<RecordMetadata> last =
           producer.trySend(ProducerRecord.of(TOPIC, "x".repeat(500)));
