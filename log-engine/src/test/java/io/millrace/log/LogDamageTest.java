@@ -318,7 +318,7 @@ final class LogDamageTest {
   }
 
   @Test
-  void logThatNothingNames_isKeptUntilItsPartitionMetadataIsBack() throws IOException {
+  void logWithoutCheckpointOrMetadata_isKeptUntilItsMetadataIsRestored() throws IOException {
     LogFixture fixture = eight();
     fixture.disk.kill();
     fixture.disk.cut("orders-3/partition.metadata", 30);

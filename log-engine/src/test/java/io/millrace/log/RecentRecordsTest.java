@@ -65,7 +65,7 @@ final class RecentRecordsTest {
   }
 
   @Test
-  void recordsThatLeftThePageCache_areChecked_alsoWhenTheyAreBack() {
+  void recordsThatLeftThePageCache_areChecked_evenAfterTheyReturn() {
     fixture.disk.setCached(false);
     fixture.log.read(1, 1000, Long.MAX_VALUE, true).asRecords().release();
     fixture.disk.setCached(true);
@@ -74,7 +74,7 @@ final class RecentRecordsTest {
   }
 
   @Test
-  void olderRecords_areChecked_whileTheLogIsStillWritten() {
+  void olderRecords_areChecked_evenIfAppendsContinue() {
     for (int minute = 0; minute < 11; minute++) {
       fixture.clock.advanceMillis(TimeUnit.MINUTES.toMillis(1));
       fixture.append("c");

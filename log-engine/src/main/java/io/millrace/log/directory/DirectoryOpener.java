@@ -281,7 +281,7 @@ final class DirectoryOpener {
     return false;
   }
 
-  /** For a directory that does not say whose log it is. */
+  /** For a directory without a readable {@link PartitionMetadata#FILE}. */
   private boolean mayHaveAcknowledgedRecords(String name, Occupant occupant) throws IOException {
     return journal.durableEnds().containsKey(name)
         || (occupant.hasOnlyLogFiles() && storage.exists(AtomicFile.join(name, LogDamage.FILE)))

@@ -148,7 +148,9 @@ public final class LogScrubber {
     after((long) (read * 1e9 / bytesPerSecond), this::step);
   }
 
-  /** False if the segment was compacted or removed, or if its rest is left for the next round. */
+  /**
+   * False if the segment was compacted or removed, or if the rest of it is left for the next round.
+   */
   private boolean isWorthChecking(SegmentedLog log, Segment segment) {
     if (!log.isServing() || !log.segments().contains(segment)) {
       return false;

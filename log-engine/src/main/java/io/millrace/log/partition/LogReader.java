@@ -48,10 +48,10 @@ final class LogReader {
         && fromOffset >= state.offsets.logStartAcquire()
         && !state.tail.holds(fromOffset)
         && !loads.isLoaded(fromOffset, maxBytes)
-        && !isRecent(fromOffset, maxBytes);
+        && !isInMemory(fromOffset, maxBytes);
   }
 
-  private boolean isRecent(long fromOffset, int maxBytes) {
+  private boolean isInMemory(long fromOffset, int maxBytes) {
     try {
       return state.isInMemory(fromOffset, maxBytes);
     } catch (IOException e) {

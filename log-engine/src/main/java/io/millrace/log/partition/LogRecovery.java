@@ -85,7 +85,7 @@ public final class LogRecovery {
   private final OffsetsCheckpoint.Entry checkpoint;
   private final long nowMs;
 
-  /** Whether the checkpoint itself says that there are records from its log start on. */
+  /** Whether the log had flushed records at the checkpoint, not counting the journal. */
   private final boolean hadRecords;
 
   private final List<Segment> segments = new ArrayList<>();
@@ -339,8 +339,8 @@ public final class LogRecovery {
   }
 
   /**
-   * An offset before which a log was flushed, for a log whose checkpoint is lost. A segment gets
-   * its index after it and all earlier ones were flushed.
+   * The base offset of the last indexed segment. Everything before it was flushed, because a
+   * segment gets its index only after that.
    */
   public static long indexedEnd(LogStorage storage, String directory) throws IOException {
     List<Long> indexed = bases(storage.list(directory), SegmentFiles.INDEX);
@@ -373,7 +373,7 @@ public final class LogRecovery {
         && SegmentLoader.isIndexed(storage, directory, base);
   }
 
-  /** Whether a segment has lost all its records, as the one from {@link #replaceLostStart}. */
+  /** Whether a segment has lost all its records, like the one from {@link #replaceLostStart}. */
   private boolean isLost(long base) throws IOException {
     return base < checkpoint.recoveryPoint() && SegmentLoader.isEmpty(storage, directory, base);
   }

@@ -24,7 +24,7 @@ final class LogTrimmer {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogTrimmer.class);
 
-  /** Deciding whether a segment has expired may read its index, so only so many go at a time. */
+  /** Deciding whether a segment has expired may read its index, so each step is limited. */
   private static final int SEGMENTS_PER_STEP = 64;
 
   private final SegmentedLog log;

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The file of a directory that says, for each log, up to where it was flushed, where it begins, and
- * its high watermark. A line per log, and a checksum. Without the file, every log is checked from
- * its last segment with an index on.
+ * its high watermark. A line per log, and a checksum. Without the file, the check of each log
+ * starts at its last indexed segment.
  *
  * <p>Thread-safe: the flush loop writes on schedule, the append loop after a truncation; the
  * later-gathered one wins.

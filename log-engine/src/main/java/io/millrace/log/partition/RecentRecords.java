@@ -9,9 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows which records of a log have never been read from the disk: this process checked and wrote
- * them a few minutes ago, and the page cache has held them since. The disk cannot have damaged
- * those bytes, so they need no second check.
+ * Tracks the records that this process wrote in the last few minutes and that have stayed in the
+ * page cache. The disk cannot have damaged those bytes, so they need no second check.
  *
  * <p>Ask before each read of a segment, because the read brings missing pages back. The age limit
  * covers reads that this class cannot see, such as those of a backup.
@@ -22,7 +21,7 @@ final class RecentRecords {
 
   static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-  /** One answer of the kernel serves several reads of a client that reads in order. */
+  /** The kernel is asked about this many reads at once, for clients that read in order. */
   private static final int READS_AHEAD = 16;
 
   private static final int MAX_BYTES_AHEAD = 16 << 20;
@@ -59,7 +58,7 @@ final class RecentRecords {
   }
 
   /**
-   * How far the bytes of a segment need no check, from the batch with an offset on.
+   * Returns the position up to which a read that starts at an offset needs no check.
    *
    * @param bytes about how many are going to be read
    * @return a position in the segment; 0 if all of them need a check
@@ -84,12 +83,15 @@ final class RecentRecords {
     return offset >= firstOffset() ? known.to : 0;
   }
 
-  /** Whether a read is known to need neither the disk nor a check. Makes no system call. */
+  /**
+   * Whether a read is known to need neither the disk nor a check. Uses only the kernel's last
+   * answer and the segment's index.
+   */
   boolean isInMemory(Segment segment, long offset, int bytes) throws IOException {
     return offset >= firstOffset() && lastAnswer(segment, offset, bytes) != null;
   }
 
-  /** The last answer of the kernel, if it is fresh and covers a read. */
+  /** The kernel's last answer, if it is fresh and covers a read. */
   private @Nullable Cached lastAnswer(Segment segment, long offset, int bytes) throws IOException {
     Cached last = cached;
     if (last == null

@@ -28,7 +28,7 @@ public interface LogFile extends Closeable {
 
   /**
    * Whether these bytes are in the page cache, as far as the file reaches; false if that is not
-   * known. Does not wait for the disk.
+   * known. Reads nothing, but waits for a truncation that is in progress.
    */
   boolean isCached(long position, int length) throws IOException;
 
