@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Which reads check their batches. The first record has a wrong byte, so a read succeeds only if it
@@ -34,7 +36,7 @@ final class RecentRecordsTest {
             fixture.managerConfig.retentionCheckIntervalMs(),
             fixture.managerConfig.checkpointIntervalMs(),
             CleanerConfig.DEFAULT,
-            0,
+            1_000,
             JournalConfig.OFF);
     fixture.stopAndReopen();
     fixture.append("a");
@@ -81,6 +83,20 @@ final class RecentRecordsTest {
     }
 
     assertThat(isChecked()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void backgroundCheck_skipsRecentRecordsOnlyWhileTheyAreCached(boolean cached) {
+    fixture.disk.setCached(cached);
+
+    for (int second = 0; second < 40; second++) {
+      fixture.clock.advanceMillis(1_000);
+      fixture.run();
+    }
+
+    assertThat(fixture.manager.scrubStats().percent()).isEqualTo(100);
+    assertThat(fixture.log.damage() == null).as("the damage was skipped").isEqualTo(cached);
   }
 
   @Test
