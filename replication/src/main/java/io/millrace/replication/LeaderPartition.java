@@ -86,7 +86,7 @@ final class LeaderPartition implements PartitionRole {
     this.appendedEnd = logEnd;
     this.progress = Map.of();
     this.inSync = new InSyncControl(this, log, context, state);
-    this.deletions = new RecordDeletions(log, context, this::startsEverywhere);
+    this.deletions = new RecordDeletions(log, context, waiters, this::startsEverywhere);
     this.transactionStarts = new TransactionStarts(this, log);
     this.snapshot = snapshotOf(state.isr());
     trackReplicas(state);

@@ -109,6 +109,11 @@ final class PartitionWaiters {
     onLastStable.grew(log.lastStableOffset(), Integer.MAX_VALUE);
   }
 
+  /** The log starts later. Followers must hear of it, although there is nothing to read. */
+  void logStartMoved() {
+    onLogEnd.wakeAll();
+  }
+
   /** The role has changed, so all requests check again. */
   void wakeAll() {
     announcedEnd = log.logEndOffset();

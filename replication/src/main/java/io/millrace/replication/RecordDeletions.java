@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The deletions of records that clients have asked a leader for. The leader's log starts later at
- * once. The followers learn it from their next fetch, and the client gets its answer when all
- * in-sync replicas have followed and the new start is on the leader's disk.
+ * once. The followers learn it from their fetches, and the client gets its answer when all in-sync
+ * replicas have followed and the new start is on the leader's disk.
  */
 @ConfinedTo("the append loop of the partition's log, but isEmpty()")
 final class RecordDeletions {
@@ -26,6 +26,7 @@ final class RecordDeletions {
 
   private final PartitionLog log;
   private final ReplicaContext context;
+  private final PartitionWaiters waiters;
   private final LongPredicate startsEverywhere;
   private final List<Pending> pending = new ArrayList<>();
   private volatile boolean empty = true;
@@ -34,9 +35,14 @@ final class RecordDeletions {
   /**
    * @param startsEverywhere whether the logs of all in-sync followers start at the offset or later
    */
-  RecordDeletions(PartitionLog log, ReplicaContext context, LongPredicate startsEverywhere) {
+  RecordDeletions(
+      PartitionLog log,
+      ReplicaContext context,
+      PartitionWaiters waiters,
+      LongPredicate startsEverywhere) {
     this.log = log;
     this.context = context;
+    this.waiters = waiters;
     this.startsEverywhere = startsEverywhere;
   }
 
@@ -62,6 +68,7 @@ final class RecordDeletions {
       done.complete(DeleteRecordsResult.failed(ErrorCode.KAFKA_STORAGE_ERROR));
       return;
     }
+    waiters.logStartMoved();
     Pending added = new Pending(start, done);
     pending.add(added);
     empty = false;
