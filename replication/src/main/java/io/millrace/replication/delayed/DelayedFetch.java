@@ -57,6 +57,11 @@ public final class DelayedFetch {
     }
   }
 
+  /** Ends the wait without the callback; does nothing when it has ended. */
+  public void cancel() {
+    timer.getAndSet(DONE).cancel();
+  }
+
   /** Ends the wait now; does nothing when it has ended. */
   public void complete() {
     EventLoop.@Nullable Timer before = timer.getAndSet(DONE);

@@ -28,7 +28,6 @@ final class FetchAnswer {
   private final RequestContext context;
   private final PartitionLookup partitions;
   private final @Nullable FetchSession session;
-  private final boolean tellAll;
   private final boolean committedOnly;
   private final LeaderHints hints;
 
@@ -36,12 +35,10 @@ final class FetchAnswer {
       RequestContext context,
       PartitionLookup partitions,
       @Nullable FetchSession session,
-      boolean tellAll,
       boolean committedOnly) {
     this.context = context;
     this.partitions = partitions;
     this.session = session;
-    this.tellAll = tellAll;
     this.committedOnly = committedOnly;
     this.hints =
         new LeaderHints(
@@ -78,18 +75,12 @@ final class FetchAnswer {
   }
 
   private boolean mustTell(FetchAttempt.Outcome outcome) {
-    ReadResult result = outcome.result();
-    boolean hasRecords = result.records().sizeInBytes() > 0;
-    if (session == null) {
-      return hasRecords || outcome.isNotable() || !outcome.wish().knowsOffsetsOf(result);
+    if (session != null) {
+      return session.tell(outcome);
     }
-    return session.tell(
-        outcome.wish().key(),
-        result.highWatermark(),
-        result.logStartOffset(),
-        hasRecords || outcome.isNotable(),
-        hasRecords,
-        tellAll);
+    return outcome.hasRecords()
+        || outcome.isNotable()
+        || !outcome.wish().knowsOffsetsOf(outcome.result());
   }
 
   private static List<AbortedTransaction> aborted(ReadResult result) {

@@ -73,6 +73,15 @@ final class FetchAttempt {
           || result.diverging() != null
           || nearest != NearestReplica.NONE;
     }
+
+    boolean hasRecords() {
+      return result.records().sizeInBytes() > 0;
+    }
+
+    /** Whether the client has all records that it may read. */
+    boolean isCaughtUp() {
+      return !isNotable() && !hasRecords() && wish.fetchOffset() >= result.readableEnd();
+    }
   }
 
   private final RequestContext context;
@@ -81,7 +90,6 @@ final class FetchAttempt {
   private final long sentAfterNanos;
   private final List<FetchWish> wishes;
   private final @Nullable FetchSession session;
-  private final boolean tellAll;
   private final PartitionLookup partitions;
   private final int maxBytes;
   private final Clock clock;
@@ -105,13 +113,15 @@ final class FetchAttempt {
 
   private boolean awaitedDisks;
 
+  /**
+   * @param wishes the partitions to read if there is no session
+   */
   FetchAttempt(
       RequestContext context,
       FetchRequest request,
       int replicaId,
       List<FetchWish> wishes,
       @Nullable FetchSession session,
-      boolean tellAll,
       PartitionLookup partitions,
       int maxBytes,
       Clock clock) {
@@ -121,7 +131,6 @@ final class FetchAttempt {
     this.sentAfterNanos = context.peer().fetchSentAfterNanos();
     this.wishes = wishes;
     this.session = session;
-    this.tellAll = tellAll;
     this.partitions = partitions;
     this.maxBytes = maxBytes;
     this.clock = clock;
@@ -146,7 +155,7 @@ final class FetchAttempt {
     }
     boolean enough =
         loading.isEmpty()
-            ? urgent || bytes >= request.minBytes() || request.maxWaitMs() <= 0 || wishes.isEmpty()
+            ? urgent || bytes >= request.minBytes() || request.maxWaitMs() <= 0 || asksForNothing()
             : urgent || bytes >= Math.max(1, request.minBytes());
     if (mustAwaitDisks()) {
       release(outcomes);
@@ -158,6 +167,15 @@ final class FetchAttempt {
       await(outcomes, request.minBytes() - bytes);
     }
     return done;
+  }
+
+  private boolean asksForNothing() {
+    return session == null ? wishes.isEmpty() : session.size() == 0;
+  }
+
+  /** A parked partition ends the wait with its first byte, so it cannot count up to a minimum. */
+  private boolean mayPark() {
+    return request.minBytes() <= 1;
   }
 
   /**
@@ -205,6 +223,9 @@ final class FetchAttempt {
         partition.awaitData(delayed, isolation, outcome.result().readableEnd());
       }
     }
+    if (session != null && mayPark()) {
+      session.notifyOnWake(delayed);
+    }
     int waitMs =
         loading.isEmpty() ? request.maxWaitMs() : Math.max(request.maxWaitMs(), MIN_DISK_WAIT_MS);
     delayed.startTimer(
@@ -248,8 +269,7 @@ final class FetchAttempt {
     context.peer().fetchEnded(clock.monotonicNanos());
     done.complete(
         Reply.of(
-            new FetchAnswer(
-                    context, partitions, session, tellAll, isolation == ReadIsolation.COMMITTED)
+            new FetchAnswer(context, partitions, session, isolation == ReadIsolation.COMMITTED)
                 .build(outcomes)));
   }
 
@@ -257,7 +277,11 @@ final class FetchAttempt {
     loading = Map.of();
     loadingBytes = 0;
     throttleNanos = Long.MAX_VALUE;
-    return readAll(wishes, maxBytes, this::read);
+    if (session == null) {
+      return readAll(wishes, maxBytes, this::read);
+    }
+    List<Outcome> outcomes = readAll(session.toRead(), maxBytes, this::read);
+    return mayPark() ? session.parkIdle(outcomes, isolation) : outcomes;
   }
 
   /** Reads one partition. */

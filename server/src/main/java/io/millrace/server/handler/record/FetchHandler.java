@@ -24,15 +24,12 @@ final class FetchHandler implements RequestHandler<FetchRequest> {
 
   private final PartitionLookup partitions;
   private final FetchSessions sessions;
-
   private final Clock clock;
   private final int maxBytes;
 
   FetchHandler(PartitionLookup partitions, FetchSessions sessions, Clock clock, int maxBytes) {
-
     this.partitions = partitions;
     this.sessions = sessions;
-
     this.clock = clock;
     this.maxBytes = maxBytes;
   }
@@ -50,7 +47,7 @@ final class FetchHandler implements RequestHandler<FetchRequest> {
             || request.sessionEpoch() == FetchSession.FINAL_EPOCH;
     if (noSession) {
       close(context, request);
-      return start(context, request, wishes(request), null, true);
+      return start(context, request, wishes(request), null);
     }
     if (request.sessionEpoch() == FetchSession.INITIAL_EPOCH) {
       close(context, request);
@@ -63,7 +60,7 @@ final class FetchHandler implements RequestHandler<FetchRequest> {
                   usesIds(context),
                   replicaId(request) >= 0,
                   wishes);
-      return start(context, request, wishes, session, true);
+      return start(context, request, wishes, session);
     }
     FetchSession session = ownSession(context, request);
     if (session == null) {
@@ -72,16 +69,17 @@ final class FetchHandler implements RequestHandler<FetchRequest> {
     if (session.byTopicId() != usesIds(context)) {
       return failed(ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR);
     }
-    if (!session.advance(request.sessionEpoch(), clock.monotonicNanos())) {
+    long now = clock.monotonicNanos();
+    if (!session.advance(request.sessionEpoch(), now)) {
       return failed(ErrorCode.INVALID_FETCH_SESSION_EPOCH);
     }
     int before = session.size();
-    List<FetchWish> wishes = session.update(request);
-    if (wishes.size() > before && !sessions.hasRoomFor(0)) {
+    session.update(request, now);
+    if (session.size() > before && !sessions.hasRoomFor(0)) {
       sessions.remove(session.id());
       return failed(ErrorCode.FETCH_SESSION_ID_NOT_FOUND); // the client continues without a session
     }
-    return start(context, request, wishes, session, false);
+    return start(context, request, List.of(), session);
   }
 
   /** Others who guess the id of a session can neither see its topics nor disturb it. */
@@ -102,11 +100,10 @@ final class FetchHandler implements RequestHandler<FetchRequest> {
       RequestContext context,
       FetchRequest request,
       List<FetchWish> wishes,
-      @Nullable FetchSession session,
-      boolean tellAll) {
+      @Nullable FetchSession session) {
     int allowed = context.peer().allowance().fetchBytes();
     if (allowed == 0) {
-      return throttled(session, tellAll);
+      return throttled(session, request.sessionEpoch() == FetchSession.INITIAL_EPOCH);
     }
     int limit = Math.max(0, Math.min(request.maxBytes(), Math.min(maxBytes, allowed)));
     FetchAttempt attempt =
@@ -116,7 +113,6 @@ final class FetchHandler implements RequestHandler<FetchRequest> {
             replicaId(request),
             wishes,
             session,
-            tellAll,
             partitions,
             limit,
             clock);

@@ -5,32 +5,62 @@ import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchRequest.FetchPartition;
 import io.millrace.protocol.message.FetchRequest.FetchTopic;
 import io.millrace.protocol.message.FetchRequest.ForgottenTopic;
+import io.millrace.replication.ReadIsolation;
+import io.millrace.replication.ReadResult;
+import io.millrace.replication.ReplicatedPartition;
+import io.millrace.replication.delayed.DelayedFetch;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The partitions that a client fetches repeatedly (KIP-227). Its requests and the responses contain
  * only partitions with changes.
  *
+ * <p>A partition without news is <em>parked</em>: fetches skip it until it grows, its role changes,
+ * or a request names it. So a fetch costs the same however many idle partitions the session has.
+ * Other changes, such as a revoked permission, are found by <em>sweeps</em>, which read all
+ * partitions. They also tell each partition that its follower is still there.
+ *
  * <p>A client could use a session on two connections at once, so there is a lock. It is rarely
- * contended.
+ * contended, and append loops never take it.
  */
 final class FetchSession {
   static final int INITIAL_EPOCH = 0;
   static final int FINAL_EPOCH = -1;
   static final int NO_SESSION = 0;
 
+  private static final int MAX_SWEEP_INTERVAL_MS = 250;
+
   /** A partition with the offsets in its last response. */
-  private static final class Told {
+  private static final class Entry {
     private FetchWish wish;
     private long highWatermark = -1;
     private long logStartOffset = -1;
 
-    Told(FetchWish wish) {
+    /** Waits for the partition to change. It outlasts sweeps. */
+    private @Nullable DelayedFetch watch;
+
+    Entry(FetchWish wish) {
       this.wish = wish;
+    }
+
+    boolean knowsOffsetsOf(ReadResult result) {
+      return highWatermark == result.highWatermark() && logStartOffset == result.logStartOffset();
+    }
+
+    void stopWatching() {
+      if (watch != null) {
+        watch.cancel();
+      }
     }
   }
 
@@ -42,9 +72,18 @@ final class FetchSession {
   /** How many partitions all sessions of the node have together. */
   private final AtomicLong total;
 
-  private final Map<FetchWish.Key, Told> partitions = new LinkedHashMap<>();
+  private final Map<FetchWish.Key, Entry> partitions = new LinkedHashMap<>();
+
+  /** The partitions that are not parked, in the order in which they are read. */
+  private final Set<Entry> active = new LinkedHashSet<>();
+
+  /** The partitions whose watches have fired since the last read. Any thread adds to it. */
+  private final Queue<Entry> woken = new ConcurrentLinkedQueue<>();
+
+  private volatile @Nullable DelayedFetch waitingFetch;
   private int nextEpoch = INITIAL_EPOCH + 1;
   private boolean ended;
+  private long lastSweepNanos;
   private volatile long lastUsedNanos;
 
   FetchSession(
@@ -60,8 +99,9 @@ final class FetchSession {
     this.byTopicId = byTopicId;
     this.follower = follower;
     this.lastUsedNanos = nowNanos;
+    this.lastSweepNanos = nowNanos;
     this.total = total;
-    wishes.forEach(wish -> partitions.put(wish.key(), new Told(wish)));
+    wishes.forEach(this::put);
     total.addAndGet(partitions.size());
   }
 
@@ -70,6 +110,8 @@ final class FetchSession {
     if (!ended) {
       ended = true;
       total.addAndGet(-partitions.size());
+      partitions.values().forEach(Entry::stopWatching);
+      endWait();
     }
   }
 
@@ -108,59 +150,124 @@ final class FetchSession {
     return true;
   }
 
-  /** Applies the changes in a request, and returns all partitions in the order of the session. */
-  synchronized List<FetchWish> update(FetchRequest request) {
+  /** Applies the changes in a request, and begins a sweep if one is due. */
+  synchronized void update(FetchRequest request, long nowNanos) {
     int before = partitions.size();
     for (ForgottenTopic topic : request.forgottenTopicsData()) {
       for (int partition : topic.partitions()) {
-        partitions.remove(new FetchWish.Key(topic.topic(), topic.topicId(), partition));
+        forget(new FetchWish.Key(topic.topic(), topic.topicId(), partition));
       }
     }
     for (FetchTopic topic : request.topics()) {
       for (FetchPartition partition : topic.partitions()) {
-        FetchWish wish = FetchWish.of(topic, partition);
-        Told told = partitions.get(wish.key());
-        if (told == null) {
-          partitions.put(wish.key(), new Told(wish));
-        } else {
-          told.wish = wish;
-        }
+        put(FetchWish.of(topic, partition));
       }
     }
     if (!ended) {
       total.addAndGet(partitions.size() - before);
     }
-    List<FetchWish> wishes = new ArrayList<>(partitions.size());
-    partitions.values().forEach(told -> wishes.add(told.wish));
+    // Half of the wait, so that a fetch that has waited in vain is always followed by a sweep.
+    int intervalMs = Math.min(request.maxWaitMs() / 2, MAX_SWEEP_INTERVAL_MS);
+    if (nowNanos - lastSweepNanos >= TimeUnit.MILLISECONDS.toNanos(intervalMs)) {
+      lastSweepNanos = nowNanos;
+      active.addAll(partitions.values());
+    }
+  }
+
+  private void put(FetchWish wish) {
+    Entry entry = partitions.computeIfAbsent(wish.key(), key -> new Entry(wish));
+    entry.wish = wish;
+    active.add(entry);
+  }
+
+  private void forget(FetchWish.Key key) {
+    Entry entry = partitions.remove(key);
+    if (entry != null) {
+      active.remove(entry);
+      entry.stopWatching();
+    }
+  }
+
+  /** The partitions that a fetch must read now. */
+  synchronized List<FetchWish> toRead() {
+    for (Entry entry = woken.poll(); entry != null; entry = woken.poll()) {
+      if (partitions.get(entry.wish.key()) == entry) {
+        active.add(entry);
+      }
+    }
+    List<FetchWish> wishes = new ArrayList<>(active.size());
+    active.forEach(entry -> wishes.add(entry.wish));
     return wishes;
   }
 
-  /**
-   * Stores the offsets of a partition, and returns whether the response must include it.
-   *
-   * @param notable whether there are records, an error or a diverging epoch
-   * @param always true for the first response of a session, which includes all partitions
-   */
-  synchronized boolean tell(
-      FetchWish.Key key,
-      long highWatermark,
-      long logStartOffset,
-      boolean notable,
-      boolean hasRecords,
-      boolean always) {
-    Told told = partitions.get(key);
-    if (told == null) {
+  /** Parks the partitions whose reads have found nothing new, and returns the other outcomes. */
+  synchronized List<FetchAttempt.Outcome> parkIdle(
+      List<FetchAttempt.Outcome> outcomes, ReadIsolation isolation) {
+    List<FetchAttempt.Outcome> others = new ArrayList<>();
+    for (FetchAttempt.Outcome outcome : outcomes) {
+      if (!tryPark(outcome, isolation)) {
+        others.add(outcome);
+      }
+    }
+    return others;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // another request may have changed the wish
+  private boolean tryPark(FetchAttempt.Outcome outcome, ReadIsolation isolation) {
+    ReplicatedPartition partition = outcome.partition();
+    if (ended || partition == null || !outcome.isCaughtUp()) {
+      return false;
+    }
+    Entry entry = partitions.get(outcome.wish().key());
+    if (entry == null || entry.wish != outcome.wish() || !entry.knowsOffsetsOf(outcome.result())) {
+      return false;
+    }
+    active.remove(entry);
+    if (entry.watch == null || entry.watch.isDone()) {
+      entry.watch = new DelayedFetch(1, () -> wake(entry));
+      partition.awaitData(entry.watch, isolation, outcome.result().readableEnd());
+    }
+    return true;
+  }
+
+  /** Ends the wait of a fetch when a parked partition changes, or has changed since the read. */
+  void notifyOnWake(DelayedFetch fetch) {
+    // This stores the fetch and then looks at the queue; wake does it the other way round. So at
+    // least one of the two sees the other's write.
+    waitingFetch = fetch;
+    if (!woken.isEmpty()) {
+      fetch.complete();
+    }
+  }
+
+  private void wake(Entry entry) {
+    woken.add(entry);
+    endWait();
+  }
+
+  private void endWait() {
+    DelayedFetch fetch = waitingFetch;
+    if (fetch != null) {
+      fetch.complete();
+    }
+  }
+
+  /** Stores the offsets of a partition, and returns whether the response must include it. */
+  synchronized boolean tell(FetchAttempt.Outcome outcome) {
+    Entry entry = partitions.get(outcome.wish().key());
+    if (entry == null) {
       return true;
     }
-    boolean changed = told.highWatermark != highWatermark || told.logStartOffset != logStartOffset;
-    told.highWatermark = highWatermark;
-    told.logStartOffset = logStartOffset;
-    if (hasRecords) {
+    ReadResult result = outcome.result();
+    boolean changed = !entry.knowsOffsetsOf(result);
+    entry.highWatermark = result.highWatermark();
+    entry.logStartOffset = result.logStartOffset();
+    if (outcome.hasRecords()) {
       // Partitions with records go to the end. Otherwise those behind them would get nothing while
       // responses are full.
-      partitions.remove(key);
-      partitions.put(key, told);
+      active.remove(entry);
+      active.add(entry);
     }
-    return always || notable || changed;
+    return changed || outcome.hasRecords() || outcome.isNotable();
   }
 }

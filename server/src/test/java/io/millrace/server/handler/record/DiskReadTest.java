@@ -107,7 +107,7 @@ class DiskReadTest {
   private CompletableFuture<Reply> fetch(int maxWaitMs, int minBytes, List<FetchWish> wishes) {
     FetchRequest request = FetchRequest.builder().maxWaitMs(maxWaitMs).minBytes(minBytes).build();
     return new FetchAttempt(
-            request(ApiKey.FETCH, 12), request, -1, wishes, null, true, partitions, 1 << 20, clock)
+            request(ApiKey.FETCH, 12), request, -1, wishes, null, partitions, 1 << 20, clock)
         .start();
   }
 

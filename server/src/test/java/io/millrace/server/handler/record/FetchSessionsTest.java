@@ -60,12 +60,12 @@ class FetchSessionsTest {
     FetchSession session = sessions.create(Principal.ANONYMOUS, false, false, wishes(all - 2));
     assertThat(sessions.hasRoomFor(2)).isTrue();
 
-    session.update(changes(List.of(all, all + 1, all + 2), List.of(0)));
+    session.update(changes(List.of(all, all + 1, all + 2), List.of(0)), 0);
     assertThat(sessions.hasRoomFor(0)).isTrue();
     assertThat(sessions.hasRoomFor(1)).isFalse();
 
     sessions.remove(session.id());
-    session.update(changes(List.of(all + 3), List.of())); // by a request that was on its way
+    session.update(changes(List.of(all + 3), List.of()), 0); // by a request that was on its way
     assertThat(sessions.hasRoomFor(all)).isTrue();
   }
 
@@ -125,24 +125,10 @@ class FetchSessionsTest {
                 List.of(ForgottenTopic.builder().topic("t").partitions(List.of(0)).build()))
             .build();
 
-    List<FetchWish> wishes = session.update(request);
+    session.update(request, 0);
+    List<FetchWish> wishes = session.toRead();
 
     assertThat(wishes).extracting(FetchWish::partition).containsExactly(1, 2);
     assertThat(wishes).extracting(FetchWish::fetchOffset).containsExactly(7L, 9L);
-  }
-
-  @Test
-  void partitionWithoutNews_isLeftOut_andOneWithRecordsMovesToTheEnd() {
-    FetchSession session =
-        sessions.create(Principal.ANONYMOUS, false, false, List.of(wish(0, 0), wish(1, 0)));
-    FetchWish.Key first = wish(0, 0).key();
-
-    assertThat(session.tell(first, 5, 0, false, false, false)).isTrue();
-    assertThat(session.tell(first, 5, 0, false, false, false)).isFalse();
-    assertThat(session.tell(first, 6, 0, false, false, false)).isTrue();
-    assertThat(session.tell(first, 6, 0, true, true, false)).isTrue();
-    assertThat(session.update(FetchRequest.builder().build()))
-        .extracting(FetchWish::partition)
-        .containsExactly(1, 0);
   }
 }

@@ -89,8 +89,7 @@ class ThrottledFetchTest {
     FetchRequest request = FetchRequest.builder().maxWaitMs(waitMs).minBytes(1).build();
     RequestContext context =
         new RequestContext(ApiKey.FETCH, (short) 12, false, 1, "broker-2", "PLAINTEXT", peer);
-    return new FetchAttempt(
-            context, request, 2, List.of(wish), null, true, partitions, 1 << 20, clock)
+    return new FetchAttempt(context, request, 2, List.of(wish), null, partitions, 1 << 20, clock)
         .start();
   }
 

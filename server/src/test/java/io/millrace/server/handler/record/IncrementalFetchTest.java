@@ -1,0 +1,292 @@
+package io.millrace.server.handler.record;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.concurrent.ManualClock;
+import io.millrace.concurrent.ManualLoop;
+import io.millrace.log.LogDirectory;
+import io.millrace.log.LogManager;
+import io.millrace.log.LogManagerConfig;
+import io.millrace.log.TopicPartitionId;
+import io.millrace.log.directory.DirectoryLogManager;
+import io.millrace.log.simulated.Batches;
+import io.millrace.log.simulated.SimulatedStorage;
+import io.millrace.metadata.image.ConfigsImage;
+import io.millrace.protocol.ApiKey;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.FetchRequest;
+import io.millrace.protocol.message.FetchRequest.FetchPartition;
+import io.millrace.protocol.message.FetchRequest.FetchTopic;
+import io.millrace.protocol.message.FetchRequest.ForgottenTopic;
+import io.millrace.protocol.message.FetchResponse;
+import io.millrace.protocol.message.FetchResponse.FetchableTopicResponse;
+import io.millrace.protocol.message.FetchResponse.PartitionData;
+import io.millrace.replication.ReplicatedPartition;
+import io.millrace.server.network.Peer;
+import io.millrace.server.network.Reply;
+import io.millrace.server.network.RequestContext;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A client has a fetch session for the topics a, b and c. Each has one partition. */
+@NullUnmarked // a null where none may be fails the test
+class IncrementalFetchTest {
+
+  private static final int MAX_WAIT_MS = 500;
+
+  private final ManualClock clock = new ManualClock(1_700_000_000_000L);
+  private final ManualLoop append = new ManualLoop("append", clock);
+  private final ManualLoop others = new ManualLoop("others", clock);
+  private final ManualLoop connection = new ManualLoop("connection", clock);
+  private final Peer peer = new Peer("test", connection);
+  private final FetchSessions sessions = new FetchSessions(2, clock, new SplittableRandom(1));
+
+  private PartitionLookup partitions;
+  private FetchHandler handler;
+  private int replicaId = -1;
+  private int sessionId;
+  private int epoch;
+
+  @BeforeEach
+  void startBroker() {
+    LogDirectory directory =
+        new LogDirectory(new SimulatedStorage("disk"), append, List.of(others), List.of(), others);
+    LogManager logs = DirectoryLogManager.open(LogManagerConfig.DEFAULT, List.of(directory), clock);
+    TopicPartitionId[] ids =
+        Stream.of("a", "b", "c")
+            .map(topic -> new TopicPartitionId(new Uuid(1, topic.charAt(0)), topic, 0))
+            .toArray(TopicPartitionId[]::new);
+    partitions =
+        SingleBroker.start(
+                logs,
+                others,
+                clock,
+                Map.of(),
+                SingleBroker.image(List.of(1, 2), ConfigsImage.EMPTY, ids))
+            .partitions();
+    handler = new FetchHandler(partitions, sessions, clock, 1 << 20);
+    run();
+  }
+
+  @Test
+  void partitionsWithoutNews_areNotReadAgain_untilTheyGrow() {
+    startSession();
+    CompletableFuture<Reply> answer = send(request());
+    assertThat(toRead()).isEmpty();
+    assertThat(answer).isNotDone();
+
+    produce("b");
+
+    assertThat(topicsIn(answer)).containsExactly("b");
+    assertThat(dataIn(answer).records().sizeInBytes()).isPositive();
+    assertThat(toRead()).containsExactly("b");
+  }
+
+  @Test
+  void recordsBetweenTwoFetches_areReturnedAtOnce() {
+    startSession();
+    CompletableFuture<Reply> first = send(request());
+    produce("a");
+    assertThat(topicsIn(first)).containsExactly("a");
+
+    produce("c");
+
+    assertThat(topicsIn(send(request(at("a", 1))))).containsExactly("c");
+  }
+
+  @Test
+  void partitionWakesEveryTime() {
+    startSession();
+    for (int offset = 0; offset < 3; offset++) {
+      CompletableFuture<Reply> answer = send(request(at("a", offset)));
+      assertThat(answer).isNotDone();
+      produce("a");
+      assertThat(topicsIn(answer)).containsExactly("a");
+    }
+  }
+
+  @Test
+  void partitionWakesAfterASweep() {
+    startSession();
+    CompletableFuture<Reply> inVain = send(request());
+    clock.advanceMillis(MAX_WAIT_MS);
+    run();
+    assertThat(topicsIn(inVain)).isEmpty();
+
+    CompletableFuture<Reply> sweep = send(request());
+    produce("a");
+
+    assertThat(topicsIn(sweep)).containsExactly("a");
+  }
+
+  @Test
+  void sweep_readsParkedPartitions() {
+    startSession();
+    send(request());
+    FetchSession session = sessions.find(sessionId);
+
+    clock.advanceMillis(MAX_WAIT_MS / 2 - 1);
+    session.update(request().build(), clock.monotonicNanos());
+    assertThat(toRead()).isEmpty();
+    clock.advanceMillis(1);
+    session.update(request().build(), clock.monotonicNanos());
+    assertThat(toRead()).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void seekInAParkedPartition_takesEffectAtOnce() {
+    produce("a");
+    startSession();
+    CompletableFuture<Reply> first = send(request(at("a", 1)));
+    produce("b");
+    assertThat(topicsIn(first)).containsExactly("b");
+
+    assertThat(topicsIn(send(request(at("a", 0), at("b", 1))))).containsExactly("a");
+  }
+
+  @Test
+  void forgottenPartition_doesNotEndTheWait() {
+    startSession();
+    CompletableFuture<Reply> first = send(request());
+    produce("a");
+    assertThat(first).isDone();
+    ForgottenTopic b = ForgottenTopic.builder().topic("b").partitions(List.of(0)).build();
+
+    CompletableFuture<Reply> answer = send(request(at("a", 1)).forgottenTopicsData(List.of(b)));
+    produce("b");
+
+    assertThat(answer).isNotDone();
+  }
+
+  @Test
+  void parkedPartitionThatGoesOffline_endsTheWaitWithAnError() {
+    startSession();
+    CompletableFuture<Reply> answer = send(request());
+
+    append.execute(() -> partition("c").log().takeOutOfService("for the test"));
+    run();
+
+    assertThat(topicsIn(answer)).containsExactly("c");
+    assertThat(dataIn(answer).errorCode()).isNotEqualTo(ErrorCode.NONE.code());
+  }
+
+  @Test
+  void fetchWithAMinimum_waitsForAllItsBytes() {
+    startSession();
+    CompletableFuture<Reply> answer = send(request().minBytes(100));
+
+    produce("a");
+    assertThat(answer).isNotDone();
+    produce("b");
+
+    assertThat(topicsIn(answer)).containsExactly("a", "b");
+  }
+
+  @Test
+  void partitionsTakeTurns_whileResponsesAreFull() {
+    startSession();
+    Stream.of("a", "a", "b", "b", "c", "c").forEach(this::produce);
+
+    assertThat(topicsWithRecordsIn(send(request().maxBytes(1)))).containsExactly("a");
+    assertThat(topicsWithRecordsIn(send(request(at("a", 1)).maxBytes(1)))).containsExactly("b");
+    assertThat(topicsWithRecordsIn(send(request(at("b", 1)).maxBytes(1)))).containsExactly("c");
+    assertThat(topicsWithRecordsIn(send(request(at("c", 1)).maxBytes(1)))).containsExactly("a");
+  }
+
+  @Test
+  void follower_hearsOfDeletedRecordsAtOnce() {
+    produce("a");
+    replicaId = 2;
+    startSession();
+    CompletableFuture<Reply> answer = send(request(at("a", 1)));
+
+    partition("a").deleteRecords(1, 1_000);
+    run();
+
+    assertThat(dataIn(answer).logStartOffset()).isEqualTo(1);
+  }
+
+  @Test
+  void sessionThatLosesItsPlace_answersItsWaitingFetch() {
+    startSession();
+    CompletableFuture<Reply> answer = send(request());
+
+    sessions.remove(sessionId);
+    run();
+
+    assertThat(topicsIn(answer)).isEmpty();
+  }
+
+  private void startSession() {
+    CompletableFuture<Reply> first = send(request(at("a", 0), at("b", 0), at("c", 0)).maxWaitMs(0));
+    assertThat(topicsIn(first)).containsExactly("a", "b", "c");
+    sessionId = response(first).sessionId();
+  }
+
+  private static FetchTopic at(String topic, long offset) {
+    FetchPartition partition =
+        FetchPartition.builder().fetchOffset(offset).partitionMaxBytes(1 << 20).build();
+    return FetchTopic.builder().topic(topic).partitions(List.of(partition)).build();
+  }
+
+  private FetchRequest.Builder request(FetchTopic... changes) {
+    return FetchRequest.builder()
+        .replicaId(replicaId)
+        .maxWaitMs(MAX_WAIT_MS)
+        .minBytes(1)
+        .topics(List.of(changes));
+  }
+
+  private CompletableFuture<Reply> send(FetchRequest.Builder request) {
+    RequestContext context =
+        new RequestContext(ApiKey.FETCH, (short) 12, false, 1, "test", "PLAINTEXT", peer);
+    CompletableFuture<Reply> answer =
+        handler.handle(context, request.sessionId(sessionId).sessionEpoch(epoch++).build());
+    run();
+    return answer;
+  }
+
+  private List<String> toRead() {
+    return sessions.find(sessionId).toRead().stream().map(FetchWish::topic).toList();
+  }
+
+  private ReplicatedPartition partition(String topic) {
+    return partitions.find(topic, Uuid.ZERO, 0).partition();
+  }
+
+  private void produce(String topic) {
+    partition(topic).append(Batches.of(clock.wallMillis(), "value"), (short) 1, 1_000, -1);
+    run();
+  }
+
+  private void run() {
+    ManualLoop.runAll(append, others, connection);
+  }
+
+  private static FetchResponse response(CompletableFuture<Reply> answer) {
+    assertThat(answer).isDone();
+    return (FetchResponse) answer.join().message();
+  }
+
+  private static List<String> topicsIn(CompletableFuture<Reply> answer) {
+    return response(answer).responses().stream().map(FetchableTopicResponse::topic).toList();
+  }
+
+  private static List<String> topicsWithRecordsIn(CompletableFuture<Reply> answer) {
+    return response(answer).responses().stream()
+        .filter(topic -> topic.partitions().get(0).records().sizeInBytes() > 0)
+        .map(FetchableTopicResponse::topic)
+        .toList();
+  }
+
+  private static PartitionData dataIn(CompletableFuture<Reply> answer) {
+    return response(answer).responses().get(0).partitions().get(0);
+  }
+}
