@@ -59,6 +59,7 @@ public final class ClusterBench {
         case "grow" -> bench.grow(Double.parseDouble(args[3]));
         case "rolling" -> bench.rollingRestart();
         case "rejoin" -> bench.rejoin();
+        case "sparse" -> bench.sparse();
         case "many-partitions" -> bench.manyPartitions();
         default -> throw new IllegalArgumentException("no workload " + args[0]);
       }
@@ -165,6 +166,29 @@ public final class ClusterBench {
     figure(latency(began, 0.99), "produce beside 2,000 idle partitions, p99, ms");
   }
 
+  private void sparse() throws Exception {
+    create("sparse", 9_000);
+    write("sparse", 9_000, 9_000, 100);
+    send("sparse", 9_000, 50);
+    Thread.sleep(25_000);
+    for (int run = 0; run < 3; run++) {
+      long began = System.nanoTime();
+      double cpuBefore = cpuSeconds();
+      Thread.sleep(5_000);
+      figure((cpuSeconds() - cpuBefore) / secondsSince(began), "50 records/s to 9,000 partitions: cores used by the brokers");
+      figure(latency(began, 0.5), "the same, produce p50, ms");
+      figure(latency(began, 0.99), "the same, produce p99, ms");
+    }
+  }
+
+  private double cpuSeconds() throws Exception {
+    long millis = 0;
+    for (String pid : pids()) {
+      millis += ProcessHandle.of(Long.parseLong(pid)).orElseThrow().info().totalCpuDuration().orElseThrow().toMillis();
+    }
+    return millis / 1e3;
+  }
+
   private void manyPartitions() throws Exception {
     for (int node = 4; node <= 6; node++) {
       peer("add-node", node);
@@ -195,9 +219,13 @@ public final class ClusterBench {
     return bytes;
   }
 
-  /** Sends records of 1 KiB at a fixed rate until the program ends. */
   private void startLoad(int perSecond) throws Exception {
     create("load", LOAD_PARTITIONS);
+    send("load", LOAD_PARTITIONS, perSecond);
+  }
+
+  /** Sends records of 1 KiB at a fixed rate until the program ends, to one partition after the other. */
+  private void send(String topic, int partitions, int perSecond) {
     KafkaProducer<byte[], byte[]> producer = producer(0, 16_384);
     byte[] value = new byte[1024];
     long start = System.nanoTime();
@@ -205,10 +233,10 @@ public final class ClusterBench {
             () -> {
               for (long i = 0; ; i++) {
                 long due = start + i * 1_000_000_000L / perSecond;
-                int partition = (int) (i % LOAD_PARTITIONS);
+                int partition = (int) (i % partitions);
                 LockSupport.parkNanos(due - System.nanoTime());
                 producer.send(
-                    new ProducerRecord<>("load", partition, null, value),
+                    new ProducerRecord<>(topic, partition, null, value),
                     (metadata, failure) -> {
                       count(failure);
                       acks.add(new Ack(partition, due, System.nanoTime()));

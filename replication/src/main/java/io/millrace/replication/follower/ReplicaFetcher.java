@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
  * ready while a fetch waits at the leader, that wait is ended.
  *
  * <p>Partitions that had no news for a second or two are idle. They wait in a fetch of their own,
- * so a round costs the same however many of them there are.
+ * so a round costs the same however many of them there are. That fetch has a session, so little is
+ * sent and read again when one of them wakes up.
  *
  * <p>Owned by its loop. {@link #add}, {@link #remove} and {@link #close} may be called from any
  * thread.
@@ -59,7 +60,7 @@ public final class ReplicaFetcher {
   private static final long IDLE_CHECK_NANOS = 1_000_000_000;
 
   /** Limits the CPU that idle partitions use when they wake up one after the other. */
-  private static final long IDLE_PAUSE_NANOS_PER_PARTITION = 20_000;
+  private static final long IDLE_PAUSE_NANOS_PER_PARTITION = 4_000;
 
   private static final long MAX_IDLE_PAUSE_NANOS = 50_000_000;
 
@@ -101,6 +102,7 @@ public final class ReplicaFetcher {
 
   private final Group active = new Group();
   private final Group idle = new Group();
+  private final FollowerSession idleSession = new FollowerSession();
   private boolean idleCheckDue = true;
   private boolean idlePaused;
 
@@ -273,7 +275,11 @@ public final class ReplicaFetcher {
     if (asked.isEmpty()) {
       return;
     }
-    FetchRequest request = requestFor(asked, group == idle ? 1 : config.minBytes());
+    FetchRequest.Builder builder = FetchRequest.builder();
+    FetchRequest request =
+        group == idle
+            ? complete(builder.minBytes(1), idleSession.prepare(builder, asked))
+            : complete(builder.minBytes(config.minBytes()), asked);
     group.inFlight = request;
     group.hasNewcomer = false;
     group.waitEnded = false;
@@ -295,10 +301,10 @@ public final class ReplicaFetcher {
     }
   }
 
-  private FetchRequest requestFor(List<FetchLane> asked, int minBytes) {
+  private FetchRequest complete(FetchRequest.Builder request, List<FetchLane> lanes) {
     Map<Uuid, List<FetchPartition>> byTopic = new LinkedHashMap<>();
     int maxBytes = config.responseMaxBytes();
-    for (FetchLane lane : asked) {
+    for (FetchLane lane : lanes) {
       maxBytes = Math.min(maxBytes, limit.bytesPerFetch(lane.target.id()));
       byTopic
           .computeIfAbsent(lane.target.id().topicId(), id -> new ArrayList<>())
@@ -308,11 +314,10 @@ public final class ReplicaFetcher {
     byTopic.forEach(
         (id, partitions) ->
             topics.add(FetchTopic.builder().topicId(id).partitions(partitions).build()));
-    return FetchRequest.builder()
+    return request
         .replicaState(
             new FetchRequest.ReplicaState(config.nodeId(), config.brokerEpoch().getAsLong()))
         .maxWaitMs(config.maxWaitMs())
-        .minBytes(minBytes)
         .maxBytes(maxBytes)
         .topics(topics)
         .build();
@@ -343,7 +348,6 @@ public final class ReplicaFetcher {
         @Nullable Throwable failure) {
       this.group = group;
       this.asked = asked;
-
       this.response = response;
       this.failure = failure;
     }
@@ -352,7 +356,11 @@ public final class ReplicaFetcher {
     public void take() {
       group.inFlight = null;
       try {
-        if (response == null || response.errorCode() != ErrorCode.NONE.code()) {
+        if (isSessionLost()) {
+          idleSession.restart();
+          askAgain(group, asked);
+          drop();
+        } else if (response == null || response.errorCode() != ErrorCode.NONE.code()) {
           restAll(group, asked, String.valueOf(why()));
           drop();
         } else {
@@ -363,6 +371,13 @@ public final class ReplicaFetcher {
             group, asked, e.toString()); // whatever it is: who is not asked for again stays behind
         throw e;
       }
+    }
+
+    /** The leader has given the place of the session to another one. */
+    private boolean isSessionLost() {
+      return group == idle
+          && response != null
+          && response.errorCode() == ErrorCode.FETCH_SESSION_ID_NOT_FOUND.code();
     }
 
     private @Nullable Object why() {
@@ -381,6 +396,9 @@ public final class ReplicaFetcher {
     if (failures > 0) {
       failures = 0;
       LOG.info("fetching again leader={}", leaderId);
+    }
+    if (group == idle) {
+      idleSession.answered(response.sessionId());
     }
     Map<EventLoop, List<Runnable>> work = new HashMap<>();
     try {
@@ -439,7 +457,6 @@ public final class ReplicaFetcher {
           .add(() -> lane.target.takeOwnCopy(listener));
     } else if (fetched == null) {
       rest(lane);
-
     } else {
       active.lanes.become(lane, State.BUSY);
       if (limit.takesTurns()) {
@@ -511,6 +528,9 @@ public final class ReplicaFetcher {
           leaderId,
           asked.size(),
           why);
+    }
+    if (group == idle) {
+      idleSession.restart(); // the leader may or may not have applied the request
     }
     askAgain(group, asked);
     resting = true;

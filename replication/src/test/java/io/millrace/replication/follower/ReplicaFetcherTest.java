@@ -7,6 +7,7 @@ import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.ManualClock;
 import io.millrace.concurrent.ManualLoop;
 import io.millrace.log.TopicPartitionId;
+import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.codec.WireWriter;
 import io.millrace.protocol.message.FetchRequest;
@@ -15,6 +16,7 @@ import io.millrace.protocol.message.FetchResponse.FetchableTopicResponse;
 import io.millrace.protocol.message.FetchResponse.PartitionData;
 import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.Records;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -83,6 +85,7 @@ class ReplicaFetcherTest {
     final int partition;
     int starts;
     int taken;
+    long logStart;
     boolean breaks;
     boolean following = true;
 
@@ -122,7 +125,7 @@ class ReplicaFetcherTest {
 
     @Override
     public long logStartOffset() {
-      return 0;
+      return logStart;
     }
 
     @Override
@@ -530,6 +533,66 @@ class ReplicaFetcherTest {
     clock.advanceMillis(5);
     run();
     assertThat(leader.lastAsked()).hasSize(48).doesNotContain(0, 7);
+  }
+
+  private static FetchResponse inSession(FetchResponse response) {
+    return response.toBuilder().sessionId(77).build();
+  }
+
+  /** Returns the next fetch of the idle partitions, which is the last one that was sent. */
+  private FetchRequest afterIdlePause() {
+    run();
+    clock.advanceMillis(5);
+    run();
+    return leader.asked.get(leader.asked.size() - 1);
+  }
+
+  @Test
+  void idlePartitionsInASession_areNamedOnlyWhenTheyChange() {
+    List<Target> targets = fifty();
+    CompletableFuture<FetchResponse> idle = onlyFirstHasNews();
+    targets.get(8).following = false;
+    targets.get(9).logStart = 5;
+
+    idle.complete(inSession(newsOf(7, 1)));
+    FetchRequest second = afterIdlePause();
+    assertThat(List.of(second.sessionId(), second.sessionEpoch())).containsExactly(77, 1);
+    assertThat(second.forgottenTopicsData().get(0).partitions()).containsExactly(7, 8);
+    assertThat(leader.lastAsked()).containsExactly(9);
+
+    leader.answer.complete(inSession(NO_NEWS));
+    FetchRequest third = afterIdlePause();
+    assertThat(third.sessionEpoch()).isEqualTo(2);
+    assertThat(third.forgottenTopicsData()).isEmpty();
+    assertThat(third.topics()).isEmpty();
+  }
+
+  @Test
+  void lostSession_isStartedAgainWithoutABackoff() {
+    fifty();
+    onlyFirstHasNews().complete(inSession(NO_NEWS));
+    afterIdlePause();
+
+    leader.answer.complete(
+        FetchResponse.builder().errorCode(ErrorCode.FETCH_SESSION_ID_NOT_FOUND.code()).build());
+
+    assertThat(afterIdlePause().sessionEpoch()).isZero();
+    assertThat(leader.lastAsked()).hasSize(49);
+  }
+
+  @Test
+  void lostAnswer_replacesTheSession() {
+    fifty();
+    onlyFirstHasNews().complete(inSession(NO_NEWS));
+    afterIdlePause();
+
+    leader.answer.completeExceptionally(new IOException("connection reset"));
+    run();
+    clock.advanceMillis(BACKOFF_MS);
+
+    FetchRequest next = afterIdlePause();
+    assertThat(List.of(next.sessionId(), next.sessionEpoch())).containsExactly(77, 0);
+    assertThat(leader.lastAsked()).hasSize(49);
   }
 
   @Test

@@ -41,9 +41,8 @@ final class FetchService {
       SimulatedNetwork network,
       SimulatedNetwork.Connection connection,
       SimulatedNode node,
+      SimulatedSession session,
       byte[] bytes) {
-    FetchRequest request =
-        FetchRequest.read(new WireReader(Unpooled.wrappedBuffer(bytes)), SimulatedEndpoint.VERSION);
     if (!node.isRunning()) {
       return CompletableFuture.failedFuture(new IOException("connection refused"));
     }
@@ -51,6 +50,18 @@ final class FetchService {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     CompletableFuture<byte[]> noted =
         answer.whenComplete((ok, failure) -> connection.answeredNanos = network.nowNanos());
+    FetchRequest request =
+        session.expand(
+            FetchRequest.read(
+                new WireReader(Unpooled.wrappedBuffer(bytes)), SimulatedEndpoint.VERSION));
+    if (request == null) {
+      answer.complete(
+          encode(
+              FetchResponse.builder()
+                  .errorCode(ErrorCode.FETCH_SESSION_ID_NOT_FOUND.code())
+                  .build()));
+      return noted;
+    }
     Attempt first = attempt(node, request, sentAfter);
     if (first.urgent || first.bytes >= request.minBytes() || request.maxWaitMs() == 0) {
       answer.complete(encode(first.response));
@@ -139,6 +150,10 @@ final class FetchService {
       topics.add(
           FetchableTopicResponse.builder().topicId(topic.topicId()).partitions(partitions).build());
     }
-    return new Attempt(FetchResponse.builder().responses(topics).build(), reads, bytes, urgent);
+    return new Attempt(
+        FetchResponse.builder().sessionId(request.sessionId()).responses(topics).build(),
+        reads,
+        bytes,
+        urgent);
   }
 }

@@ -21,6 +21,7 @@ final class SimulatedEndpoint implements LeaderEndpoint {
   private final SimulatedNetwork network;
   private final int from;
   private final SimulatedNode leader;
+  private final SimulatedSession session = new SimulatedSession();
 
   /** One for each fetch in flight, as the server's endpoint has them. */
   private final List<SimulatedNetwork.Connection> idle = new ArrayList<>();
@@ -45,7 +46,7 @@ final class SimulatedEndpoint implements LeaderEndpoint {
     WireWriter out = new WireWriter(UnpooledByteBufAllocator.DEFAULT);
     request.write(out, VERSION);
     byte[] bytes = bytesOf(out.finishBare());
-    return used.send(() -> FetchService.handle(network, used, leader, bytes))
+    return used.send(() -> FetchService.handle(network, used, leader, session, bytes))
         .whenComplete(
             (answer, failure) -> {
               busy.remove(used);
