@@ -76,6 +76,18 @@ final class RecentRecordsTest {
   }
 
   @Test
+  void pageCache_isNotAskedAgainAboutMissingPages_whileTheLogGrows() {
+    fixture.disk.setCached(false);
+
+    for (int read = 0; read < 3; read++) {
+      fixture.append("c");
+      assertThat(isChecked()).isTrue();
+    }
+
+    assertThat(fixture.disk.cacheProbes()).isEqualTo(1);
+  }
+
+  @Test
   void olderRecords_areChecked_evenIfAppendsContinue() {
     for (int minute = 0; minute < 11; minute++) {
       fixture.clock.advanceMillis(TimeUnit.MINUTES.toMillis(1));

@@ -26,8 +26,8 @@ final class RecentRecords {
 
   private static final int MAX_BYTES_AHEAD = 16 << 20;
 
-  /** These positions of a segment were in the page cache at this time. */
-  private record Cached(long segment, long from, long to, long nanos) {}
+  /** The positions of a segment that the kernel was asked about at this time. */
+  private record Probe(long segment, long from, long to, long nanos) {}
 
   /** The records from the offset on were written at this time or later. */
   private record Mark(long offset, long nanos) {}
@@ -39,7 +39,11 @@ final class RecentRecords {
 
   private volatile Mark older;
   private volatile Mark newer;
-  private volatile @Nullable Cached cached;
+
+  /** The last probe that found all its pages, and the last one that did not. */
+  private volatile @Nullable Probe hit;
+
+  private volatile @Nullable Probe miss;
 
   RecentRecords(Clock clock, long logEnd) {
     this.clock = clock;
@@ -67,20 +71,34 @@ final class RecentRecords {
     if (segment.nextOffset() <= firstOffset()) {
       return 0;
     }
-    Cached known = lastAnswer(segment, offset, bytes);
-    if (known == null) {
-      long from = segment.positionBefore(offset);
-      long ahead = Math.min(MAX_BYTES_AHEAD, (long) READS_AHEAD * bytes);
-      int length = (int) Math.min(Integer.MAX_VALUE, Math.max(ahead, reach(bytes)));
-      known = new Cached(segment.baseOffset(), from, from + length, clock.monotonicNanos());
-      if (segment.file().isCached(from, length)) {
-        cached = known;
-      } else {
-        forgetBefore(segment.nextOffset()); // all of it, because the kernel reads ahead
-      }
+    Probe probe = probe(segment, offset, bytes);
+    if (probe == null) {
+      forgetBefore(segment.nextOffset()); // all of it, because the kernel reads ahead
+      return 0;
     }
     // After the page cache was asked: another reader may just have brought the pages back.
-    return offset >= firstOffset() ? known.to : 0;
+    return offset >= firstOffset() ? probe.to : 0;
+  }
+
+  /** A range around a read that is in the page cache; null if pages are missing. */
+  private @Nullable Probe probe(Segment segment, long offset, int bytes) throws IOException {
+    Probe last = hit;
+    if (covers(last, segment, offset, bytes)) {
+      return last;
+    }
+    if (covers(miss, segment, offset, bytes)) {
+      return null;
+    }
+    long from = segment.positionBefore(offset);
+    long ahead = Math.min(MAX_BYTES_AHEAD, (long) READS_AHEAD * bytes);
+    int length = (int) Math.min(Integer.MAX_VALUE, Math.max(ahead, reach(bytes)));
+    Probe probe = new Probe(segment.baseOffset(), from, from + length, clock.monotonicNanos());
+    if (!segment.file().isCached(from, length)) {
+      miss = probe;
+      return null;
+    }
+    hit = probe;
+    return probe;
   }
 
   /**
@@ -88,19 +106,19 @@ final class RecentRecords {
    * answer and the segment's index.
    */
   boolean isInMemory(Segment segment, long offset, int bytes) throws IOException {
-    return offset >= firstOffset() && lastAnswer(segment, offset, bytes) != null;
+    return offset >= firstOffset() && covers(hit, segment, offset, bytes);
   }
 
-  /** The kernel's last answer, if it is fresh and covers a read. */
-  private @Nullable Cached lastAnswer(Segment segment, long offset, int bytes) throws IOException {
-    Cached last = cached;
+  /** Whether a probe is fresh and includes a read. */
+  private boolean covers(@Nullable Probe last, Segment segment, long offset, int bytes)
+      throws IOException {
     if (last == null
         || last.segment != segment.baseOffset()
         || clock.monotonicNanos() - last.nanos > PartitionLog.LOADED_NANOS) {
-      return null;
+      return false;
     }
     long position = segment.positionBefore(offset);
-    return position >= last.from && position + reach(bytes) <= last.to ? last : null;
+    return position >= last.from && position + reach(bytes) <= last.to;
   }
 
   /** How far a read gets from the indexed position, which lies a little before its first batch. */

@@ -70,6 +70,7 @@ public final class SimulatedStorage implements LogStorage {
   private long changesLeft = Long.MAX_VALUE;
   private boolean died;
   private boolean cached;
+  private int cacheProbes;
 
   public SimulatedStorage(String name) {
     this.name = name;
@@ -78,6 +79,11 @@ public final class SimulatedStorage implements LogStorage {
   /** Whether the files say that they are in the page cache. At first they do not. */
   public void setCached(boolean cached) {
     this.cached = cached;
+  }
+
+  /** How often a file was asked whether it is in the page cache. */
+  public int cacheProbes() {
+    return cacheProbes;
   }
 
   // ---- faults
@@ -447,6 +453,7 @@ public final class SimulatedStorage implements LogStorage {
 
     @Override
     public boolean isCached(long position, int length) {
+      cacheProbes++;
       return cached;
     }
 
