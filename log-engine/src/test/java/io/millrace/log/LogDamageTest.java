@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -529,6 +530,22 @@ final class LogDamageTest {
     ScrubStats stats = fixture.manager.scrubStats();
     assertThat(stats.percent()).isEqualTo(100);
     assertThat(stats.bytesRead()).isEqualTo(fixture.log.sizeInBytes());
+  }
+
+  @Test
+  void backgroundCheck_endsItsRound_evenIfTheLogGrowsFaster() {
+    LogFixture fixture = LogFixture.withoutJournal();
+    fixture.configure(ProducerExpiration.DEFAULT, CleanerConfig.DEFAULT, 300_000);
+    fixture.stopAndReopen();
+    for (int second = 1; second <= 42; second++) {
+      if (second >= 29) { // the first round begins after 30 seconds
+        IntStream.range(0, 5).forEach(batch -> fixture.append("x".repeat(100_000)));
+      }
+      fixture.clock.advanceMillis(1_000);
+      fixture.run();
+    }
+
+    assertThat(fixture.manager.scrubStats().lastRoundMs()).isPositive();
   }
 
   @Test

@@ -39,8 +39,13 @@ public final class LogScrubber {
   /** Rounds begin no more often than this, however little there is to read. */
   private static final long ROUND_NANOS = TimeUnit.HOURS.toNanos(1);
 
-  /** A segment to check. A round can take days, and must not keep removed ones in memory. */
-  private record Piece(WeakReference<SegmentedLog> log, WeakReference<Segment> segment) {}
+  /**
+   * A segment to check. A round can take days, and must not keep removed ones in memory.
+   *
+   * @param bytes its size when the round began; later records are left for the next round
+   */
+  private record Piece(
+      WeakReference<SegmentedLog> log, WeakReference<Segment> segment, long bytes) {}
 
   private final @Nullable EventLoop loop;
   private final long bytesPerSecond;
@@ -111,8 +116,9 @@ public final class LogScrubber {
     Collections.shuffle(order, new Random(clock.wallMillis()));
     for (SegmentedLog log : order) {
       for (Segment segment : log.segments()) {
-        left.add(new Piece(new WeakReference<>(log), new WeakReference<>(segment)));
-        roundBytes += segment.endPosition();
+        long bytes = segment.endPosition();
+        left.add(new Piece(new WeakReference<>(log), new WeakReference<>(segment), bytes));
+        roundBytes += bytes;
       }
     }
     step();
@@ -135,7 +141,8 @@ public final class LogScrubber {
     } else {
       checked = null;
     }
-    if (checked == null) {
+    if (checked == null || checked.position() >= piece.bytes()) {
+      checked = null;
       left.remove();
     }
     roundRead += read;
