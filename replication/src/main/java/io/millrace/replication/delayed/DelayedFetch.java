@@ -3,7 +3,6 @@ package io.millrace.replication.delayed;
 import io.millrace.concurrent.EventLoop;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A fetch that waits for more data: for a number of bytes in all of its partitions, for its maximum
@@ -22,7 +21,10 @@ public final class DelayedFetch {
   private static final EventLoop.Timer DONE = () -> {};
 
   private final AtomicLong missingBytes;
-  private final Runnable onReady;
+
+  /** Dropped by the thread that ends the wait, because a quiet partition keeps this for long. */
+  private Runnable onReady;
+
   private final AtomicReference<EventLoop.Timer> timer = new AtomicReference<>(NO_TIMER);
 
   /**
@@ -59,15 +61,23 @@ public final class DelayedFetch {
 
   /** Ends the wait without the callback; does nothing when it has ended. */
   public void cancel() {
-    timer.getAndSet(DONE).cancel();
+    end();
   }
 
   /** Ends the wait now; does nothing when it has ended. */
   public void complete() {
-    EventLoop.@Nullable Timer before = timer.getAndSet(DONE);
-    if (before != DONE) {
-      before.cancel();
-      onReady.run();
+    end().run();
+  }
+
+  /** Only the first caller gets the callback. */
+  private Runnable end() {
+    EventLoop.Timer before = timer.getAndSet(DONE);
+    if (before == DONE) {
+      return () -> {};
     }
+    before.cancel();
+    Runnable callback = onReady;
+    onReady = () -> {};
+    return callback;
   }
 }

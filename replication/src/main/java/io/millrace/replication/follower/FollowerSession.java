@@ -30,7 +30,7 @@ final class FollowerSession {
     final FetchPosition position;
     final long logStartOffset;
 
-    /** The epoch of the last request that included the lane. */
+    /** The epoch of the last fetch that covered the lane. */
     int epoch;
 
     Sent(FetchPosition position, long logStartOffset) {
@@ -44,7 +44,7 @@ final class FollowerSession {
   private int epoch = INITIAL_EPOCH;
 
   /**
-   * Makes a request the next one of the session.
+   * Adds the session id, the epoch and the forgotten partitions to a request.
    *
    * @param asked all lanes that the fetch is for
    * @return the lanes that the request must name

@@ -37,8 +37,8 @@ import org.slf4j.LoggerFactory;
  * ready while a fetch waits at the leader, that wait is ended.
  *
  * <p>Partitions that had no news for a second or two are idle. They wait in a fetch of their own,
- * so a round costs the same however many of them there are. That fetch has a session, so little is
- * sent and read again when one of them wakes up.
+ * so a round costs the same however many of them there are. That fetch has a session, so the others
+ * are not sent again when one of them wakes up.
  *
  * <p>Owned by its loop. {@link #add}, {@link #remove} and {@link #close} may be called from any
  * thread.
@@ -373,7 +373,7 @@ public final class ReplicaFetcher {
       }
     }
 
-    /** The leader has given the place of the session to another one. */
+    /** The leader has evicted the session. */
     private boolean isSessionLost() {
       return group == idle
           && response != null

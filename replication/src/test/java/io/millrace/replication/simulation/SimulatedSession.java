@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** What a leader remembers of the fetch session of one fetcher. */
 final class SimulatedSession {
 
-  /** Every session loses its place after this many requests. */
+  /** Every session is evicted after this many requests. */
   private static final int LAST_EPOCH = 20;
 
   private record Key(Uuid topicId, int partition) {}

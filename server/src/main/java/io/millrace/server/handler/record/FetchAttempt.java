@@ -151,7 +151,7 @@ final class FetchAttempt {
     for (Outcome outcome : outcomes) {
       bytes += outcome.result().records().sizeInBytes();
       // The wait counts only new records, so it would not notice those that this read left out.
-      urgent |= outcome.isNotable() || outcome.result().hasMore();
+      urgent |= outcome.isNotable() || outcome.result().hasMore() || isNewsForFollower(outcome);
     }
     boolean enough =
         loading.isEmpty()
@@ -173,9 +173,9 @@ final class FetchAttempt {
     return session == null ? wishes.isEmpty() : session.size() == 0;
   }
 
-  /** A parked partition ends the wait with its first byte, so it cannot count up to a minimum. */
-  private boolean mayPark() {
-    return request.minBytes() <= 1;
+  /** Others wait until a follower knows new offsets, and its next read may be a whole wait away. */
+  private boolean isNewsForFollower(Outcome outcome) {
+    return replicaId >= 0 && session != null && session.offsetsMoved(outcome);
   }
 
   /**
@@ -223,7 +223,7 @@ final class FetchAttempt {
         partition.awaitData(delayed, isolation, outcome.result().readableEnd());
       }
     }
-    if (session != null && mayPark()) {
+    if (session != null && FetchSession.mayPark(request)) {
       session.notifyOnWake(delayed);
     }
     int waitMs =
@@ -281,7 +281,7 @@ final class FetchAttempt {
       return readAll(wishes, maxBytes, this::read);
     }
     List<Outcome> outcomes = readAll(session.toRead(), maxBytes, this::read);
-    return mayPark() ? session.parkIdle(outcomes, isolation) : outcomes;
+    return FetchSession.mayPark(request) ? session.parkIdle(outcomes, isolation) : outcomes;
   }
 
   /** Reads one partition. */

@@ -26,9 +26,8 @@ import org.jspecify.annotations.Nullable;
  * only partitions with changes.
  *
  * <p>A partition without news is <em>parked</em>: fetches skip it until it grows, its role changes,
- * or a request names it. So a fetch costs the same however many idle partitions the session has.
- * Other changes, such as a revoked permission, are found by <em>sweeps</em>, which read all
- * partitions. They also tell each partition that its follower is still there.
+ * or a request names it. Other changes, such as a revoked permission, are found by <em>sweeps</em>,
+ * which read all partitions. They also tell each partition that its follower is still there.
  *
  * <p>A client could use a session on two connections at once, so there is a lock. It is rarely
  * contended, and append loops never take it.
@@ -82,7 +81,7 @@ final class FetchSession {
 
   private volatile @Nullable DelayedFetch waitingFetch;
   private int nextEpoch = INITIAL_EPOCH + 1;
-  private boolean ended;
+  private volatile boolean ended;
   private long lastSweepNanos;
   private volatile long lastUsedNanos;
 
@@ -166,12 +165,18 @@ final class FetchSession {
     if (!ended) {
       total.addAndGet(partitions.size() - before);
     }
-    // Half of the wait, so that a fetch that has waited in vain is always followed by a sweep.
+    // Half of the wait, so that a fetch that has timed out is always followed by a sweep.
     int intervalMs = Math.min(request.maxWaitMs() / 2, MAX_SWEEP_INTERVAL_MS);
-    if (nowNanos - lastSweepNanos >= TimeUnit.MILLISECONDS.toNanos(intervalMs)) {
+    if (!mayPark(request)
+        || nowNanos - lastSweepNanos >= TimeUnit.MILLISECONDS.toNanos(intervalMs)) {
       lastSweepNanos = nowNanos;
       active.addAll(partitions.values());
     }
+  }
+
+  /** A parked partition ends a wait with its first byte, so it cannot count up to a minimum. */
+  static boolean mayPark(FetchRequest request) {
+    return request.minBytes() <= 1;
   }
 
   private void put(FetchWish wish) {
@@ -235,7 +240,7 @@ final class FetchSession {
     // This stores the fetch and then looks at the queue; wake does it the other way round. So at
     // least one of the two sees the other's write.
     waitingFetch = fetch;
-    if (!woken.isEmpty()) {
+    if (ended || !woken.isEmpty()) {
       fetch.complete();
     }
   }
@@ -250,6 +255,12 @@ final class FetchSession {
     if (fetch != null) {
       fetch.complete();
     }
+  }
+
+  /** Whether the high watermark or the log start has moved since the client was last told. */
+  synchronized boolean offsetsMoved(FetchAttempt.Outcome outcome) {
+    Entry entry = partitions.get(outcome.wish().key());
+    return entry != null && entry.highWatermark >= 0 && !entry.knowsOffsetsOf(outcome.result());
   }
 
   /** Stores the offsets of a partition, and returns whether the response must include it. */

@@ -53,8 +53,9 @@ final class FetchSessions {
   synchronized @Nullable FetchSession create(
       Principal owner, boolean byTopicId, boolean follower, List<FetchWish> wishes) {
     long now = clock.monotonicNanos();
-    if (wishes.size() > maxPartitions()) {
-      return null;
+    if (!hasRoomFor(wishes.size())
+        && !hasRoomFor(wishes.size() - evictablePartitions(now, follower))) {
+      return null; // and no other session has to go for nothing
     }
     while (sessions.size() >= limit || !hasRoomFor(wishes.size())) {
       if (!evict(now, follower)) {
@@ -72,7 +73,7 @@ final class FetchSessions {
   }
 
   /** Whether the sessions may have so many partitions more. */
-  boolean hasRoomFor(int more) {
+  boolean hasRoomFor(long more) {
     return partitions.get() + more <= maxPartitions();
   }
 
@@ -80,13 +81,23 @@ final class FetchSessions {
     return (long) limit * PARTITIONS_PER_SESSION;
   }
 
+  private long evictablePartitions(long now, boolean forFollower) {
+    return sessions.values().stream()
+        .filter(session -> mayEvict(session, now, forFollower))
+        .mapToLong(FetchSession::size)
+        .sum();
+  }
+
+  private static boolean mayEvict(FetchSession session, long now, boolean forFollower) {
+    return now - session.lastUsedNanos() > EVICT_AFTER_NANOS
+        || (forFollower && !session.isFollowers());
+  }
+
   private boolean evict(long now, boolean forFollower) {
     FetchSession oldest = null;
     for (FetchSession session : sessions.values()) {
-      boolean mayGo =
-          now - session.lastUsedNanos() > EVICT_AFTER_NANOS
-              || (forFollower && !session.isFollowers());
-      if (mayGo && (oldest == null || session.lastUsedNanos() - oldest.lastUsedNanos() < 0)) {
+      if (mayEvict(session, now, forFollower)
+          && (oldest == null || session.lastUsedNanos() - oldest.lastUsedNanos() < 0)) {
         oldest = session;
       }
     }

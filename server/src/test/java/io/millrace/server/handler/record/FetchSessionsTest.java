@@ -97,6 +97,17 @@ class FetchSessionsTest {
   }
 
   @Test
+  void followerThatCannotFit_evictsNobody() {
+    FetchSessions three = new FetchSessions(3, clock, new SplittableRandom(1));
+    List<FetchWish> many = wishes(2 * FetchSessions.PARTITIONS_PER_SESSION);
+    three.create(Principal.ANONYMOUS, false, true, many);
+    three.create(Principal.ANONYMOUS, false, false, wishes(1));
+
+    assertThat(three.create(Principal.ANONYMOUS, false, true, many)).isNull();
+    assertThat(three.size()).isEqualTo(2);
+  }
+
+  @Test
   void epochOutOfTurn_isRefused() {
     FetchSession session = sessions.create(Principal.ANONYMOUS, false, false, List.of(wish(0, 0)));
 

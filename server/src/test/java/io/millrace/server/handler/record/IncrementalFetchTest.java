@@ -26,6 +26,7 @@ import io.millrace.replication.ReplicatedPartition;
 import io.millrace.server.network.Peer;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
+import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -115,10 +116,10 @@ class IncrementalFetchTest {
   @Test
   void partitionWakesAfterASweep() {
     startSession();
-    CompletableFuture<Reply> inVain = send(request());
+    CompletableFuture<Reply> timedOut = send(request());
     clock.advanceMillis(MAX_WAIT_MS);
     run();
-    assertThat(topicsIn(inVain)).isEmpty();
+    assertThat(topicsIn(timedOut)).isEmpty();
 
     CompletableFuture<Reply> sweep = send(request());
     produce("a");
@@ -214,7 +215,50 @@ class IncrementalFetchTest {
   }
 
   @Test
-  void sessionThatLosesItsPlace_answersItsWaitingFetch() {
+  void follower_hearsOfRecordsThatWereDeletedBetweenTwoFetches_atOnce() {
+    produce("a");
+    replicaId = 2;
+    startSession();
+    CompletableFuture<Reply> first = send(request(at("a", 1)));
+    peer.requestArrived(ApiKey.OFFSET_FOR_LEADER_EPOCH); // ends the wait
+    run();
+    assertThat(first).isDone();
+
+    partition("a").deleteRecords(1, 1_000);
+    run();
+
+    assertThat(topicsIn(send(request()))).containsExactly("a");
+  }
+
+  @Test
+  void fetchWithAMinimum_readsParkedPartitions() {
+    startSession();
+    CompletableFuture<Reply> first = send(request());
+    produce("a");
+    assertThat(first).isDone();
+
+    CompletableFuture<Reply> answer = send(request(at("a", 1)).minBytes(2));
+    produce("b");
+
+    assertThat(topicsIn(answer)).containsExactly("b");
+  }
+
+  @Test
+  void quietPartitions_doNotKeepAnEndedSessionInMemory() {
+    startSession();
+    send(request());
+    WeakReference<FetchSession> session = new WeakReference<>(sessions.find(sessionId));
+
+    sessions.remove(sessionId);
+    clock.advanceMillis(MAX_WAIT_MS);
+    run();
+    System.gc();
+
+    assertThat(session.get()).isNull();
+  }
+
+  @Test
+  void evictedSession_answersItsWaitingFetch() {
     startSession();
     CompletableFuture<Reply> answer = send(request());
 
