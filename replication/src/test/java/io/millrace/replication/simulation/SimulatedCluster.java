@@ -141,6 +141,8 @@ final class SimulatedCluster implements AutoCloseable {
     }
     findDamage();
     time.runUntil("logs of moved replicas deleted", this::noSurplusLogs, CATCH_UP);
+    // A deletion can take effect this late. The replicas of the next topic must open then.
+    time.runUntil("all replicas still in sync", this::allInSync, CATCH_UP);
     checkFinalState();
   }
 
