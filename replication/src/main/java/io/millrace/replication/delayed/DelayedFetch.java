@@ -22,7 +22,7 @@ public final class DelayedFetch {
 
   private final AtomicLong missingBytes;
 
-  /** Dropped by the thread that ends the wait, because a quiet partition keeps this for long. */
+  /** Cleared when the wait ends, because a quiet partition can keep this fetch for a long time. */
   private Runnable onReady;
 
   private final AtomicReference<EventLoop.Timer> timer = new AtomicReference<>(NO_TIMER);

@@ -173,7 +173,7 @@ final class FetchAttempt {
     return session == null ? wishes.isEmpty() : session.size() == 0;
   }
 
-  /** Others wait until a follower knows new offsets, and its next read may be a whole wait away. */
+  /** Followers get new offsets at once, because deletions and their consumers wait for them. */
   private boolean isNewsForFollower(Outcome outcome) {
     return replicaId >= 0 && session != null && session.offsetsMoved(outcome);
   }
