@@ -20,12 +20,12 @@ class LostConsumersTest {
     fixture.beatBy(2, first("b").build());
     fixture.connection = 1;
     PartitionSet kept = assigned(fixture.beat("a", 1, null));
-    for (int i = 0; i < 3; i++) { // no change for a minute: the usual interval
+    for (int i = 0; i < 62; i++) { // no change for a minute: the usual interval
       fixture.connection = 1;
       fixture.beat("a", i == 0 ? 1 : 2, kept);
       fixture.connection = 2;
       fixture.beat("b", 2, null);
-      fixture.loop.advanceMillis(i < 2 ? 30_000 : 0);
+      fixture.loop.advanceMillis(i < 61 ? 1_000 : 0);
     }
     fixture.closed(1);
 
@@ -51,6 +51,48 @@ class LostConsumersTest {
     fixture.connection = 2;
     assertThat(assigned(fixture.beat("b", 2, null)))
         .isEqualTo(PartitionSet.of(ORDERS, 0, 1, 2, 3, 4, 5));
+  }
+
+  @Test
+  void consumerThatDisconnectsWhenItIsOverdue_keepsItsSession() {
+    fixture.beatBy(1, first("a").build());
+    fixture.beatBy(2, first("b").build());
+    fixture.loop.advanceMillis(5_000); // until its request times out
+    fixture.closed(1);
+
+    fixture.loop.advanceMillis(10_000);
+
+    assertThat(fixture.members()).containsExactlyInAnyOrder("a", "b");
+  }
+
+  @Test
+  void consumerWhoseHeartbeatWaitedForAStalledNode_keepsItsSession() {
+    fixture.beatBy(1, first("a").build());
+    fixture.beatBy(2, first("b").build());
+    fixture.loop.advanceMillis(5_000);
+    fixture.connection = 1;
+    fixture.beat("a", 1, null); // the client has given up on it
+    fixture.closed(1);
+
+    fixture.loop.advanceMillis(10_000);
+
+    assertThat(fixture.members()).containsExactlyInAnyOrder("a", "b");
+  }
+
+  @Test
+  void consumerThatIsOnTimeAgain_isRemovedEarly() {
+    fixture.beatBy(1, first("a").build());
+    fixture.beatBy(2, first("b").build());
+    fixture.loop.advanceMillis(5_000);
+    fixture.connection = 1;
+    fixture.beat("a", 1, null);
+    fixture.loop.advanceMillis(1_000);
+    fixture.beat("a", 1, null);
+    fixture.closed(1);
+
+    fixture.loop.advanceMillis(2_000);
+
+    assertThat(fixture.members()).containsExactly("b");
   }
 
   @Test

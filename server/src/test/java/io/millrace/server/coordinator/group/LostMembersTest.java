@@ -59,6 +59,18 @@ class LostMembersTest {
   }
 
   @Test
+  void memberThatDisconnectsWhenItIsOverdue_keepsItsSession() {
+    stable(2);
+    heartbeats(0, 1);
+    fixture.loop.advanceMillis(HEARTBEAT + HEARTBEAT / 2 + 1);
+    fixture.closed(1);
+
+    fixture.loop.advanceMillis(HEARTBEAT);
+
+    assertThat(beat(1)).isZero();
+  }
+
+  @Test
   void memberWithUnknownInterval_hasHalfASession() {
     stable(2);
     fixture.closed(1);
@@ -370,7 +382,9 @@ class LostMembersTest {
     fixture.beatBy(3, first("new").build());
     assertThat(fixture.members()).hasSize(3);
     fixture.closed(1); // what was heard before the group changed its protocol counts
-    fixture.loop.advanceMillis(HEARTBEAT + HEARTBEAT / 2);
+    fixture.loop.advanceMillis(HEARTBEAT);
+    fixture.beatBy(3, first("new").build());
+    fixture.loop.advanceMillis(HEARTBEAT / 2);
 
     assertThat(fixture.members()).containsExactlyInAnyOrder(members.get(1), "new");
     fixture.closed(3);

@@ -70,6 +70,9 @@ public final class Presence {
     int gapsSeen;
     boolean heartbeatWasLast;
 
+    /** The last heartbeat of the consumer protocol arrived after its deadline. */
+    boolean wasLate;
+
     Member(Sender sender, Roster roster) {
       this.memberId = sender.memberId();
       this.roster = roster;
@@ -84,6 +87,21 @@ public final class Presence {
       heartbeatWasLast = true;
       promisedMs = 0;
       millis = nowMillis;
+    }
+
+    /** Half an interval after the next heartbeat is due, but at least a second after it. */
+    long deadlineMillis() {
+      int interval = intervalMs();
+      return millis + interval + Math.max(interval / 2, GRACE_MILLIS);
+    }
+
+    /**
+     * Whether the member, the network or this node is too slow for the heartbeats. A client closes
+     * its connection when a request times out, and is then slow to return as well.
+     */
+    boolean isSlow(long nowMillis) {
+      boolean heartbeatIsExpected = promisedMs > 0 || heartbeatWasLast;
+      return wasLate || (heartbeatIsExpected && nowMillis > deadlineMillis());
     }
 
     /** The expected time until the next heartbeat. */
@@ -146,6 +164,7 @@ public final class Presence {
       CoordinatorTurn<GroupRecord> turn, GroupClient client, Sender sender, int nextMs) {
     Member member = attach(turn, client, sender);
     if (member != null) {
+      member.wasLate = member.promisedMs > 0 && turn.nowMillis() > member.deadlineMillis();
       member.millis = turn.nowMillis();
       member.promisedMs = nextMs;
     }
@@ -244,7 +263,7 @@ public final class Presence {
     for (Member member : last) {
       member.disconnected = true;
       member.roster.disconnected++;
-      if (!member.sender.mayReturn()) {
+      if (!member.sender.mayReturn() && !member.isSlow(turn.nowMillis())) {
         turn.timers().set(departure(member), departureMillis(member, turn.nowMillis()));
       }
     }
@@ -261,15 +280,10 @@ public final class Presence {
     }
   }
 
-  /**
-   * Half an interval after the next heartbeat was due, but at least a second after that and from
-   * now, and no later than the end of the session.
-   */
+  /** The deadline of the next heartbeat or the end of the session, but at least a second away. */
   private static long departureMillis(Member member, long nowMillis) {
-    int interval = member.intervalMs();
-    long late = member.millis + interval + Math.max(interval / 2, GRACE_MILLIS);
     long sessionEnd = member.millis + member.sender.sessionMs();
-    return Math.max(nowMillis + GRACE_MILLIS, Math.min(late, sessionEnd));
+    return Math.max(nowMillis + GRACE_MILLIS, Math.min(member.deadlineMillis(), sessionEnd));
   }
 
   /** Whether the connection broke, and no request has arrived on another one since. */
