@@ -27,7 +27,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -153,6 +158,43 @@ class BrokerFailureIT {
     await("broker 1 has replaced it", state -> !state.replicas().contains(2));
     assertThat(partition().inSyncReplicas()).containsExactlyInAnyOrder(1, 3);
     assertThat(read(1)).containsExactly("first");
+  }
+
+  @Test
+  void withoutAController_idlePartitionsStayWritable() throws Exception {
+    run("topics create probe --replica-assignment 2:1");
+    Map<String, Object> settings =
+        Map.of("bootstrap.servers", voter.bootstrap(), "acks", "1", "retries", 0);
+    try (var producer =
+        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+      Await.until("the probe is writable", LIMIT, () -> accepts(producer, "probe"));
+
+      voter.close();
+
+      // Nobody can confirm the probe's leader, so it stops when the controller's lease ends.
+      Await.until("the probe is refused", LIMIT, () -> refusesAsNotLeader(producer, "probe"));
+      Await.until("the idle partition is writable", LIMIT, () -> accepts(producer, "orders"));
+    }
+  }
+
+  private static boolean accepts(KafkaProducer<String, String> producer, String topic)
+      throws InterruptedException {
+    return failureOfSend(producer, topic) == null;
+  }
+
+  private static boolean refusesAsNotLeader(KafkaProducer<String, String> producer, String topic)
+      throws InterruptedException {
+    return failureOfSend(producer, topic) instanceof NotLeaderOrFollowerException;
+  }
+
+  private static @Nullable Throwable failureOfSend(
+      KafkaProducer<String, String> producer, String topic) throws InterruptedException {
+    try {
+      producer.send(new org.apache.kafka.clients.producer.ProducerRecord<>(topic, "x")).get();
+      return null;
+    } catch (ExecutionException e) {
+      return e.getCause();
+    }
   }
 
   private void start(int id, String disk) throws Exception {
