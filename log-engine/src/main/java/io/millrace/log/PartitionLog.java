@@ -236,8 +236,11 @@ public interface PartitionLog {
   /**
    * Whether {@link #read} from an offset in this log, or sending what it returns, may wait for the
    * disk. Never waits itself. Call {@link #load} first then.
+   *
+   * @param committed whether the read is a {@link #readCommitted}, which also needs the indexes of
+   *     aborted transactions
    */
-  boolean needsDisk(long fromOffset, int maxBytes);
+  boolean needsDisk(long fromOffset, int maxBytes, boolean committed);
 
   /**
    * Brings records into memory. For {@link #LOADED_NANOS} after that, {@link #needsDisk} is false.

@@ -57,13 +57,13 @@ final class RecentRecordsTest {
 
   @Test
   void oneLoadServesTheNextReads_forAMoment() {
-    assertThat(fixture.log.needsDisk(0, 1000)).isTrue();
+    assertThat(fixture.log.needsDisk(0, 1000, false)).isTrue();
     fixture.log.load(0, 1000).join();
-    assertThat(fixture.log.needsDisk(1, 1000)).isFalse();
+    assertThat(fixture.log.needsDisk(1, 1000, false)).isFalse();
 
     fixture.clock.advanceMillis(3_000);
 
-    assertThat(fixture.log.needsDisk(1, 1000)).isTrue();
+    assertThat(fixture.log.needsDisk(1, 1000, false)).isTrue();
   }
 
   @Test

@@ -1,6 +1,8 @@
 package io.millrace.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.log.simulated.Batches;
 import io.millrace.protocol.ErrorCode;
@@ -15,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -516,6 +519,31 @@ final class TransactionPropertyTest {
     LogRead.Data read = (LogRead.Data) fixture.log.readCommitted(0, 1000, 4, true);
     assertThat(read.aborted()).hasSize(1);
     read.records().release();
+  }
+
+  @Test
+  void abortedTransactionsThatLeftTheHeap_areLoadedBeforeACommittedRead() {
+    LogFixture fixture = new LogFixture("segment.bytes", "300");
+    fixture.append(transactional(0, 0));
+    fixture.log.appendMarker(
+        new TransactionMarker(9, (short) 0, false, 3, false), LogFixture.EPOCH);
+    fixture.append("b".repeat(200)); // rolls
+    fixture.log.setHighWatermark(fixture.log.logEndOffset());
+
+    clearSoftReferences();
+    assertThat(fixture.log.needsDisk(0, 1000, false)).isFalse();
+    assertThat(fixture.log.needsDisk(0, 1000, true)).isTrue();
+    fixture.log.load(0, 1000).join();
+
+    assertThat(fixture.log.needsDisk(1, 1000, true)).isFalse();
+  }
+
+  /** The JVM clears all soft references before it reports that the heap is full. */
+  private static void clearSoftReferences() {
+    long longs = Runtime.getRuntime().maxMemory() / Long.BYTES + 1;
+    assumeTrue(longs < Integer.MAX_VALUE / 2, "one array must be able to exceed the heap");
+    assertThatThrownBy(() -> Arrays.fill(new long[(int) longs], 1))
+        .isInstanceOf(OutOfMemoryError.class);
   }
 
   @Test

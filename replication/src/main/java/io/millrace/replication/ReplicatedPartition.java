@@ -405,7 +405,7 @@ public final class ReplicatedPartition {
    */
   public boolean needsDisk(long fetchOffset, int maxBytes, ReadIsolation isolation) {
     return (role.now().asLeader() != null || servesNearby())
-        && log.needsDisk(fetchOffset, maxBytes)
+        && log.needsDisk(fetchOffset, maxBytes, isolation == ReadIsolation.COMMITTED)
         && reads.isReadable(fetchOffset, isolation);
   }
 

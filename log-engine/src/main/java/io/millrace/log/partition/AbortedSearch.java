@@ -27,16 +27,44 @@ final class AbortedSearch {
   List<AbortedTransaction> find(long from, long to) throws IOException {
     List<AbortedTransaction> found = new ArrayList<>(0);
     for (Segment segment : state.segments.from(from)) {
-      AbortedIndex aborted = segment.aborted().read();
-      if (aborted == null) {
-        aborted = rebuild(segment);
-      }
-      if (aborted.collect(from, to, found)) {
+      if (indexOf(segment).collect(from, to, found)) {
         break;
       }
     }
     found.sort(Comparator.comparingLong(AbortedTransaction::firstOffset));
     return found;
+  }
+
+  /** Whether {@link #find} needs no disk for the rest of an offset's segment. Never blocks. */
+  boolean isInMemory(long from) {
+    List<Segment> segments = state.segments.from(from);
+    for (Segment segment : segments) {
+      AbortedIndex index = segment.aborted().inMemory();
+      if (index == null) {
+        return false;
+      }
+      if (index.isCompleteBefore(segments.get(0).nextOffset())) {
+        break;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Loads what {@link #find} needs for a range of offsets, and for the rest of its first segment.
+   */
+  void load(long from, long to) throws IOException {
+    List<Segment> segments = state.segments.from(from);
+    for (Segment segment : segments) {
+      if (indexOf(segment).isCompleteBefore(Math.max(to, segments.get(0).nextOffset()))) {
+        break;
+      }
+    }
+  }
+
+  private AbortedIndex indexOf(Segment segment) throws IOException {
+    AbortedIndex index = segment.aborted().read();
+    return index == null ? rebuild(segment) : index;
   }
 
   private AbortedIndex rebuild(Segment segment) throws IOException {

@@ -42,13 +42,22 @@ final class LogReader {
     this.loads = new DiskLoads(readers, state.clock, this::loadNow);
   }
 
-  boolean needsDisk(long fromOffset, int maxBytes) {
+  boolean needsDisk(long fromOffset, int maxBytes, boolean committed) {
     return !state.isOffline()
         && fromOffset < state.offsets.logEndAcquire() // first: it was in memory by then
         && fromOffset >= state.offsets.logStartAcquire()
-        && !state.tail.holds(fromOffset)
+        && (recordsNeedDisk(fromOffset, maxBytes)
+            || (committed && abortedNeedDisk(fromOffset, maxBytes)));
+  }
+
+  private boolean recordsNeedDisk(long fromOffset, int maxBytes) {
+    return !state.tail.holds(fromOffset)
         && !loads.isLoaded(fromOffset, maxBytes)
         && !isInMemory(fromOffset, maxBytes);
+  }
+
+  private boolean abortedNeedDisk(long fromOffset, int maxBytes) {
+    return !aborted.isInMemory(fromOffset) && !loads.isLoaded(fromOffset, maxBytes);
   }
 
   private boolean isInMemory(long fromOffset, int maxBytes) {
@@ -130,7 +139,7 @@ final class LogReader {
 
   /** Loads the next records while a sequential reader handles the last ones. */
   private void readAhead(long fromOffset, int maxBytes) {
-    if (needsDisk(fromOffset, maxBytes)) {
+    if (needsDisk(fromOffset, maxBytes, false)) {
       loads.load(fromOffset, maxBytes);
     }
   }
@@ -165,7 +174,7 @@ final class LogReader {
     read.asRecords().release();
     if (read instanceof LogRead.Data data) {
       try {
-        aborted.find(fromOffset, data.nextOffset()); // stays in memory for the read that follows
+        aborted.load(fromOffset, data.nextOffset());
       } catch (IOException e) {
         LOG.debug("cannot load aborted transactions partition={}", state.id, e);
       }

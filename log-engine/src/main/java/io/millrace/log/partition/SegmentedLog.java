@@ -845,8 +845,8 @@ public final class SegmentedLog implements PartitionLog {
   }
 
   @Override
-  public boolean needsDisk(long fromOffset, int maxBytes) {
-    return reader.needsDisk(fromOffset, maxBytes);
+  public boolean needsDisk(long fromOffset, int maxBytes, boolean committed) {
+    return reader.needsDisk(fromOffset, maxBytes, committed);
   }
 
   @Override

@@ -77,6 +77,12 @@ public final class AbortedIndex {
     return false;
   }
 
+  /** Whether all transactions that began before an offset had ended by the last marker. */
+  public boolean isCompleteBefore(long offset) {
+    int n = count;
+    return n > 0 && entries[n - 1].lastStableOffset() >= offset;
+  }
+
   private static int firstEndingAt(long offset, List<AbortedTransaction> all) {
     int low = 0;
     int high = all.size();

@@ -36,13 +36,18 @@ public final class AbortedTransactions {
 
   /** All of them; null if they are not known: the file is missing or damaged. Any thread. */
   public @Nullable AbortedIndex read() throws IOException {
-    AbortedIndex inMemory = live;
-    AbortedIndex known = inMemory == null ? cached.get() : inMemory;
+    AbortedIndex known = inMemory();
     if (known == null && hasFile) {
       known = SegmentLoader.readAborted(storage, path());
       cached = new SoftReference<>(known);
     }
     return known;
+  }
+
+  /** All of them if they are in memory, otherwise null. Any thread; never blocks. */
+  public @Nullable AbortedIndex inMemory() {
+    AbortedIndex index = live;
+    return index == null ? cached.get() : index;
   }
 
   /**

@@ -189,7 +189,7 @@ final class MemoryPartition {
     }
 
     @Override
-    public boolean isInMemory(long offset) {
+    public boolean isInMemory(long offset, boolean committed) {
       return !onDisk;
     }
 

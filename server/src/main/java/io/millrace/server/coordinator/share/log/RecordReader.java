@@ -69,7 +69,8 @@ public final class RecordReader {
     }
     return run(
         selector.isDone()
-            || (offsets.size() <= MAX_RANGES_TO_SELECT_AT_ONCE && log.isInMemory(selector.next())),
+            || (offsets.size() <= MAX_RANGES_TO_SELECT_AT_ONCE
+                && log.isInMemory(selector.next(), committed)),
         () -> {
           while (!selector.isDone()) {
             try (Chunk chunk =
@@ -109,7 +110,7 @@ public final class RecordReader {
   public CompletableFuture<Scan> scan(long from) {
     boolean small = log.readable(committed).to() - from <= MAX_RECORDS_TO_SCAN_AT_ONCE;
     return run(
-        small && log.isInMemory(from),
+        small && log.isInMemory(from, committed),
         () -> {
           try (Chunk chunk = Chunk.read(log, from, SCAN_BYTES, committed)) {
             return scan(chunk, from);

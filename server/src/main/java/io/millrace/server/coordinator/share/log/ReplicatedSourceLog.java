@@ -65,8 +65,8 @@ public record ReplicatedSourceLog(
   }
 
   @Override
-  public boolean isInMemory(long offset) {
-    return !partition.log().needsDisk(offset, Integer.MAX_VALUE);
+  public boolean isInMemory(long offset, boolean committed) {
+    return !partition.log().needsDisk(offset, Integer.MAX_VALUE, committed);
   }
 
   @Override

@@ -38,7 +38,7 @@ public interface SourceLog {
   long endOfEpoch(int epoch);
 
   /** Whether reads from this offset on need no disk. Others belong on the {@link #readers}. */
-  boolean isInMemory(long offset);
+  boolean isInMemory(long offset, boolean committed);
 
   /** Threads that may wait for the disk. They reject tasks when too many wait. */
   Executor readers();
