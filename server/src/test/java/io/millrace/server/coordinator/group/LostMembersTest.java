@@ -49,7 +49,7 @@ class LostMembersTest {
   void memberDisconnectedLate_hasASecondToReturn() {
     stable(2);
     heartbeats(0, 1);
-    fixture.loop.advanceMillis(HEARTBEAT + HEARTBEAT / 2);
+    fixture.loop.advanceMillis(2 * HEARTBEAT); // its heartbeat may have been held that long
     fixture.closed(1);
 
     fixture.loop.advanceMillis(999);
@@ -62,10 +62,24 @@ class LostMembersTest {
   void memberThatDisconnectsWhenItIsOverdue_keepsItsSession() {
     stable(2);
     heartbeats(0, 1);
-    fixture.loop.advanceMillis(HEARTBEAT + HEARTBEAT / 2 + 1);
+    fixture.loop.advanceMillis(SESSION / 2);
     fixture.closed(1);
 
     fixture.loop.advanceMillis(HEARTBEAT);
+
+    assertThat(beat(1)).isZero();
+  }
+
+  @Test
+  void memberWhoseHeartbeatWaitedForAStalledNode_keepsItsSession() {
+    stable(2);
+    beat(0);
+    fixture.loop.advanceMillis(SESSION * 6 / 10);
+    beat(0);
+    beat(1);
+    fixture.closed(1);
+
+    fixture.loop.advanceMillis(SESSION - 1);
 
     assertThat(beat(1)).isZero();
   }

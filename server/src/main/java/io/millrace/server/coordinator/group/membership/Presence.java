@@ -70,7 +70,7 @@ public final class Presence {
     int gapsSeen;
     boolean heartbeatWasLast;
 
-    /** The last heartbeat of the consumer protocol arrived after its deadline. */
+    /** The member was overdue when its last heartbeat arrived. */
     boolean wasLate;
 
     Member(Sender sender, Roster roster) {
@@ -80,6 +80,7 @@ public final class Presence {
     }
 
     void heartbeat(long nowMillis) {
+      wasLate = isOverdue(nowMillis);
       if (heartbeatWasLast) {
         gaps[gapsSeen % GAPS] = (int) Math.min(nowMillis - millis, sender.sessionMs());
         gapsSeen++;
@@ -100,8 +101,16 @@ public final class Presence {
      * its connection when a request times out, and is then slow to return as well.
      */
     boolean isSlow(long nowMillis) {
-      boolean heartbeatIsExpected = promisedMs > 0 || heartbeatWasLast;
-      return wasLate || (heartbeatIsExpected && nowMillis > deadlineMillis());
+      return wasLate || isOverdue(nowMillis);
+    }
+
+    /** A classic member may have a heartbeat that the coordinator holds, or an unknown interval. */
+    boolean isOverdue(long nowMillis) {
+      if (promisedMs > 0) {
+        return nowMillis > deadlineMillis();
+      }
+      int longestInterval = sender.sessionMs() / 3 + GRACE_MILLIS;
+      return heartbeatWasLast && nowMillis > Math.max(deadlineMillis(), millis + longestInterval);
     }
 
     /** The expected time until the next heartbeat. */
@@ -159,12 +168,12 @@ public final class Presence {
     latest.note(client, sender.group(), sender.memberId());
   }
 
-  /** A heartbeat of the consumer protocol; the response tells the member when to send the next. */
+  /** A heartbeat of a consumer, share or streams group. The response says when the next is due. */
   public void heartbeat(
       CoordinatorTurn<GroupRecord> turn, GroupClient client, Sender sender, int nextMs) {
     Member member = attach(turn, client, sender);
     if (member != null) {
-      member.wasLate = member.promisedMs > 0 && turn.nowMillis() > member.deadlineMillis();
+      member.wasLate = member.isOverdue(turn.nowMillis());
       member.millis = turn.nowMillis();
       member.promisedMs = nextMs;
     }
