@@ -24,7 +24,6 @@ import io.millrace.server.coordinator.group.offsets.CommittedOffsets.Key;
 import io.millrace.server.coordinator.group.offsets.OffsetRetention;
 import io.millrace.server.coordinator.group.record.CommittedOffset;
 import io.millrace.server.coordinator.group.record.GroupRecord;
-import io.millrace.server.coordinator.group.record.GroupType;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -136,7 +135,7 @@ public final class GroupAdministration {
     ErrorCode error =
         groupId.isEmpty()
             ? ErrorCode.INVALID_GROUP_ID
-            : group == null || group.type() == GroupType.SHARE
+            : group == null || !group.storesOffsets()
                 ? ErrorCode.GROUP_ID_NOT_FOUND
                 : group.isEmpty() ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP;
     if (error == ErrorCode.NONE && group != null) {

@@ -177,10 +177,7 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
    */
   private Group groupToJoin(CoordinatorTurn<GroupRecord> turn, GroupType type, String id) {
     Group group = groups.get(id);
-    if (group != null
-        && group.type() != type
-        && group.type() != GroupType.SHARE
-        && group.isEmpty()) {
+    if (group != null && group.type() != type && group.storesOffsets() && group.isEmpty()) {
       group.delete(turn);
       group = null;
     }

@@ -21,7 +21,6 @@ import io.millrace.server.coordinator.group.record.GroupRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.PendingRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.PendingValue;
 import io.millrace.server.coordinator.group.record.GroupType;
-import io.millrace.server.coordinator.group.share.ShareGroup;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -152,7 +151,8 @@ final class TransactionalOffsets {
     if (request.groupId().isEmpty()) {
       return ErrorCode.INVALID_GROUP_ID;
     }
-    if (groups.get(request.groupId()) instanceof ShareGroup) {
+    Group group = groups.get(request.groupId());
+    if (group != null && !group.storesOffsets()) {
       return ErrorCode.GROUP_ID_NOT_FOUND;
     }
     if (request.generationIdOrMemberEpoch() < 0
@@ -160,7 +160,6 @@ final class TransactionalOffsets {
         && request.groupInstanceId() == null) {
       return ErrorCode.NONE;
     }
-    Group group = groups.get(request.groupId());
     ErrorCode error =
         group != null
             ? group.checkCommit(COMMIT_BY_NAME, asCommit(request))

@@ -116,6 +116,14 @@ public final class ClassicGroup implements Group {
     return value != null;
   }
 
+  /** Restores members that support more protocols than the chosen one, which the record has. */
+  void restore(ClassicGroupValue value, Map<String, List<JoinGroupRequestProtocol>> protocols) {
+    restore(value);
+    members.forEach(
+        (memberId, member) ->
+            member.setProtocols(protocols.getOrDefault(memberId, member.protocols())));
+  }
+
   void restore(ClassicGroupValue value) {
     members.clear();
     staticMembers.clear();

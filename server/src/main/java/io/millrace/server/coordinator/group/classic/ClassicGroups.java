@@ -71,10 +71,9 @@ public final class ClassicGroups {
       ClassicGroupValue value,
       Map<String, List<JoinGroupRequestProtocol>> protocols) {
     ClassicGroup group = create(id);
-    group.restore(value);
+    group.restore(value, protocols);
     turn.append(new ClassicGroupRecord(id, value));
     for (ClassicMember member : group.members()) {
-      member.setProtocols(protocols.getOrDefault(member.id(), member.protocols()));
       rebalance.startSession(turn, group, member);
     }
     rebalance.start(turn, group, "the last member with the consumer protocol left");

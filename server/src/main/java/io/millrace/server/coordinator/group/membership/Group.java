@@ -128,9 +128,7 @@ public interface Group {
             + " is a "
             + type().wireName()
             + " group, not a streams group."
-            + (type() == GroupType.SHARE
-                ? ""
-                : " To change its protocol, stop all its members first."));
+            + (storesOffsets() ? " To change its protocol, stop all its members first." : ""));
   }
 
   default StreamsGroupTopologyDescriptionUpdateResponse describeTopology(
@@ -142,6 +140,11 @@ public interface Group {
   }
 
   // ---- offsets
+
+  /** Whether the group commits offsets. If not, its progress is stored by another coordinator. */
+  default boolean storesOffsets() {
+    return true;
+  }
 
   /** Whether the sender may commit offsets; the version is that of the request. */
   ErrorCode checkCommit(short version, OffsetCommitRequest request);

@@ -222,6 +222,11 @@ public final class ShareGroup implements WithoutClassicMembers, MemberChecks.Mem
   }
 
   @Override
+  public boolean storesOffsets() {
+    return false;
+  }
+
+  @Override
   public String stateName() {
     return members.isEmpty() ? "Empty" : "Stable";
   }
