@@ -59,7 +59,7 @@ final class DeadLetterWriter {
       return;
     }
     NavigableMap<Long, Attempts> owed = partition.owedDeadLetters(nextOffset, batchSize);
-    String topic = partition.rules().group().deadLetterTopic();
+    String topic = partition.rules().group().deadLetters().topic();
     if (owed.isEmpty()) {
       problem = "";
     } else if (topic.isEmpty()) {
@@ -80,7 +80,7 @@ final class DeadLetterWriter {
   /** Reads the records to copy, and removes those from the batch that do not fit. */
   private CompletableFuture<Map<Long, Record>> originals(NavigableMap<Long, Attempts> owed) {
     List<OffsetRange> offsets = new ArrayList<>();
-    if (partition.rules().group().copyDeadLetters()) {
+    if (partition.rules().group().deadLetters().copyRecords()) {
       owed.tailMap(host.log().readable(false).from())
           .keySet()
           .forEach(offset -> OffsetRange.append(offsets, offset, offset + 1));

@@ -54,7 +54,7 @@ public record DeliveryRules(ShareSettings group, boolean headers) {
 
   /** When a record may be delivered again after a failed attempt; 0 for at once. */
   long retryAtMillis(int attempt, long wallMillis) {
-    long pause = (long) group.retryBackoffMs() << Math.min(Integer.SIZE - 1, attempt - 1);
-    return pause == 0 ? 0 : wallMillis + Math.min(pause, group.retryBackoffMaxMs());
+    long pause = (long) group.retry().backoffMs() << Math.min(Integer.SIZE - 1, attempt - 1);
+    return pause == 0 ? 0 : wallMillis + Math.min(pause, group.retry().backoffMaxMs());
   }
 }

@@ -364,7 +364,7 @@ public final class SharePartition {
       metrics.add(ShareMetric.RECORDS_EXHAUSTED, 1);
     }
     taken.add(offset);
-    if (rules.group().deadLetterTopic().isEmpty()) {
+    if (rules.group().deadLetters().topic().isEmpty()) {
       settle(offset, offset + 1);
       return;
     }

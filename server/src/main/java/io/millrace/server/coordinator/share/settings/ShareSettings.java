@@ -22,10 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param deliveryCountLimit {@code share.delivery.count.limit}
  * @param maxRecordLocks {@code share.partition.max.record.locks}
  * @param renewEnabled {@code share.renew.acknowledge.enable} (KIP-1222)
- * @param deadLetterTopic {@code errors.deadletterqueue.topic.name} (KIP-1191); empty for none
- * @param copyDeadLetters {@code errors.deadletterqueue.copy.record.enable}
- * @param retryBackoffMs {@code share.retry.backoff.ms}; 0 for no pause
- * @param retryBackoffMaxMs {@code share.retry.backoff.max.ms}; at least {@code retryBackoffMs}
+ * @param deadLetters where rejected records go
+ * @param retry the pause before a record is delivered again
  * @param keyOrder whether {@code share.order} is {@code key}
  */
 public record ShareSettings(
@@ -37,11 +35,25 @@ public record ShareSettings(
     int deliveryCountLimit,
     int maxRecordLocks,
     boolean renewEnabled,
-    String deadLetterTopic,
-    boolean copyDeadLetters,
-    int retryBackoffMs,
-    int retryBackoffMaxMs,
+    DeadLetters deadLetters,
+    Retry retry,
     boolean keyOrder) {
+
+  /**
+   * The dead-letter queue (KIP-1191).
+   *
+   * @param topic {@code errors.deadletterqueue.topic.name}; empty for none
+   * @param copyRecords {@code errors.deadletterqueue.copy.record.enable}
+   */
+  public record DeadLetters(String topic, boolean copyRecords) {}
+
+  /**
+   * The pause between two deliveries.
+   *
+   * @param backoffMs {@code share.retry.backoff.ms}; 0 for no pause
+   * @param backoffMaxMs {@code share.retry.backoff.max.ms}; at least {@code backoffMs}
+   */
+  public record Retry(int backoffMs, int backoffMaxMs) {}
 
   public static final ConfigKey<Integer> SESSION_TIMEOUT =
       ConfigKey.integer(
@@ -162,10 +174,9 @@ public record ShareSettings(
         own.get(DELIVERY_COUNT_LIMIT, node.deliveryCountLimit().byDefault()),
         own.get(MAX_RECORD_LOCKS, node.maxRecordLocks().byDefault()),
         own.get(RENEW_ENABLED),
-        own.get(DEAD_LETTER_TOPIC),
-        own.get(COPY_DEAD_LETTERS),
-        own.get(RETRY_BACKOFF),
-        Math.max(own.get(RETRY_BACKOFF), own.get(RETRY_BACKOFF_MAX)),
+        new DeadLetters(own.get(DEAD_LETTER_TOPIC), own.get(COPY_DEAD_LETTERS)),
+        new Retry(
+            own.get(RETRY_BACKOFF), Math.max(own.get(RETRY_BACKOFF), own.get(RETRY_BACKOFF_MAX))),
         own.get(ORDER).equals("key"));
   }
 
