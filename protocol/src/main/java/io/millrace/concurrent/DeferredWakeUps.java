@@ -6,9 +6,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Lets a loop wake other loops once, after the tasks that it has now. A thread that is woken for
- * the first of many tasks often takes the core of its waker, runs this one task, and goes back to
- * sleep.
+ * Lets a loop wake other loops once, after it has run its queued tasks. A thread that is woken for
+ * the first of many tasks often preempts the thread that woke it, runs this one task, and goes back
+ * to sleep.
  *
  * <p>Only the wake-up is deferred. A loop that is awake sees the tasks at once, and other threads
  * can wake it.
@@ -45,7 +45,7 @@ public final class DeferredWakeUps {
     }
   }
 
-  /** Does the wake-ups that the calling thread has deferred, because it is about to wait. */
+  /** Performs the wake-ups that the calling thread has deferred, because it is about to wait. */
   public static void wakeNow() {
     DeferredWakeUps deferred = OF_THREAD.get();
     if (deferred != null) {

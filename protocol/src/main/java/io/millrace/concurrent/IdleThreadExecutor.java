@@ -23,7 +23,7 @@ public final class IdleThreadExecutor implements Executor {
   }
 
   /**
-   * @param name of each thread
+   * @param name the name of each thread
    */
   public IdleThreadExecutor(String name, int threads, int maxWaitingTasks) {
     this.executor =
@@ -41,7 +41,7 @@ public final class IdleThreadExecutor implements Executor {
     executor.allowCoreThreadTimeOut(true);
   }
 
-  /** How many tasks wait for a thread. */
+  /** The number of tasks waiting for a thread. */
   public int waitingTasks() {
     return executor.getQueue().size();
   }

@@ -54,7 +54,7 @@ public final class Inbox<T> {
    * @param itemsPerTurn after this many items, the other tasks of the loop run first
    * @param receiver gets each item, on the loop
    * @param afterTurn runs on the loop after each group of items, unless the inbox has ended
-   * @param drop gets each item that is too late for the receiver, on any thread
+   * @param drop gets each item that is not received before the inbox ends, on any thread
    */
   public Inbox(
       EventLoop loop,
@@ -147,7 +147,7 @@ public final class Inbox<T> {
     tasks.throwLastFailure();
   }
 
-  /** Returns the number of items taken. The lock is not held while they are. */
+  /** Returns the number of items taken. The lock is not held while they are processed. */
   private int take(int limit, IndependentTasks tasks) {
     synchronized (consumerLock) {
       takes++;

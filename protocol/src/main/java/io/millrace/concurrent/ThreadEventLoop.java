@@ -33,12 +33,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class ThreadEventLoop implements EventLoop, AutoCloseable {
 
-  /** Tasks that may wait; {@link #execute} throws beyond it. */
+  /** The default queue capacity; {@link #execute} throws when the queue is full. */
   public static final int DEFAULT_QUEUE_CAPACITY = 16 * 1024;
 
   private static final Logger LOG = LoggerFactory.getLogger(ThreadEventLoop.class);
 
-  /** Tasks run before timers are looked at again, so that a flood of tasks cannot starve them. */
+  /** The maximum number of tasks between two timer checks, so that tasks cannot starve timers. */
   private static final int TASKS_PER_TURN = 1024;
 
   /** The queue grows in chunks of this many tasks, so a loop that keeps up needs little memory. */
@@ -101,7 +101,7 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
     return Thread.currentThread() == thread;
   }
 
-  /** Tasks that wait now; an estimate while others hand over. Any thread. */
+  /** The number of queued tasks; an estimate while other threads submit tasks. Any thread. */
   public int queuedTasks() {
     return queue.size();
   }
@@ -187,8 +187,8 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
   }
 
   /**
-   * Wakes the loop when it sleeps. And settles the race with {@link #shutdown}: the task was put
-   * into the queue after the state was seen OPEN, but the last drain may have gone by in between.
+   * Wakes the loop if it is asleep, and resolves the race with {@link #shutdown}. The task was
+   * queued after the state was read as OPEN, but the last drain may have run in between.
    *
    * @return false when the task will not run
    */
@@ -303,11 +303,11 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
     }
   }
 
-  /** One scheduled task; its atomic bit decides between firing and cancelling. */
+  /** One scheduled task. An atomic flag decides the race between firing and cancelling. */
   private final class LoopTimer extends TimerHeap.Entry implements Timer {
     private final AtomicBoolean settled = new AtomicBoolean();
     private @Nullable Runnable
-        task; // confined to the loop after construction, but for the release in cancel
+        task; // confined to the loop after construction, except that cancel clears it
 
     LoopTimer(long deadlineNanos, Runnable task) {
       super(deadlineNanos);
@@ -333,11 +333,11 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
       if (!settled.compareAndSet(false, true)) {
         return;
       }
-      task = null; // who won the bit owns the task: the loop has not run it and will not
+      task = null; // the CAS succeeded, so the loop will never run the task
       if (inEventLoop()) {
         timers.remove(this);
       } else {
-        // Best effort: the entry is a few words and leaves at its deadline anyway.
+        // Best effort: the entry is small and is removed at its deadline anyway.
         tryExecute(() -> timers.remove(this));
       }
     }

@@ -25,7 +25,7 @@ final class TimerHeap {
     return size;
   }
 
-  /** The soonest timer, which stays in the heap, or null. */
+  /** The earliest timer, without removing it; null if the heap is empty. */
   @Nullable Entry peek() {
     return size == 0 ? null : heap[0];
   }
@@ -120,7 +120,8 @@ final class TimerHeap {
     }
 
     private boolean isBefore(Entry other) {
-      long difference = deadlineNanos - other.deadlineNanos; // by difference: nanoTime may wrap
+      long difference =
+          deadlineNanos - other.deadlineNanos; // compare by subtraction: nanoTime may wrap
       return difference < 0 || (difference == 0 && sequence < other.sequence);
     }
   }

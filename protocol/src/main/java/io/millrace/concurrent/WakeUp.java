@@ -31,23 +31,22 @@ final class WakeUp {
     }
   }
 
-  @SuppressWarnings("UnusedVariable") // through the handle
+  @SuppressWarnings("UnusedVariable") // accessed through the VarHandle
   private int announced;
 
-  /** Consumer: says that it will sleep unless it finds work after this call. */
+  /** Consumer: announces that it will sleep unless it finds work after this call. */
   void announceSleep() {
     ANNOUNCED.setVolatile(this, 1);
     VarHandle.fullFence();
   }
 
-  /** Consumer: awake, by a wake-up or by itself. */
+  /** Consumer: clears the announcement after waking up for any reason. */
   void awake() {
-    ANNOUNCED.setOpaque(
-        this, 0); // a producer that still reads 1 wakes once too often, which is harmless
+    ANNOUNCED.setOpaque(this, 0); // a stale read of 1 only causes a harmless extra wake-up
   }
 
   /**
-   * Producer, after its hand-over.
+   * Producer, after submitting a task.
    *
    * @return true when the caller must wake the consumer
    */

@@ -165,7 +165,7 @@ public enum ErrorCode {
     return retriable;
   }
 
-  /** The name in words, for people: {@code "not leader or follower"}. */
+  /** The human-readable name: {@code "not leader or follower"}. */
   public String message() {
     return name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }

@@ -26,8 +26,8 @@ public final class DurableFiles {
   private DurableFiles() {}
 
   /**
-   * Replaces a file, or makes it. After a power cut, the old file or the new one is there as a
-   * whole; once this method has returned, it is the new one.
+   * Replaces or creates a file atomically. After a power cut, either the old or the new file exists
+   * in full; once this method has returned, it is the new one.
    */
   public static void replace(Path file, byte[] content) throws IOException {
     Path directory = directoryOf(file);
@@ -85,7 +85,7 @@ public final class DurableFiles {
     try {
       forceDirectory(parent);
     } catch (AccessDeniedException e) {
-      // A parent that this user may not read can only be left to the system, which writes it soon.
+      // An unreadable parent cannot be flushed here; the operating system writes it back soon.
     }
   }
 

@@ -55,7 +55,7 @@ final class DeferredWakeUpsTest {
   }
 
   @Test
-  void loopAndNetworkThread_missNoWakeUpOfEachOther() throws Exception {
+  void loopAndNetworkThread_loseNoWakeUps() throws Exception {
     try (ThreadEventLoop loop = deferringLoop();
         NetworkLoops network = new NetworkLoops("network", 1)) {
       DeferredWakeUps.enableOn(network.nextLoop());

@@ -97,8 +97,8 @@ class InboxTest {
   }
 
   /**
-   * The hand-over under stress: nothing lost, nothing twice, each thread's items in its order, and
-   * the loop wakes for the last one.
+   * Stress test: no item is lost or duplicated, each thread's items stay in order, and the loop
+   * wakes for the last one.
    */
   @RepeatedTest(5)
   void everyItem_arrivesOnceInTheOrderOfItsThread() throws Exception {

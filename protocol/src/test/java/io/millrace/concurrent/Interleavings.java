@@ -6,27 +6,27 @@ import org.jetbrains.lincheck.Lincheck;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the lock-free classes are looked at. Lincheck runs their real code and decides at each access
- * of shared memory which thread goes on; it finds every fault of order in the program, but none
- * that only a processor's store buffer or the compiler shows: those are for {@link Race}.
+ * Model checking for the lock-free classes. Lincheck runs their real code and decides at each
+ * access of shared memory which thread continues. It finds ordering bugs in the program, but not
+ * those caused by a processor's store buffer or by compiler reordering; {@link Race} covers these.
  *
- * <p>A build looks for a few seconds per class; {@code -Dmillrace.effort=20} looks twenty times as
- * long.
+ * <p>A build explores for a few seconds per class; {@code -Dmillrace.effort=20} explores twenty
+ * times as long.
  */
 public final class Interleavings {
 
   static final int EFFORT = Integer.getInteger("millrace.effort", 1);
 
-  /** Where Lincheck sees an object escape to other threads. */
-  @SuppressWarnings("unused") // written for Lincheck to see, read by nobody
+  /** Objects are stored here so that Lincheck sees them escape to other threads. */
+  @SuppressWarnings("unused") // written for Lincheck, never read
   private static volatile @Nullable Object escaped;
 
   private Interleavings() {}
 
   /**
-   * Says that an object is shared between the actors. Needed where actors are lambdas: Lincheck
-   * cannot look into what they capture, takes that for one thread's own, and does not switch
-   * threads at its plain fields and arrays.
+   * Marks an object as shared between the actors. Needed when actors are lambdas: Lincheck cannot
+   * see what they capture, treats it as thread-local, and does not switch threads at accesses to
+   * its plain fields and arrays.
    */
   public static <T> T shared(T state) {
     escaped = state;
@@ -34,16 +34,16 @@ public final class Interleavings {
   }
 
   /**
-   * Runs a program with threads of its own in one interleaving after another, until one throws.
+   * Runs a program in one thread interleaving after another, until one throws.
    *
-   * @param program makes its own state, and may only use {@link #inParallel} for threads
+   * @param program creates its own state, and may only use {@link #inParallel} for threads
    */
   public static void explore(int invocations, Runnable program) {
-    program.run(); // what classes do when they are loaded is not of interest
+    program.run(); // warm-up run, so that class initialization is not explored
     Lincheck.runConcurrentTest(invocations * EFFORT, program);
   }
 
-  /** Runs each on a thread of its own and waits for all; throws what one of them threw. */
+  /** Runs each actor on its own thread and waits for all of them. Throws if one of them failed. */
   public static void inParallel(Runnable... actors) {
     Throwable[] failures = new Throwable[actors.length];
     List<Thread> threads = new ArrayList<>();
@@ -75,7 +75,9 @@ public final class Interleavings {
     }
   }
 
-  /** An assertion that runs within the explored program, where a library of them would be slow. */
+  /**
+   * An assertion that runs within the explored program, where an assertion library would be slow.
+   */
   public static void check(boolean holds, String rule) {
     if (!holds) {
       throw new AssertionError(rule);

@@ -31,7 +31,9 @@ public final class ManualLoop implements EventLoop, Clock {
     this("manual", new ManualClock(START_WALL_MILLIS), false);
   }
 
-  /** A loop that the test counts as being on, so that it can call what belongs to the loop. */
+  /**
+   * A loop that treats the test's thread as its own, so that the test can call loop-confined code.
+   */
   public ManualLoop(String name, ManualClock clock) {
     this(name, clock, true);
   }

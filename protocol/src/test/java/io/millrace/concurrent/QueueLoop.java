@@ -14,14 +14,14 @@ public final class QueueLoop implements EventLoop {
   private final AtomicInteger timers = new AtomicInteger();
   private volatile boolean closed;
 
-  /** Runs what waits; one thread at a time, which is the loop's for so long. */
+  /** Runs the queued tasks. One thread at a time may call this, and acts as the loop's thread. */
   public void runAll() {
     for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
       task.run();
     }
   }
 
-  /** Refuses tasks from now on; those it has can still be run. */
+  /** Rejects further tasks; those already queued can still be run. */
   public void close() {
     closed = true;
   }
@@ -43,7 +43,7 @@ public final class QueueLoop implements EventLoop {
 
   @Override
   public boolean owns(String operation) {
-    return true; // the test says who runs what
+    return true; // the test decides which thread runs what
   }
 
   @Override

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
  * Runs two actors on two processors against several hundred thousand fresh states, as jcstress
  * does, to find missing fences. A failure proves a bug; success proves nothing.
  *
- * <p>The code must be compiled as it is in production, which our tests' virtual machines do not do
- * in favour of their start: hence {@link #inVmOfItsOwn}.
+ * <p>The code must be compiled as it is in production, but the test JVMs are tuned for fast
+ * startup; hence {@link #inVmOfItsOwn}.
  */
 public final class Race {
 
@@ -23,8 +23,8 @@ public final class Race {
   private Race() {}
 
   /**
-   * Runs the {@code main} of a class, which calls {@link #run}, with the optimizing compiler, told
-   * to shuffle the instructions that it may.
+   * Runs the {@code main} of a class, which calls {@link #run}, with the optimizing compiler and
+   * randomized instruction scheduling.
    */
   public static void inVmOfItsOwn(Class<?> program) {
     List<String> command =
@@ -52,8 +52,8 @@ public final class Race {
   }
 
   /**
-   * @param rounds how often two thousand states are gone over
-   * @param verdict looks at each state when both actors are done; throws when it is wrong
+   * @param rounds the number of passes over two thousand states
+   * @param verdict checks each state when both actors are done; throws when it is wrong
    */
   public static <S> void run(
       int rounds,
@@ -76,7 +76,7 @@ public final class Race {
     }
   }
 
-  /** Both begin each state at the same moment, give or take a few steps that differ each time. */
+  /** Both actors start on each state at the same time, with a small offset that varies. */
   @SuppressWarnings("ThreadPriorityCheck") // yields only while the other is not on a processor
   private static <S> void act(
       List<S> states, Consumer<S> actor, AtomicInteger mine, AtomicInteger other, int side) {
@@ -96,7 +96,7 @@ public final class Race {
         actor.accept(states.get(i));
       }
     } finally {
-      mine.set(Integer.MAX_VALUE); // the other need not wait for one that failed
+      mine.set(Integer.MAX_VALUE); // so the other does not wait after a failure
     }
   }
 }

@@ -56,7 +56,7 @@ class ThreadEventLoopTest {
   }
 
   @Test
-  void taskThatThrows_goesToTheHandlerAndTheLoopGoesOn() throws Exception {
+  void taskThatThrows_isReportedAndTheLoopContinues() throws Exception {
     // when
     loop.execute(
         () -> {
@@ -74,7 +74,7 @@ class ThreadEventLoopTest {
 
   @Test
   void fullQueue_refusesTryExecuteBeforeExecute() throws Exception {
-    // given: a loop that is held up
+    // given: a loop that is blocked
     CountDownLatch release = new CountDownLatch(1);
     CountDownLatch held = new CountDownLatch(1);
     loop.execute(
@@ -153,7 +153,7 @@ class ThreadEventLoopTest {
   @Test
   void acceptedTasks_runWhenTheLoopIsClosedMeanwhile() throws Exception {
     for (int round = 0; round < 200; round++) {
-      // given: producers that hand over until they are refused
+      // given: producers that submit tasks until they are rejected
       ThreadEventLoop closing =
           new ThreadEventLoop(
               "closing-" + round, Clock.system(), (l, failure) -> failures.add(failure), 4096);
@@ -170,7 +170,7 @@ class ThreadEventLoopTest {
                       accepted.incrementAndGet();
                     }
                   } catch (RejectedExecutionException closedOrFull) {
-                    // the end of this producer
+                    // this producer is done
                   }
                 });
         producer.start();
@@ -193,9 +193,9 @@ class ThreadEventLoopTest {
   }
 
   @Test
-  void noWakeUpIsLost_whenTheLoopFallsAsleepAtTheHandOver() throws Exception {
-    // given: each producer waits for its task before it hands over the next, so that the loop
-    // sleeps between nearly all
+  void noWakeUpIsLost_whenTheLoopParksDuringASubmit() throws Exception {
+    // given: each producer waits for its task before it submits the next, so that the loop sleeps
+    // between almost all tasks
     int producers = 3;
     int rounds = 20_000;
     CountDownLatch done = new CountDownLatch(producers);
@@ -220,7 +220,7 @@ class ThreadEventLoopTest {
 
   @Test
   void idleLoop_usesNoCpu() throws Exception {
-    // given: a timer far away, so that it parks with a time as well
+    // given: a distant timer, so that the loop parks with a timeout
     loop.schedule(() -> {}, TimeUnit.HOURS.toNanos(1));
     long id = onLoop(() -> Thread.currentThread().getId());
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
@@ -235,7 +235,7 @@ class ThreadEventLoopTest {
   }
 
   @Test
-  void closedLoop_refuses() {
+  void closedLoop_rejectsTasks() {
     // when
     loop.close();
 

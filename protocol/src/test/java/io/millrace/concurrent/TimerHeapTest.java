@@ -15,8 +15,8 @@ class TimerHeapTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void anyMixOfAddsAndRemoves_leavesInOrderOfDeadlineThenOfArrival(long seed) {
-    // given: a list that is right by its simplicity, and a clock that wraps
+  void anyMixOfAddsAndRemoves_keepsDeadlineThenInsertionOrder(long seed) {
+    // given: a simple list as the reference model, and a clock that wraps
     Random random = new Random(seed);
     long epoch = Long.MAX_VALUE - 50;
     TimerHeap heap = new TimerHeap();

@@ -7,8 +7,8 @@ import org.jetbrains.lincheck.datastructures.Validate;
 import org.junit.jupiter.api.Test;
 
 /**
- * The hand-over of the event loop without its thread: whatever the interleaving, the consumer never
- * sleeps over a task with nobody about to wake it.
+ * The event loop's wake-up protocol without its thread. In no interleaving does the consumer sleep
+ * with a task queued and no wake-up pending.
  */
 public class WakeUpLincheckTest {
 
@@ -36,7 +36,7 @@ public class WakeUpLincheckTest {
       wakeUp.awake();
     }
     while (queue.poll() != null) {
-      // takes all that waits
+      // drain the queue
     }
     wakeUp.announceSleep();
     if (queue.isEmpty()) {
@@ -47,7 +47,7 @@ public class WakeUpLincheckTest {
   }
 
   @Validate
-  public void noTaskIsSleptOver() {
+  public void consumerNeverSleepsWithAQueuedTask() {
     if (asleep && !permit && !queue.isEmpty()) {
       throw new IllegalStateException("the consumer sleeps and a task waits");
     }

@@ -6,15 +6,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jctools.queues.MpscArrayQueue;
 import org.junit.jupiter.api.Test;
 
-/** What {@link WakeUpLincheckTest} cannot see: the fences between the two words. */
+/** Tests what {@link WakeUpLincheckTest} cannot: the fences between the write and the read. */
 class WakeUpRaceTest {
 
   @Test
-  void handOver_whileTheLoopFallsAsleep_isNotMissedByTheProcessor() {
+  void submit_whileTheLoopParks_isNotLostToReordering() {
     Race.inVmOfItsOwn(FallingAsleep.class);
   }
 
-  /** A loop that looks for work once before it sleeps, and a producer that hands one task over. */
+  /** A loop that looks for work once before it sleeps, and a producer that submits one task. */
   static final class FallingAsleep {
     private final MpscArrayQueue<Integer> queue = new MpscArrayQueue<>(2);
     private final WakeUp wakeUp = new WakeUp();

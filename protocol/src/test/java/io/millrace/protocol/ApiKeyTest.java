@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ApiKeyTest {
 
   @Test
-  void livingApis_areKafkas() {
+  void supportedApis_matchKafka() {
     List<Short> kafkas =
         Arrays.stream(ApiKeys.values())
             .filter(ApiKeys::hasValidVersion)
@@ -53,7 +53,7 @@ class ApiKeyTest {
   }
 
   @Test
-  void unstableVersion_isNotInTheRangeForStrangers() {
+  void unstableVersion_isNotInTheSupportedRange() {
     assertThat(ApiKey.INIT_PRODUCER_ID.versions()).isEqualTo(ApiVersionRange.of(0, 5));
     assertThat(ApiKey.INIT_PRODUCER_ID.highestUnstableVersion()).isEqualTo((short) 6);
   }

@@ -22,12 +22,12 @@ class ErrorCodeTest {
   }
 
   @Test
-  void codes_areAsManyAsKafkas() {
+  void numberOfCodes_matchesKafka() {
     assertThat(ErrorCode.values()).hasSameSizeAs(Errors.values());
   }
 
   @Test
-  void codeFromTheFuture_isUnknownServerError() {
+  void unknownCode_isUnknownServerError() {
     assertThat(ErrorCode.forCode((short) 9999)).isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
     assertThat(ErrorCode.forCode((short) -2)).isEqualTo(ErrorCode.UNKNOWN_SERVER_ERROR);
   }

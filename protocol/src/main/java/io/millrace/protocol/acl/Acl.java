@@ -33,7 +33,7 @@ public record Acl(
   }
 
   /**
-   * Whether it decides about an operation from an address. Only a rule that allows implies other
+   * Whether this ACL applies to an operation from an address. Only a rule that allows implies other
    * operations.
    */
   public boolean covers(AclOperation wanted, InetAddress client) {

@@ -10,7 +10,7 @@ public enum AclOperation implements WireCode {
   DELETE(6),
   ALTER(7),
   DESCRIBE(8),
-  /** What brokers ask of one another. */
+  /** Requests between brokers. */
   CLUSTER_ACTION(9),
   DESCRIBE_CONFIGS(10),
   ALTER_CONFIGS(11),

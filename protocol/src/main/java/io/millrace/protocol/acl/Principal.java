@@ -5,7 +5,7 @@ package io.millrace.protocol.acl;
  * case-sensitive.
  *
  * @param type {@code User} for every client that logs in
- * @param name a SASL user, or what the mapping rules make of a certificate's subject
+ * @param name a SASL user, or a certificate's subject after the mapping rules were applied
  */
 public record Principal(String type, String name) implements Comparable<Principal> {
   public static final String USER_TYPE = "User";

@@ -29,7 +29,7 @@ public record OutboundFrame(List<ReferenceCounted> pieces, long sizeInBytes) {
     pieces.forEach(ReferenceCounted::release);
   }
 
-  /** The whole frame as one buffer. Copies unless it is one buffer already; spends the frame. */
+  /** The whole frame as one buffer. Copies unless it is one buffer already; consumes the frame. */
   public ByteBuf toBuffer(ByteBufAllocator allocator) {
     if (pieces.size() == 1 && pieces.get(0) instanceof ByteBuf only) {
       return only;

@@ -188,8 +188,8 @@ public final class WireReader {
   }
 
   /**
-   * An empty list to read {@code length} elements into; its first allocation trusts no length of
-   * the peer's.
+   * An empty list for {@code length} elements. Its initial capacity is capped, because the length
+   * is untrusted.
    */
   public static <T> List<T> newList(int length) {
     return new ArrayList<>(Math.min(length, TRUSTED_LIST_CAPACITY));
@@ -208,7 +208,7 @@ public final class WireReader {
     return buffer.readerIndex() + length;
   }
 
-  /** Checks that the field took what its length said. */
+  /** Checks that the bytes read match the field's declared length. */
   public void endTaggedField(int end) {
     if (buffer.readerIndex() != end) {
       throw new MalformedMessageException(
@@ -216,12 +216,12 @@ public final class WireReader {
     }
   }
 
-  /** Jumps over the rest of a tagged field that we do not know. */
+  /** Skips the rest of an unknown tagged field. */
   public void skipTaggedField(int end) {
     buffer.readerIndex(end);
   }
 
-  /** Jumps over a whole block of tagged fields. */
+  /** Skips a whole block of tagged fields. */
   public void skipTaggedFields() {
     for (int left = readTagCount(); left > 0; left--) {
       readUnsignedVarint();
@@ -239,7 +239,7 @@ public final class WireReader {
     return count;
   }
 
-  /** The elements of an array after its length; null for a length of -1, as of the others below. */
+  /** Reads the elements of an array; null for a length of -1, as in the methods below. */
   public @Nullable List<Byte> readByteList(int length) {
     if (length < 0) {
       return null;
@@ -327,7 +327,7 @@ public final class WireReader {
     return length < 0 && checkedNull(length) ? -1 : length;
   }
 
-  /** Whether the length means null; lengths below -1 mean nothing. */
+  /** Whether the length means null; lengths below -1 are invalid. */
   private static boolean checkedNull(int length) {
     if (length < -1) {
       throw new MalformedMessageException("length " + length + " is negative");

@@ -11,12 +11,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the primitives of the Kafka protocol into one growing buffer, and remembers where foreign
+ * Writes the primitives of the Kafka protocol into one growing buffer, and remembers where external
  * pieces (buffers and file regions that must not be copied) go between its bytes. Ends with {@link
  * #finish()}, which puts the frame's length in front, or with {@link #release()}.
  *
- * <p>Owns its buffer until then, and the foreign pieces handed over. Confined to the thread that
- * made it. {@code flexible} means what it means in {@link WireReader}.
+ * <p>Owns its buffer until then, and the external pieces passed to it. Confined to the thread that
+ * created it. {@code flexible} has the same meaning as in {@link WireReader}.
  */
 public final class WireWriter {
 
@@ -24,7 +24,8 @@ public final class WireWriter {
   private static final int MAX_STRING_BYTES = 0x7fff;
 
   /**
-   * Below this, copying a foreign buffer is cheaper than another piece in the socket's gather list.
+   * Below this size, copying an external buffer is cheaper than another piece in the socket's
+   * gather list.
    */
   private static final int COPY_BELOW_BYTES = 512;
 
@@ -189,7 +190,7 @@ public final class WireWriter {
     return value != null;
   }
 
-  /** Starts a tagged field. Returns the mark that {@link #endTaggedField} wants. */
+  /** Starts a tagged field. Returns the mark to pass to {@link #endTaggedField}. */
   public int beginTaggedField(int tag) {
     writeUnsignedVarint(tag);
     int mark = buffer.writerIndex();
@@ -198,8 +199,8 @@ public final class WireWriter {
   }
 
   /**
-   * Ends a tagged field: its length goes in front of it, and a long one moves the bytes to make
-   * room.
+   * Ends a tagged field by writing its length in front of it. Shifts the field if the length needs
+   * more than one byte.
    */
   public void endTaggedField(int mark) {
     int start = mark + 1;
@@ -226,8 +227,8 @@ public final class WireWriter {
   }
 
   /**
-   * Appends a buffer's readable bytes, without copying when they are many. Takes over the caller's
-   * reference.
+   * Appends a buffer's readable bytes, without copying if the buffer is large. Takes over the
+   * caller's reference.
    */
   public void append(ByteBuf content) {
     if (content.readableBytes() < COPY_BELOW_BYTES) {
@@ -255,7 +256,7 @@ public final class WireWriter {
     return buffer.writerIndex() - LENGTH_BYTES + piecesBytes;
   }
 
-  /** The frame, with its length in front. The writer is spent. */
+  /** The frame, with its length in front. The writer cannot be used afterwards. */
   public OutboundFrame finish() {
     long size = sizeInBytes();
     if (size > Integer.MAX_VALUE - LENGTH_BYTES) {
@@ -268,14 +269,14 @@ public final class WireWriter {
 
   /**
    * What was written, without a frame's length: for values that are stored rather than sent. The
-   * writer is spent.
+   * writer cannot be used afterwards.
    */
   public ByteBuf finishBare() {
     long size = sizeInBytes();
     return new OutboundFrame(takePieces(LENGTH_BYTES), size).toBuffer(buffer.alloc());
   }
 
-  /** Gives everything back, when the message cannot be written after all. */
+  /** Releases all buffers and pieces, when the message cannot be written. */
   public void release() {
     buffer.release();
     if (pieces != null) {

@@ -3,8 +3,8 @@ package io.millrace.protocol.message;
 import io.millrace.protocol.codec.WireWriter;
 
 /**
- * Anything that the protocol has a versioned schema for. Immutable, but for the reference counts of
- * its records.
+ * Anything that the protocol has a versioned schema for. Immutable, except for the reference counts
+ * of its records.
  */
 public interface Message {
 
@@ -16,6 +16,6 @@ public interface Message {
    */
   void write(WireWriter out, short version);
 
-  /** Gives back the records that the message holds. Does nothing for a message without records. */
+  /** Releases the records that the message holds. Does nothing for a message without records. */
   default void release() {}
 }

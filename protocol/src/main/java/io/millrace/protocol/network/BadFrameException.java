@@ -29,6 +29,6 @@ public final class BadFrameException extends DecoderException {
 
   @Override
   public Throwable fillInStackTrace() {
-    return this; // made by any port scanner, and the message says all
+    return this; // any port scanner can cause this, and the message is sufficient
   }
 }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Any thread may send; each request is encoded on the thread that sends it, and the message's
- *       records may be given back when {@code send} has returned.
+ *       records may be released when {@code send} has returned.
  *   <li>Futures complete on the network loop. Callbacks that need more than a few microseconds must
  *       use another thread.
  *   <li>An answer's records live on the heap and need no release, unless {@link
@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>At most {@link ConnectionConfig#maxInFlight} requests wait for answers; one more fails at
  *       once with {@link Kind#TOO_MANY_IN_FLIGHT}, and nothing is sent.
  *   <li>A request that is not answered in time fails with {@link Kind#TIMED_OUT} and the connection
- *       closes, for the answers behind it could not come either. Whatever waits when the connection
- *       ends fails with the reason.
+ *       closes, because later responses could not arrive either. When the connection ends, all
+ *       pending requests fail with the reason.
  * </ul>
  */
 public final class Connection {
@@ -46,8 +46,7 @@ public final class Connection {
   private final ConnectionHandler handler;
   private final InFlightPlaces inFlight;
   private final AtomicInteger nextCorrelationId = new AtomicInteger();
-  private volatile @Nullable PeerVersions
-      versions; // set once, before anybody else gets to see the connection
+  private volatile @Nullable PeerVersions versions; // set once, before the connection is published
 
   Connection(
       Channel channel,
@@ -63,7 +62,7 @@ public final class Connection {
   }
 
   /**
-   * Connects and agrees on versions. Tries every address that the host's name has.
+   * Connects and negotiates versions. Tries every address that the host name resolves to.
    *
    * @return fails with a {@link ConnectionException} of kind {@link Kind#NOT_CONNECTED}
    */
@@ -72,7 +71,7 @@ public final class Connection {
     return new Connector(loops, host, port, config).connect();
   }
 
-  /** {@code host:port}, as it was asked for. */
+  /** {@code host:port}, as given by the caller. */
   public String peer() {
     return peer;
   }
@@ -102,7 +101,7 @@ public final class Connection {
   /**
    * Sends a request in the highest version that both sides speak, at most {@code maxVersion}. A
    * produce request with acks 0 has no answer: its future completes with an empty response when the
-   * bytes are with the operating system.
+   * bytes have been written to the socket.
    */
   public CompletableFuture<ResponseMessage> send(
       RequestMessage request, short maxVersion, Duration timeout) {
@@ -155,7 +154,7 @@ public final class Connection {
               request.apiKey().apiName()
                   + " v"
                   + version
-                  + " cannot say it: "
+                  + " cannot express the request: "
                   + e.getMessage()
                   + ", peer="
                   + peer,
@@ -210,12 +209,12 @@ public final class Connection {
     return out.finish();
   }
 
-  /** Requests that wait for answers. */
+  /** The number of requests in flight. */
   public int inFlight() {
     return inFlight.taken();
   }
 
-  /** Whether one more request would be taken now. */
+  /** Whether one more request would be accepted now. */
   public boolean canSend() {
     return isOpen() && inFlight.isAnyFree();
   }

@@ -10,11 +10,11 @@ import java.time.Duration;
  * @param clientId the client's name in the logs and quotas of the peer
  * @param connectTimeout for the TCP connection and for the negotiation of versions, each
  * @param maxInFlight requests without an answer; a further one fails at once
- * @param limits of answers
+ * @param limits for responses
  * @param shareFrames true: the records of an answer are slices of pooled network memory, and the
  *     receiver of the answer releases it with {@code Message.release()}, once. False: answers are
- *     copied to the heap as they come, and releasing them is not needed
- * @param softwareName what we call ourselves in the negotiation
+ *     copied to the heap as they arrive, and releasing them is not needed
+ * @param softwareName the client software name sent in ApiVersions
  */
 public record ConnectionConfig(
     String clientId,

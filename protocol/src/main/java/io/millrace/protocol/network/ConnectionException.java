@@ -28,10 +28,7 @@ public final class ConnectionException extends IOException {
      * come.
      */
     TOO_MANY_IN_FLIGHT,
-    /**
-     * No version of the API that both sides speak, or none that can say what the request says;
-     * nothing was sent.
-     */
+    /** The two sides share no version of the API that can express the request; nothing was sent. */
     UNSUPPORTED_VERSION,
     /** The port belongs to a controller, which does not serve clients; nothing was sent. */
     NOT_FOR_CLIENTS,

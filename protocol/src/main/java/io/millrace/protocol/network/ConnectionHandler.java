@@ -68,7 +68,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     context = ctx;
   }
 
-  /** Sends a frame that the caller gives up, and waits for its answer. Any thread. */
+  /**
+   * Sends a frame, taking ownership of it, and tracks the request until it is answered. Any thread.
+   */
   void send(PendingRequest request, OutboundFrame frame, long timeoutNanos) {
     ChannelHandlerContext ctx = context();
     if (ctx.executor().inEventLoop()) {
@@ -188,7 +190,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
   private void onAnswer(ByteBuf frame) {
     PendingRequest request = firstWithAnswer();
     if (request == null) {
-      end(malformed("answer of " + frame.readableBytes() + " bytes to no request", null));
+      end(
+          malformed(
+              "answer of " + frame.readableBytes() + " bytes without a pending request", null));
       return;
     }
     if (frame.readableBytes() < 4 || frame.getInt(frame.readerIndex()) != request.correlationId) {
@@ -210,7 +214,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     request.complete(response);
   }
 
-  /** Requests without an answer (acks=0) may stand before it until their bytes are flushed. */
+  /** Skips requests without a response (acks=0), which stay queued until they are flushed. */
   private @Nullable PendingRequest firstWithAnswer() {
     for (PendingRequest request : pending) {
       if (request.expectsAnswer) {
@@ -228,7 +232,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
       ResponseHeader.read(in, request.key.responseHeaderVersion(request.version));
       short version = request.version;
       if (request.key == ApiKey.API_VERSIONS && startsWithUnsupportedVersion(frame)) {
-        version = 0; // KIP-511: who does not know the version asked for answers in version 0
+        version = 0; // KIP-511: a peer that lacks the requested version answers in version 0
       }
       ResponseMessage response = MessageRegistry.readResponse(request.key, in, version);
       if (in.remaining() != 0) {
@@ -239,7 +243,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
       in.releaseSlices();
       throw e instanceof MalformedMessageException malformed
           ? malformed
-          : new MalformedMessageException(String.valueOf(e)); // a value's own check refused it
+          : new MalformedMessageException(String.valueOf(e)); // a value failed its own validation
     }
   }
 
@@ -254,8 +258,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
   private void timedOut(PendingRequest request, long timeoutNanos) {
     if (pending.remove(request)) {
-      // The answers behind it wait for it too, and an answer that still comes would be taken for
-      // the next one's.
+      // Later responses are blocked behind this one, and a late response would be mistaken for that
+      // of the next request.
       ConnectionException timeout =
           new ConnectionException(
               Kind.TIMED_OUT,
@@ -287,7 +291,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                 Kind.CLOSED, "connection failed: " + cause.getMessage() + ", peer=" + peer, cause));
   }
 
-  /** Closes, and fails all that waits. Any thread. */
+  /** Closes the connection and fails all pending requests. Any thread. */
   void close(String why) {
     ChannelHandlerContext ctx = context();
     ConnectionException end = new ConnectionException(Kind.CLOSED, why + ", peer=" + peer);
@@ -297,7 +301,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
       try {
         ctx.executor().execute(() -> end(end));
       } catch (RejectedExecutionException e) {
-        closed.complete(end); // the loops are gone, and closed the channel when they went
+        closed.complete(end); // the loops have shut down, which closed the channel
       }
     }
   }
@@ -315,7 +319,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
           request,
           new ConnectionException(why.kind(), why.getMessage() + ", request=" + request, why));
     }
-    renewal.release(); // they fail now
+    renewal.release(); // the held requests now fail
     closed.complete(why);
   }
 

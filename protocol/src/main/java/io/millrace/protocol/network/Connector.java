@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 final class Connector {
 
   /**
-   * The newest ApiVersions that brokers in the field answer; a broker that does not know it says
-   * what it knows.
+   * The newest ApiVersions version that deployed brokers support. An older broker replies with the
+   * versions that it supports.
    */
   private static final short FIRST_ASKED = 4;
 
@@ -54,7 +54,7 @@ final class Connector {
 
   CompletableFuture<Connection> connect() {
     if (port < 1 || port > 65_535) {
-      fail("port is not within 1 and 65535", null);
+      fail("port is not between 1 and 65535", null);
       return result;
     }
     loops.lookUp(host).whenComplete(this::onAddresses);
@@ -66,7 +66,7 @@ final class Connector {
       fail(
           failure instanceof UnknownHostException
               ? "host is unknown"
-              : "its name was not looked up: " + failure,
+              : "host name lookup failed: " + failure,
           failure);
       return;
     }
@@ -178,7 +178,7 @@ final class Connector {
     PeerVersions versions = PeerVersions.of(response);
     if (response.errorCode() == ErrorCode.UNSUPPORTED_VERSION.code() && asked > 0) {
       short best = versions.best(ApiKey.API_VERSIONS, (short) (asked - 1));
-      negotiate(connection, best < 0 ? 0 : best); // falls with every round, hence ends
+      negotiate(connection, best < 0 ? 0 : best); // the version decreases, so this terminates
       return;
     }
     if (response.errorCode() == ErrorCode.UNSUPPORTED_ENDPOINT_TYPE.code()) {

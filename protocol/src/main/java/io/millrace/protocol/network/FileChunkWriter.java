@@ -44,7 +44,8 @@ public final class FileChunkWriter extends ChunkedWriteHandler {
     }
 
     /**
-     * Netty would take a closed file for a complete one, and send the next response in its place.
+     * Netty would mistake a closed file for a complete one, and send the next response in its
+     * place.
      */
     @Override
     public boolean isEndOfInput() {

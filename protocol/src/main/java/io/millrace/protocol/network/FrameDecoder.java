@@ -69,7 +69,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
       return;
     }
     int length = in.getInt(in.readerIndex());
-    // The limit of a client is so high that a TLS alert would pass for a length.
+    // The limit of a client is so high that a TLS alert would look like a valid length.
     boolean isTls = isFirst && WrongProtocol.isTls(in) && in.getByte(in.readerIndex() + 1) == 3;
     isFirst = false;
     if (isTls || length <= 0 || length > allowedBytes) {

@@ -3,7 +3,7 @@ package io.millrace.protocol.network;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Limits the requests in flight on a connection. A sender takes a place before it encodes a
+ * Limits the requests in flight on a connection. A sender acquires a permit before it encodes a
  * request. The loop returns it before the callbacks of the answer run, because they may send again.
  * Any thread.
  */
@@ -16,7 +16,7 @@ final class InFlightPlaces {
     this.max = max;
   }
 
-  /** Takes a place, or refuses when all are taken. */
+  /** Acquires a permit; returns false if none is available. */
   boolean tryTake() {
     int now = taken.get();
     while (now < max) {

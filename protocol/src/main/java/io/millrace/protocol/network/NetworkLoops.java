@@ -47,7 +47,7 @@ public final class NetworkLoops implements AutoCloseable {
       new HashMap<>(); // only constructors change it
 
   /**
-   * @param name in front of the threads' numbers
+   * @param name the prefix of the thread names
    * @param threads one is enough for a client
    */
   public NetworkLoops(String name, int threads) {

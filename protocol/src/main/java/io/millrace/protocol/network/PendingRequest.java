@@ -6,7 +6,7 @@ import io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** One request that waits for its answer. Confined to the channel's loop, but for the future. */
+/** One request that waits for its answer. Confined to the channel's loop, except for the future. */
 final class PendingRequest {
 
   final ApiKey key;
@@ -14,7 +14,7 @@ final class PendingRequest {
   final int correlationId;
   final boolean expectsAnswer;
 
-  /** Requests of a login pass those that wait for it, and do not count as in flight. */
+  /** Login requests bypass the requests held for the login, and do not count as in flight. */
   final boolean isForLogin;
 
   final CompletableFuture<ResponseMessage> future = new CompletableFuture<>();

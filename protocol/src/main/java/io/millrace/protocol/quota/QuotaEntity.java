@@ -13,8 +13,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom a quota is for: a user, a client id, a user with a client id, or an IP address. Each part is
- * a name, {@link #DEFAULT}, or null if the entity does not have it.
+ * The entity that a quota applies to: a user, a client id, a user with a client id, or an IP
+ * address. Each part is a name, {@link #DEFAULT}, or null if the entity does not have it.
  *
  * @param user the name of a principal, without {@code User:}
  */

@@ -6,7 +6,7 @@ import java.util.NoSuchElementException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Walks the whole batches of a buffer. */
+/** Iterates over the complete batches in a buffer. */
 final class BatchIterator implements Iterator<RecordBatch> {
 
   private final ByteBuffer buffer;
@@ -26,7 +26,7 @@ final class BatchIterator implements Iterator<RecordBatch> {
     return next != null;
   }
 
-  /** False at a batch cut short; a length that no batch has is left to the constructor's check. */
+  /** False at a truncated batch. An invalid length is left to the batch's constructor to reject. */
   private boolean wholeBatchFollows() {
     int available = buffer.limit() - position;
     if (available < RecordBatch.HEADER_SIZE) {

@@ -11,8 +11,8 @@ import java.util.BitSet;
  * epoch, codec and the last offset delta stay as they were: the new batch covers the same offsets,
  * with gaps. Records are copied byte by byte.
  *
- * <p>A batch with tombstones carries in its base timestamp when they may go (KIP-534); timestamps
- * of records are relative to the base, so they are rewritten when it is set.
+ * <p>A batch with tombstones stores their delete horizon in its base timestamp (KIP-534);
+ * timestamps of records are relative to the base, so they are rewritten when it is set.
  */
 public final class BatchThinner {
 
@@ -22,11 +22,11 @@ public final class BatchThinner {
   public static final long SAME_HORIZON = Long.MIN_VALUE;
 
   /**
-   * The batch with those records only that are kept.
+   * Copies the batch with only the kept records.
    *
-   * @param cursor over the batch; moved
+   * @param cursor a cursor over the batch; this method moves it
    * @param kept by index of the record, at least one
-   * @param deleteHorizonMs when the batch's tombstones may go, or {@link #SAME_HORIZON}
+   * @param deleteHorizonMs when the batch's tombstones may be removed, or {@link #SAME_HORIZON}
    */
   public static RecordBatch thin(
       RecordBatch batch, RecordCursor cursor, BitSet kept, long deleteHorizonMs) {
@@ -60,8 +60,8 @@ public final class BatchThinner {
   }
 
   /**
-   * The batch without any record: it still says which offsets, sequence and leader epoch there
-   * were, and how new the newest record was.
+   * Copies the batch without any records. The copy keeps the offsets, sequence, leader epoch and
+   * maximum timestamp.
    */
   public static RecordBatch empty(RecordBatch batch) {
     ByteBuffer bytes = ByteBuffer.allocate(RecordBatch.HEADER_SIZE);

@@ -18,8 +18,8 @@ public sealed interface BatchValidation {
   /**
    * @param error what the client is told
    * @param reason one sentence with both values, for the client and the log
-   * @param badRecords those that alone are to blame, by their index in the batch, ascending; empty
-   *     when the batch as a whole is bad
+   * @param badRecords the invalid records, by their index in the batch, ascending; empty when the
+   *     batch as a whole is invalid
    */
   record Invalid(ErrorCode error, String reason, List<Integer> badRecords)
       implements BatchValidation {

@@ -4,20 +4,20 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * Reads a format that is decompressed block by block: one block in memory, the next when that was
- * read. One thread.
+ * Reads a format that is decompressed block by block, with one block in memory at a time. Not
+ * thread-safe.
  */
 abstract class BlockInputStream extends InputStream {
 
-  /** The present block, up to {@link #limit}. */
+  /** The current block, up to {@link #limit}. */
   byte[] block = new byte[0];
 
   int limit;
   private int position;
 
   /**
-   * Decompresses the next block that has bytes into {@link #block} and sets {@link #limit} to how
-   * many; false at the end.
+   * Decompresses the next non-empty block into {@link #block} and sets {@link #limit} to its size.
+   * Returns false at the end.
    */
   abstract boolean nextBlock() throws IOException;
 

@@ -7,7 +7,7 @@ import java.io.OutputStream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/** gzip, of the JDK; and what the framings share. */
+/** The JDK's gzip codec, and helpers shared by all codecs. */
 final class Codecs {
 
   private static final int BUFFER_BYTES = 8 * 1024;
@@ -23,7 +23,8 @@ final class Codecs {
   }
 
   /**
-   * The codecs' streams end their frame in {@code close}, which must not reach the buffer behind.
+   * The codecs' streams finish their frame in {@code close}, which must not close the underlying
+   * stream.
    */
   static OutputStream uncloseable(OutputStream out) {
     return new FilterOutputStream(out) {

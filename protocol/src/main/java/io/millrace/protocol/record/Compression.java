@@ -71,7 +71,7 @@ public enum Compression {
     }
   };
 
-  /** Bytes that one batch may grow to when it is decompressed; beyond it the batch is refused. */
+  /** The maximum decompressed size of a batch; a larger batch is rejected. */
   public static final int DEFAULT_MAX_DECOMPRESSED_BYTES = 128 << 20;
 
   /** The level that stands for the codec's own default. */
@@ -96,7 +96,7 @@ public enum Compression {
     return id;
   }
 
-  /** The name that {@code compression.type} has for it. */
+  /** The codec's name in {@code compression.type}. */
   public String configValue() {
     return name().toLowerCase(Locale.ROOT);
   }
@@ -106,7 +106,7 @@ public enum Compression {
   }
 
   /**
-   * @throws IllegalArgumentException when the name is none of none, gzip, snappy, lz4, zstd
+   * @throws IllegalArgumentException when the name is not one of none, gzip, snappy, lz4, zstd
    */
   public static Compression forName(String name) {
     for (Compression compression : BY_ID) {
@@ -119,7 +119,7 @@ public enum Compression {
   }
 
   /**
-   * @return the level to use for what a configuration says
+   * @return the level to use for a configured level
    * @throws IllegalArgumentException when the codec has no such level
    */
   public int checkLevel(int level) {
@@ -147,19 +147,20 @@ public enum Compression {
   abstract OutputStream compressing(OutputStream out, int level) throws IOException;
 
   /**
-   * A stream of what the bytes between {@code in}'s position and limit decompress to. Holds a small
-   * multiple of the codec's block in memory, whatever the bytes claim. Close it, for native memory.
+   * A stream that decompresses the bytes between {@code in}'s position and limit. Uses a small
+   * multiple of the codec's block size in memory, regardless of declared sizes. Close it to free
+   * native memory.
    */
   abstract InputStream decompressing(ByteBuffer in) throws IOException;
 
   /**
-   * Decompresses as a whole. Memory grows with what really comes out, never with what the bytes
-   * claim.
+   * Decompresses all bytes at once. Memory use depends on the actual output, never on declared
+   * sizes.
    *
    * @param in from position to limit; not moved
    * @return positioned at the first byte
-   * @throws CorruptRecordsException when the bytes are not of this codec, or become more than
-   *     {@code maxBytes}
+   * @throws CorruptRecordsException when the bytes are invalid for this codec, or decompress to
+   *     more than {@code maxBytes}
    */
   public ByteBuffer decompress(ByteBuffer in, int maxBytes) {
     if (this == NONE) {

@@ -13,7 +13,7 @@ public final class ControlRecords {
 
   private static final short VERSION = 0;
 
-  /** What a control record says. */
+  /** The type of a control record. */
   public enum Type {
     ABORT(0),
     COMMIT(1),
@@ -27,7 +27,7 @@ public final class ControlRecords {
     }
   }
 
-  /** What a control batch says about the transaction of its producer. */
+  /** The transaction marker in a control batch. */
   public record Marker(Type type, int coordinatorEpoch) {}
 
   private ControlRecords() {}
@@ -71,7 +71,7 @@ public final class ControlRecords {
 
   /**
    * @param key of a record in a control batch
-   * @throws CorruptRecordsException when the key is too short to be one
+   * @throws CorruptRecordsException when the key is too short
    */
   public static Type typeOf(@Nullable ByteBuffer key) {
     if (key == null || key.remaining() < 4) {

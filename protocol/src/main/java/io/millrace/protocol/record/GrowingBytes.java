@@ -6,7 +6,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** A byte array that grows as it is written. Confined to its user. */
+/** A byte array that grows as it is written. Not thread-safe. */
 final class GrowingBytes extends OutputStream {
 
   private byte[] bytes;
@@ -80,7 +80,7 @@ final class GrowingBytes extends OutputStream {
   }
 
   /**
-   * Takes what the source has ready, up to one byte more than {@code maxSize} in all.
+   * Reads the available bytes of the source, up to a total size of {@code maxSize + 1}.
    *
    * @return false at the end of the source, or beyond {@code maxSize}
    */

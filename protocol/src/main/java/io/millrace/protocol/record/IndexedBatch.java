@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * A decompressed batch with the position of each record, from which a few records can be cut again
- * and again at little cost. Immutable; valid as long as the memory of the batch.
+ * A decompressed batch with the position of each record, so that subsets of its records can be
+ * extracted repeatedly and cheaply. Immutable; valid as long as the memory of the batch.
  */
 public final class IndexedBatch {
   /** Without records and without a codec. */
@@ -41,7 +41,7 @@ public final class IndexedBatch {
     return new IndexedBatch(BatchThinner.empty(batch), cursor.bytes(), offsets, positions);
   }
 
-  /** The same batch in memory of its own. */
+  /** A copy of this batch that owns its memory. */
   public IndexedBatch copy() {
     return new IndexedBatch(
         header,

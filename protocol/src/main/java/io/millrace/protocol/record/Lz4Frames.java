@@ -16,17 +16,17 @@ import net.jpountz.xxhash.XXHashFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * LZ4 frames, format 1.5.1: blocks of 64 KiB, each for itself, no block checksums, as Kafka's
- * clients write them. Reads other block sizes, content sizes and checksums too, and several frames
- * in a row.
+ * LZ4 frames, format 1.5.1: independent blocks of 64 KiB, no block checksums, as Kafka's clients
+ * write them. Reads other block sizes, content sizes and checksums too, and several frames in a
+ * row.
  *
  * <pre>
  *   int magic | FLG | BD | [long content size] | header checksum | { int size, block, [int checksum] } ... | int 0 | [int checksum]
  * </pre>
  *
- * <p>Reading is ours rather than the library's stream, which allocates twice the frame's largest
- * block at once: 8 MiB for each of the small batches that Go clients send. Loads the native library
- * when first used.
+ * <p>Reading does not use the library's stream, which allocates twice the frame's largest block at
+ * once: 8 MiB for each of the small batches that Go clients send. Loads the native library when
+ * first used.
  */
 final class Lz4Frames {
 
@@ -35,12 +35,12 @@ final class Lz4Frames {
   private static final int MAX_HEADER_BYTES = 2 + 8; // what the header's checksum covers
   private static final int STORED_BIT = 1 << 31;
 
-  /** A block's bytes become at most so many times more. */
+  /** The maximum expansion ratio of a block. */
   private static final long MAX_RATIO = 255;
 
   /**
-   * The level up to which the fast compressor is used; Kafka's default level, 9, means the fast one
-   * there too.
+   * The level up to which the fast compressor is used; Kafka's default level, 9, selects the fast
+   * compressor in Kafka too.
    */
   private static final int FAST_LEVEL = 9;
 
@@ -74,7 +74,7 @@ final class Lz4Frames {
     private int maxBlockBytes;
     private boolean blockChecksums;
     private @Nullable StreamingXXHash32 contentHash;
-    private long contentSize; // -1: not told
+    private long contentSize; // -1 if the frame does not declare it
     private long contentBytes;
 
     FrameInput(ByteBuffer in) {

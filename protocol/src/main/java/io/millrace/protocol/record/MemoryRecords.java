@@ -8,12 +8,12 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Record batches in a buffer. Equal when the bytes are. Holds one reference to the buffer, given up
+ * Record batches in a buffer. Equal when the bytes are. Holds one reference to the buffer, released
  * by {@link #release()}; the buffer's indices are not moved.
  */
 public final class MemoryRecords implements Records {
 
-  /** No batch. Retaining and releasing it does nothing. */
+  /** Empty records. Retaining and releasing it does nothing. */
   public static final MemoryRecords EMPTY = new MemoryRecords(Unpooled.EMPTY_BUFFER);
 
   private final ByteBuf buffer;
@@ -25,7 +25,8 @@ public final class MemoryRecords implements Records {
   /** The buffer's readable bytes, shared; takes over the caller's reference. */
   public static MemoryRecords wrap(ByteBuf buffer) {
     if (buffer.nioBufferCount()
-        != 1) { // composite: the one copy here is cheaper than pieces everywhere after it
+        != 1) { // composite buffer: one copy here is cheaper than handling components everywhere
+      // else
       MemoryRecords copy = copyOf(buffer);
       buffer.release();
       return copy;
@@ -54,9 +55,9 @@ public final class MemoryRecords implements Records {
   }
 
   /**
-   * The batches in order, as views of this memory. Ends at the last whole batch: a fetch may cut
-   * the one after it short. Iterating throws {@link CorruptRecordsException} at a batch whose
-   * length is impossible or whose format is not v2.
+   * The batches in order, as views of this memory. Ends at the last complete batch, because a fetch
+   * may truncate the next one. Iterating throws {@link CorruptRecordsException} at a batch whose
+   * length is invalid or whose format is not v2.
    */
   public Iterable<RecordBatch> batches() {
     return () -> new BatchIterator(nioBuffer());
@@ -70,7 +71,7 @@ public final class MemoryRecords implements Records {
   public ByteBuffer nioBuffer() {
     if (buffer.nioBufferCount() != 1) {
       throw new IllegalStateException(
-          "records in " + buffer.nioBufferCount() + " pieces have no one buffer");
+          "records in " + buffer.nioBufferCount() + " pieces are not a single buffer");
     }
     return buffer.nioBuffer().slice();
   }

@@ -5,9 +5,9 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The record headers with which a producer asks a queue for a delay or a priority. They count on
- * topics with {@code share.headers.enable=true}. Values are decimal numbers as text. If a header
- * appears twice, the last one counts. Any thread.
+ * The record headers with which a producer asks a queue for a delay or a priority. They take effect
+ * on topics with {@code share.headers.enable=true}. Values are decimal numbers as text. If a header
+ * appears twice, the last one wins. Any thread.
  */
 public final class QueueHeaders {
   /** The earliest time of delivery, in milliseconds since the Unix epoch. */

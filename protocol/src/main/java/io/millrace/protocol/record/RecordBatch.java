@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * A view of one record batch, format v2, at a place in a buffer. It copies nothing and checks only
- * that the batch lies within the buffer; {@link RecordBatchValidator} checks the rest.
+ * A view of one record batch, format v2, at a position in a buffer. It copies nothing and checks
+ * only that the batch lies within the buffer; {@link RecordBatchValidator} checks the rest.
  *
  * <pre>
  *   offset  bytes  field
@@ -72,8 +72,8 @@ public final class RecordBatch {
   private final int size;
 
   /**
-   * @param buffer big-endian; its position and limit are not used and not moved, beyond that the
-   *     batch must end at the limit
+   * @param buffer big-endian; its position is ignored and it is not moved; the batch must not
+   *     extend beyond its limit
    * @throws CorruptRecordsException when no whole batch of format v2 begins at {@code start}
    */
   public RecordBatch(ByteBuffer buffer, int start) {
@@ -156,7 +156,7 @@ public final class RecordBatch {
   }
 
   /**
-   * @throws CorruptRecordsException when the id is of no known codec
+   * @throws CorruptRecordsException when the id matches no known codec
    */
   public Compression compression() {
     int id = attributes() & CODEC_MASK;
@@ -178,20 +178,17 @@ public final class RecordBatch {
     return (attributes() & TRANSACTIONAL_BIT) != 0;
   }
 
-  /**
-   * Whether its records are markers of the system's own (end of a transaction) that no consumer
-   * sees.
-   */
+  /** Whether this is a control batch, whose records (transaction markers) consumers do not see. */
   public boolean isControl() {
     return (attributes() & CONTROL_BIT) != 0;
   }
 
-  /** Whether compaction has said when the batch's tombstones may go (KIP-534). */
+  /** Whether compaction has set a delete horizon for the batch's tombstones (KIP-534). */
   public boolean hasDeleteHorizon() {
     return (attributes() & DELETE_HORIZON_BIT) != 0;
   }
 
-  /** When the batch's tombstones may go; only with {@link #hasDeleteHorizon}. */
+  /** When the batch's tombstones may be removed; only with {@link #hasDeleteHorizon}. */
   public long deleteHorizonMs() {
     return baseTimestamp();
   }
@@ -261,8 +258,8 @@ public final class RecordBatch {
   }
 
   /**
-   * Says who sends the batch, for a producer that learns it when the batch is full; computes the
-   * checksum again.
+   * Sets the producer fields and recomputes the checksum, for a producer that knows them only once
+   * the batch is full.
    */
   public void setProducerState(long producerId, short producerEpoch, int baseSequence) {
     buffer.putLong(start + PRODUCER_ID, producerId);
@@ -288,9 +285,9 @@ public final class RecordBatch {
   }
 
   /**
-   * The records in order. Iterating throws {@link CorruptRecordsException} at a record that is not
-   * one, and when the records need more than {@code maxDecompressedBytes}; the checksum is the
-   * caller's business.
+   * The records in order. Iterating throws {@link CorruptRecordsException} at a malformed record,
+   * and when the records need more than {@code maxDecompressedBytes}; the caller must verify the
+   * checksum.
    */
   public Iterable<Record> records(int maxDecompressedBytes) {
     return () -> RecordIterator.over(this, payload(), maxDecompressedBytes);
@@ -301,7 +298,7 @@ public final class RecordBatch {
     return RecordIterator.list(this, payload(), Compression.DEFAULT_MAX_DECOMPRESSED_BYTES);
   }
 
-  /** The bytes behind the header, possibly compressed. */
+  /** The bytes after the header, possibly compressed. */
   ByteBuffer payload() {
     return buffer.slice(start + HEADER_SIZE, size - HEADER_SIZE);
   }

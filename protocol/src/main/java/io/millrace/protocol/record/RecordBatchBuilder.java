@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds one record batch. Records are written straight into the batch's bytes; compression is one
  * pass at the end, when the batch is full: a producer compresses on the thread that sends, not on
- * the one that hands over records.
+ * the one that appends records.
  *
  * <p>The size limit is for the batch as it goes over the wire. Before compression that is known
  * exactly; with compression the builder multiplies by an estimated ratio that the caller may learn
- * from earlier batches. The first record is always taken, however large: whether it is too large
- * for the topic is the broker's answer.
+ * from earlier batches. The first record is always accepted, however large: the broker decides
+ * whether it is too large for the topic.
  *
- * <p>Confined to its user. After {@link #build} it is spent.
+ * <p>Not thread-safe. Cannot be used after {@link #build}.
  */
 public final class RecordBatchBuilder {
 
@@ -46,7 +46,7 @@ public final class RecordBatchBuilder {
     this(Compression.NONE, Compression.DEFAULT_LEVEL, sizeLimit, 1.0);
   }
 
-  /** A builder that expects nothing of the compression. */
+  /** A builder that assumes a compression ratio of 1. */
   public RecordBatchBuilder(Compression compression, int level, int sizeLimit) {
     this(compression, level, sizeLimit, 1.0);
   }
@@ -54,7 +54,7 @@ public final class RecordBatchBuilder {
   /**
    * @param level of the codec, or {@link Compression#DEFAULT_LEVEL}
    * @param sizeLimit of the whole batch in bytes, header included
-   * @param estimatedRatio compressed size by uncompressed size; ignored without compression
+   * @param estimatedRatio compressed size divided by uncompressed size; ignored without compression
    */
   public RecordBatchBuilder(
       Compression compression, int level, int sizeLimit, double estimatedRatio) {
@@ -78,7 +78,7 @@ public final class RecordBatchBuilder {
     return this;
   }
 
-  /** Who sends it, for a producer that is idempotent. Any time before {@link #build}. */
+  /** Sets the fields of an idempotent producer. May be called at any time before {@link #build}. */
   public RecordBatchBuilder producerState(long id, short epoch, int sequence) {
     this.producerId = id;
     this.producerEpoch = epoch;
@@ -90,7 +90,7 @@ public final class RecordBatchBuilder {
     return flag(RecordBatch.TRANSACTIONAL_BIT, transactional);
   }
 
-  /** Marks the batch as the system's own; see {@link ControlRecords}. */
+  /** Marks the batch as a control batch; see {@link ControlRecords}. */
   RecordBatchBuilder control() {
     return flag(RecordBatch.CONTROL_BIT, true);
   }
@@ -153,7 +153,7 @@ public final class RecordBatchBuilder {
     return bytes.size();
   }
 
-  /** What the batch will take on the wire; exact without compression. */
+  /** The estimated size on the wire; exact without compression. */
   public int estimatedSize() {
     return (int) Math.min(Integer.MAX_VALUE, estimate(bytes.size()));
   }
@@ -171,7 +171,7 @@ public final class RecordBatchBuilder {
   /**
    * Compresses, writes the header and the checksum.
    *
-   * @return the batch in memory of its own
+   * @return the batch in newly allocated memory
    * @throws IllegalStateException when it was built already
    */
   public MemoryRecords build() {

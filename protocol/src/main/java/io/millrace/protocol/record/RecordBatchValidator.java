@@ -33,8 +33,8 @@ public final class RecordBatchValidator {
   }
 
   /**
-   * Checks what a client wants appended: one batch or more, each with offsets from 0 and none of
-   * the system's own.
+   * Validates a produce payload: one or more batches, each with offsets from 0, and no control
+   * batches.
    */
   public static BatchValidation validateProduce(MemoryRecords records, ProduceLimits limits) {
     if (records.sizeInBytes() == 0) {
@@ -44,9 +44,9 @@ public final class RecordBatchValidator {
   }
 
   /**
-   * Checks what a leader sent to a follower: whole batches with valid checksums and rising offsets.
-   * What is in them the leader has checked. A last batch cut short is an error here; a fetcher cuts
-   * it off first.
+   * Checks what a leader sent to a follower: whole batches with valid checksums and increasing
+   * offsets. The leader has already validated their records. A truncated last batch is an error
+   * here; the fetcher removes it first.
    */
   public static BatchValidation validateReplicated(MemoryRecords records) {
     return new RecordBatchValidator(records, Integer.MAX_VALUE).replicated();
@@ -209,7 +209,7 @@ public final class RecordBatchValidator {
     }
     try (InputStream source = compression.decompressing(payload)) {
       return walk(batch, RecordWalker.streaming(source), limits.maxDecompressedBytes(), limits);
-    } catch (IOException | RuntimeException e) { // codecs answer bad bytes with either
+    } catch (IOException | RuntimeException e) { // codecs throw either on invalid input
       return invalid(
           compression.configValue() + " batch cannot be decompressed: " + e.getMessage());
     }

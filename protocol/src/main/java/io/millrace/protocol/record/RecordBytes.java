@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
  * A position in the bytes of a batch's records. Reads variable-length integers, never beyond the
  * end.
  *
- * <p>Confined to its user.
+ * <p>Not thread-safe.
  */
 abstract class RecordBytes {
 

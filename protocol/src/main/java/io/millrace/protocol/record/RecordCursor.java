@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * very many records. The values are valid until the next record. Lengths are checked against the
  * bytes that are left.
  *
- * <p>Confined to its user.
+ * <p>Not thread-safe.
  */
 public final class RecordCursor extends RecordBytes {
 
@@ -37,7 +37,7 @@ public final class RecordCursor extends RecordBytes {
   }
 
   /**
-   * Stands before the first record.
+   * Creates a cursor positioned before the first record.
    *
    * @throws CorruptRecordsException when the batch cannot be decompressed within the limit
    */
@@ -49,8 +49,8 @@ public final class RecordCursor extends RecordBytes {
   /**
    * Moves to the next record.
    *
-   * @return false behind the last
-   * @throws CorruptRecordsException when the bytes are none
+   * @return false after the last record
+   * @throws CorruptRecordsException when the record is malformed
    */
   public boolean next() {
     if (index + 1 >= count) {
@@ -63,7 +63,7 @@ public final class RecordCursor extends RecordBytes {
       throw corrupt("record claims " + length + " bytes, " + (bytes.limit() - position) + " left");
     }
     end = position + length;
-    timestampAt = position + 1; // behind the attributes
+    timestampAt = position + 1; // after the attributes
     position = timestampAt;
     timestampDelta = varlong();
     afterTimestamp = position;
@@ -85,13 +85,13 @@ public final class RecordCursor extends RecordBytes {
     position += Math.max(0, length);
   }
 
-  /** Stands before the first record again. */
+  /** Moves back to before the first record. */
   public void rewind() {
     index = -1;
     position = 0;
   }
 
-  /** How many records come before this one in the batch. */
+  /** The index of the current record in the batch. */
   public int index() {
     return index;
   }
@@ -100,7 +100,7 @@ public final class RecordCursor extends RecordBytes {
     return batch.baseOffset() + offsetDelta;
   }
 
-  /** The record's own timestamp; means nothing in a batch with append time. */
+  /** The record's own timestamp; meaningless in a batch with append time. */
   public long timestamp() {
     return batch.baseTimestamp() + timestampDelta;
   }

@@ -9,8 +9,8 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks a batch's records in memory and makes a {@link Record} of each. Every length is checked
- * against the bytes that are left before anything is allocated for it.
+ * Iterates over a batch's records in memory and creates a {@link Record} for each. Every length is
+ * checked against the bytes that are left before anything is allocated for it.
  *
  * <pre>
  *   varint length | int8 attributes | varlong timestamp delta | varint offset delta

@@ -23,14 +23,14 @@ final class RecordWalker {
    */
   private static final int WINDOW_BYTES = 16 * 1024;
 
-  /** Records that an answer names; the rest of a bad batch is bad in the same way. */
+  /** The maximum number of invalid records listed in a response. */
   private static final int MAX_NAMED_RECORDS = 100;
 
   private static final byte[] NO_CHUNK = {};
 
   private final @Nullable InputStream source; // null: everything is in the window already
   private final ByteBuffer window;
-  private final byte[] chunk; // behind the window, when there is a source
+  private final byte[] chunk; // backs the window, when there is a source
   private int position;
   private int limit;
   private long before; // bytes that have left the window
@@ -60,7 +60,7 @@ final class RecordWalker {
    * Checks {@code count} records, and that nothing follows them.
    *
    * @param maxBytes of all records together
-   * @throws BadRecord what is wrong, without a stack trace
+   * @throws BadRecord with the reason, and without a stack trace
    */
   // hot: once per record that a producer sends
   void walk(int count, long maxBytes) throws BadRecord, IOException {
@@ -80,7 +80,7 @@ final class RecordWalker {
     return minTimestampDelta;
   }
 
-  /** Takes note of records without a key while walking. */
+  /** Enables tracking of records without a key. */
   void requireKeys() {
     keysRequired = true;
   }
@@ -153,7 +153,7 @@ final class RecordWalker {
     }
     if (length > end - before - position) {
       throw new BadRecord(
-          "record " + index + " has a field of " + length + " bytes, more than its own end allows");
+          "record " + index + " has a field of " + length + " bytes, which overruns the record");
     }
     int left = length;
     while (left > limit - position) {
@@ -196,7 +196,7 @@ final class RecordWalker {
 
   private byte readByte() throws BadRecord, IOException {
     if (position == limit && !refill()) {
-      throw new BadRecord("records end in the middle of one");
+      throw new BadRecord("the last record is truncated");
     }
     return window.get(position++);
   }
@@ -216,7 +216,7 @@ final class RecordWalker {
     return true;
   }
 
-  /** What is wrong with the records. Made often by hostile input, hence without a stack trace. */
+  /** Signals invalid records. Has no stack trace, because hostile input can cause it often. */
   static final class BadRecord extends Exception {
     @Serial private static final long serialVersionUID = 1;
 

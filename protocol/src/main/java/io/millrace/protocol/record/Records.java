@@ -13,16 +13,17 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Records {
 
-  /** How many bytes it takes on the wire, without a length in front. */
+  /** The size on the wire in bytes, without the length prefix. */
   int sizeInBytes();
 
   /** Appends the bytes, without copying where that is possible. Takes a reference of its own. */
   void writeTo(WireWriter out);
 
   /**
-   * The bytes in memory of their own, which need not be released. May wait for the disk.
+   * The bytes in separate memory, which need not be released. May wait for the disk.
    *
-   * @throws java.io.UncheckedIOException when they cannot be read, because their file is gone, say
+   * @throws java.io.UncheckedIOException when they cannot be read, for example because their file
+   *     was deleted
    */
   MemoryRecords toHeap();
 

@@ -9,22 +9,22 @@ import org.xerial.snappy.Snappy;
 import org.xerial.snappy.SnappyOutputStream;
 
 /**
- * Snappy as Kafka's Java client has framed it from the first day, and every other client after it:
+ * Snappy in the framing that Kafka's Java client and other clients use:
  *
  * <pre>
  *   0x82 'S' 'N' 'A' 'P' 'P' 'Y' 0x00 | int version = 1 | int compatible = 1 | { int length | snappy block } ...
  * </pre>
  *
- * <p>Some clients send one bare block without the frame; that is read too. Reading is ours rather
- * than the library's stream: a block's memory is bounded by what its bytes can become, not by what
- * they claim.
+ * <p>Some clients send one bare block without the frame; that is read too. Reading does not use the
+ * library's stream, so that a block's memory is bounded by its maximum possible expansion, not by
+ * its declared size.
  */
 final class SnappyFrames {
 
   private static final byte[] MAGIC = {(byte) 0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0};
   private static final int FRAME_HEADER_BYTES = 16;
 
-  /** No element of the format makes more than 64 bytes out of 3, nor a byte out of nothing. */
+  /** The maximum expansion: no element of the format produces more than 64 bytes from 3. */
   private static final int MAX_RATIO = 22;
 
   private SnappyFrames() {}
@@ -94,7 +94,7 @@ final class SnappyFrames {
         throw new IOException(
             "snappy block of "
                 + length
-                + " bytes claims to become "
+                + " bytes claims to decompress to "
                 + Integer.toUnsignedString(size));
       }
       if (block.length < size) {

@@ -13,7 +13,7 @@ public enum TimestampType {
     this.configValue = configValue;
   }
 
-  /** As topic configuration has it. */
+  /** The value in a topic's configuration. */
   public String configValue() {
     return configValue;
   }

@@ -11,8 +11,8 @@ import java.io.OutputStream;
 final class ZstdFrames {
 
   /**
-   * What the highest level of the format's own tool asks for; a frame that wants more memory is
-   * refused.
+   * The window that the zstd tool uses at its highest level. A frame that needs more memory is
+   * rejected.
    */
   private static final int MAX_WINDOW_LOG = 27;
 

@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets access tokens for OAUTHBEARER (KIP-768): from a file that somebody else renews, or from an
+ * Gets access tokens for OAUTHBEARER (KIP-768): from a file that is renewed externally, or from an
  * issuer by the client credentials grant (RFC 6749, section 4.4). Thread-safe.
  */
 final class AccessTokens {

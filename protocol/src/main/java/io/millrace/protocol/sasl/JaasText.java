@@ -11,7 +11,7 @@ import java.util.Set;
 
 /**
  * Reads the value of {@code sasl.jaas.config}. The login module is never loaded, because modules
- * such as the one for JNDI can run foreign code (CVE-2023-25194).
+ * such as the one for JNDI can run untrusted code (CVE-2023-25194).
  */
 public final class JaasText {
   private static final Set<String> FLAGS =
@@ -26,7 +26,7 @@ public final class JaasText {
    */
   public static Map<String, String> options(String text) {
     StreamTokenizer tokens = new StreamTokenizer(new StringReader(text));
-    tokens.ordinaryChars('-', '9'); // numbers are words here
+    tokens.ordinaryChars('-', '9'); // parse numbers as words
     tokens.wordChars('0', '9');
     "-._$@".chars().forEach(c -> tokens.wordChars(c, c));
     tokens.slashSlashComments(true);

@@ -40,7 +40,7 @@ final class ScramClient {
     if (!parts.matches() || !parts.group("nonce").startsWith(nonce)) {
       throw LoginFailure.refused("the broker's SCRAM challenge is malformed");
     }
-    // Too few would help a false broker to guess the password, and too many would block the client.
+    // Too few would help a rogue broker guess the password, and too many would block the client.
     int iterations = Integer.parseInt(parts.group("iterations"));
     if (iterations < ScramMechanism.MIN_ITERATIONS || iterations > ScramMechanism.MAX_ITERATIONS) {
       throw LoginFailure.refused(

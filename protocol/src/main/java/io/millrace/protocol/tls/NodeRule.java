@@ -70,7 +70,7 @@ public record NodeRule(int ownId, Predicate<X500Principal> isSuperUser) {
     return theirs.id;
   }
 
-  /** Refuses credentials with which the other nodes would refuse this one. */
+  /** Rejects credentials that the other nodes would not accept from this node. */
   void checkOwn(Credentials own) throws CertificateException {
     X509Certificate[] chain = own.requiredKeys().chain().toArray(X509Certificate[]::new);
     own.peers().checkServerTrusted(chain, PeerCheck.ANY_KEY_EXCHANGE);

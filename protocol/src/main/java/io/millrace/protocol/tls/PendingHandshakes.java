@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Limits the connections of a port that have not finished their handshake. At the limit, a new
- * connection replaces the oldest one if that has had a second. So slow peers cannot lock others
- * out, and a crowd of honest ones still makes progress. Thread-safe.
+ * connection replaces the oldest one if that is at least a second old. So slow peers cannot lock
+ * others out, and a burst of legitimate ones still makes progress. Thread-safe.
  */
 public final class PendingHandshakes {
   private static final long PROTECTED_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -18,7 +18,7 @@ import java.security.SecureRandom;
 public final class SelfPass {
   static final int LENGTH = 33;
 
-  /** Begins neither a frame nor a TLS record. */
+  /** Cannot be the start of a frame or a TLS record. */
   static final byte FIRST_BYTE = (byte) 0xa7;
 
   private final int nodeId;

@@ -71,7 +71,7 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
-    ReferenceCountUtil.release(message); // of a refused peer
+    ReferenceCountUtil.release(message); // data from a rejected peer
   }
 
   @Override
@@ -115,7 +115,7 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
     channel.pipeline().remove(this);
   }
 
-  /** Tells TLS from everything else. */
+  /** Distinguishes TLS from other protocols. */
   final class FirstByte extends ByteToMessageDecoder {
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
@@ -150,7 +150,7 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Tells nodes from clients, and starts the handshake. */
+  /** Distinguishes nodes from clients, and starts the handshake. */
   private final class ServerName extends AbstractSniHandler<Boolean> {
     ServerName() {
       super(MAX_HELLO_BYTES, 0);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The kinds of connections that a port accepts. Thread-safe.
  *
  * @param clients null if clients cannot use TLS here
- * @param nodes null if nodes cannot prove themselves here
+ * @param nodes null if nodes cannot authenticate here
  * @param self null if the node does not connect to itself here
  * @param cryptography runs the slow steps of the handshakes of clients, so that they do not delay
  *     requests

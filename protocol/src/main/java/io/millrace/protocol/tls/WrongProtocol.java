@@ -31,11 +31,11 @@ public final class WrongProtocol {
   }
 
   /**
-   * Only our own client gets an alert; it names itself in its first request. Kafka's Java client
-   * would take the alert for a length and run out of memory (KAFKA-4090).
+   * Only our own client gets an alert; it identifies itself in its first request. Kafka's Java
+   * client would read the alert as a length and run out of memory (KAFKA-4090).
    */
   static ByteBuf answerToPlain(ByteBuf request) {
-    // The name follows its length plus one, which is the code of a tab.
+    // The name is preceded by its length plus one, which is 9, the ASCII code of a tab.
     return request.toString(StandardCharsets.ISO_8859_1).contains("\tmillrace")
         ? Unpooled.wrappedBuffer(UNEXPECTED_MESSAGE)
         : Unpooled.EMPTY_BUFFER;

@@ -21,13 +21,13 @@ class WireReaderTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "80", "ffffffff10", "ffffffffff01", "8080808080"})
-  void unsignedVarintThatIsCutOrTooLong_isRefused(String bytes) {
+  void truncatedOrOverlongUnsignedVarint_isRefused(String bytes) {
     assertMalformed(() -> reader(bytes).readUnsignedVarint());
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"00000001", "7fffffff", "fffffffe", "80000000"})
-  void arrayLengthThatLies_isRefusedBeforeAllocation(String length) {
+  void arrayLengthBeyondTheInput_isRefusedBeforeAllocation(String length) {
     assertMalformed(() -> reader(length).readNullableArrayLength(false));
   }
 
@@ -38,13 +38,13 @@ class WireReaderTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"7fff", "0001", "fffe", "8000"})
-  void stringLengthThatLies_isRefused(String length) {
+  void stringLengthBeyondTheInput_isRefused(String length) {
     assertMalformed(() -> reader(length).readNullableString(false));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"7fffffff", "00000001", "fffffffe"})
-  void bytesLengthThatLies_isRefused(String length) {
+  void bytesLengthBeyondTheInput_isRefused(String length) {
     assertMalformed(() -> reader(length).readNullableBytes(false));
     assertMalformed(() -> reader(length).readSlice(false));
   }
@@ -86,7 +86,7 @@ class WireReaderTest {
   }
 
   @Test
-  void slice_isRetained_andGivenBackAfterFailure() {
+  void slice_isRetained_andReleasedAfterFailure() {
     ByteBuf frame = Unpooled.wrappedBuffer(ByteBufUtil.decodeHexDump("0000000201020304"));
     WireReader in = new WireReader(frame);
 

@@ -69,7 +69,7 @@ class WireWriterTest {
   }
 
   @Test
-  void releasedWriter_givesEverythingBack() {
+  void releasedWriter_releasesAllBuffers() {
     ByteBuf large = Unpooled.buffer().writeZero(5000);
     out.append(large.retainedDuplicate());
 

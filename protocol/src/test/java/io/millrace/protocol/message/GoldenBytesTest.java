@@ -116,7 +116,7 @@ class GoldenBytesTest {
 
   @Test
   void unknownTaggedField_isSkipped() {
-    // Tag 100 with two bytes of something, after the known fields.
+    // Tag 100 with two arbitrary bytes, after the known fields.
     String bytes = "00" + "ffff" + "00007530" + "01" + "01" + "64" + "02" + "cafe";
 
     ProduceRequest request = read(bytes, (short) 9);

@@ -14,7 +14,7 @@ record KafkaMessage(Class<?> type, List<Schema> schemas) {
   static KafkaMessage of(Class<? extends Message> ours) {
     try {
       Class<?> type = find("org.apache.kafka.common.message." + ours.getSimpleName());
-      // By version; a version that is gone has none, hence no List.of.
+      // Indexed by version. Removed versions are null, hence no List.of.
       Schema[] schemas = (Schema[]) type.getField("SCHEMAS").get(null);
       return new KafkaMessage(type, Arrays.asList(schemas));
     } catch (ReflectiveOperationException e) {

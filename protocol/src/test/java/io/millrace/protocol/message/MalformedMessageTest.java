@@ -22,15 +22,12 @@ class MalformedMessageTest {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   /**
-   * Objects per byte are few: the smallest element takes a byte on the wire, and a record some
-   * dozens in memory.
+   * The allocation allowed per input byte: the smallest element takes one byte on the wire, and a
+   * record a few dozen in memory.
    */
   private static final int ALLOCATED_PER_BYTE = 512;
 
-  /**
-   * Exceptions with their traces, class initialisation, lists of the first capacity at several
-   * levels.
-   */
+  /** Exceptions with their traces, class initialisation, nested lists at their initial capacity. */
   private static final int ALLOCATED_ANYWAY = 4 << 20;
 
   static List<OurMessage> messages() {
@@ -66,7 +63,7 @@ class MalformedMessageTest {
         try {
           message.read(frame, FrameLimits.DEFAULT, version).release();
         } catch (MalformedMessageException expected) {
-          // One of the two good outcomes.
+          // One of the two acceptable outcomes.
         } catch (RuntimeException e) {
           throw new AssertionError(message + " " + version + " " + ByteBufUtil.hexDump(mutated), e);
         }

@@ -27,7 +27,7 @@ class MessageOracleTest {
 
   @Test
   void generatedMessages_areAllThatTheJarDescribes() {
-    // 91 APIs with two messages each, two headers, eleven stored values; the four dead APIs have
+    // 91 APIs with two messages each, two headers, eleven stored values; the four removed APIs have
     // none.
     assertThat(messages()).hasSize(2 * ApiKey.values().length + 2 + 11);
   }
@@ -73,14 +73,15 @@ class MessageOracleTest {
 
   @ParameterizedTest
   @MethodSource("messages")
-  void taggedFieldOfTheFuture_isSkipped(OurMessage message) {
+  void unknownTaggedField_isSkipped(OurMessage message) {
     KafkaMessage kafka = message.kafka();
     for (short version = kafka.lowest(); version <= kafka.highest(); version++) {
       RandomMessage random = new RandomMessage(SEED);
       Message ours = random.next(message.type(), kafka.schema(version));
       byte[] written = OurMessage.write(ours, version);
       if (endsWithEmptyTags(kafka.schema(version))) {
-        // The last byte counts the tagged fields, none: make it one, tag 16000 of three bytes.
+        // The last byte is the tagged field count, 0. Set it to 1 and add tag 16000 with three
+        // bytes.
         byte[] newer = Arrays.copyOf(written, written.length + 6);
         newer[written.length - 1] = 1;
         newer[written.length] = (byte) 0x80;

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** One of our generated messages, found and driven by reflection. */
 record OurMessage(Class<? extends Message> type, MethodHandle reader, KafkaMessage kafka) {
 
-  /** Every generated message there is. */
+  /** All generated messages. */
   static List<OurMessage> all() {
     try {
       Path generated =

@@ -20,9 +20,9 @@ import org.apache.kafka.common.protocol.types.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes up messages of ours that one version can carry. Which fields that version has, and which of
- * them may be null, comes from Kafka's schema object, not from our generator: otherwise a fault in
- * the generator would hide itself.
+ * Generates random messages that are valid in a given version. Which fields that version has, and
+ * which of them may be null, comes from Kafka's schema object, not from our generator: otherwise a
+ * bug in the generator would go unnoticed.
  */
 final class RandomMessage {
 
@@ -108,7 +108,7 @@ final class RandomMessage {
       case "uuid" -> new Uuid(random.nextLong(), random.nextLong());
       case "bytebuffer" -> ByteBuffer.wrap(bytes()).asReadOnlyBuffer();
       case "records" -> MemoryRecords.wrap(ByteBuffer.wrap(bytes()));
-      default -> throw new AssertionError("cannot make up a " + type);
+      default -> throw new AssertionError("cannot generate a " + type);
     };
   }
 

@@ -107,7 +107,7 @@ class ConnectionTest {
   @Test
   void oldPeer_isAskedAgainInTheVersionItKnows() throws Exception {
     for (short known : new short[] {0, 2, 3}) {
-      // given: a peer that answers what it does not know in version 0 with error 35, as KIP-511
+      // given: a peer that answers an unsupported version in version 0 with error 35, as KIP-511
       // says
       Script old =
           (request, out) -> {
@@ -227,7 +227,7 @@ class ConnectionTest {
   }
 
   @Test
-  void peerThatCloses_failsWhatWaits() throws Exception {
+  void peerThatCloses_failsPendingRequests() throws Exception {
     try (ScriptedPeer peer = answering((request, out) -> out.close())) {
       Connection connection = connect(peer);
       assertThat(failureOf(connection.send(METADATA, SOON)).kind()).isEqualTo(Kind.CLOSED);

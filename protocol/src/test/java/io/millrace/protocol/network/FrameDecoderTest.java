@@ -19,7 +19,7 @@ class FrameDecoderTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-  void streamCutAnywhere_givesTheSameFrames(long seed) {
+  void streamSplitAnywhere_givesTheSameFrames(long seed) {
     // given
     Random random = new Random(seed);
     List<byte[]> frames = new ArrayList<>();
@@ -50,7 +50,7 @@ class FrameDecoderTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, -1, Integer.MIN_VALUE, 1001, Integer.MAX_VALUE})
-  void impossibleLength_endsTheStream(int length) {
+  void invalidLength_endsTheStream(int length) {
     // given
     EmbeddedChannel channel = new EmbeddedChannel(new FrameDecoder(1000));
 

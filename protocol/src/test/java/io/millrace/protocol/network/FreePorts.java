@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Ports for nodes whose peers must know them before they listen. They lie below those that systems
- * give to outgoing connections (32768 and up on Linux), so that no client takes one meanwhile.
+ * Ports for nodes whose peers must know them before they listen. They are below the ephemeral port
+ * range (32768 and up on Linux), so that no client takes one meanwhile.
  */
 public final class FreePorts {
   private static final int FIRST = 10_000;

@@ -16,7 +16,7 @@ class InFlightPlacesConcurrencyTest {
   }
 
   @Test
-  void tryTake_fromManyThreads_keepsToTheBound() {
+  void tryTake_fromManyThreads_respectsTheLimit() {
     Interleavings.explore(
         500,
         () -> {

@@ -38,7 +38,7 @@ final class ScriptedPeer implements AutoCloseable {
     void answer(Request request, OutputStream out) throws IOException;
   }
 
-  /** One request as it came. */
+  /** One request as it was received. */
   record Request(ApiKey key, short version, int correlationId, String clientId) {}
 
   final LinkedBlockingQueue<Request> requests = new LinkedBlockingQueue<>();
@@ -58,7 +58,7 @@ final class ScriptedPeer implements AutoCloseable {
   }
 
   Request next() throws InterruptedException {
-    return Objects.requireNonNull(requests.poll(10, TimeUnit.SECONDS), "no request came");
+    return Objects.requireNonNull(requests.poll(10, TimeUnit.SECONDS), "no request arrived");
   }
 
   private void serve() {

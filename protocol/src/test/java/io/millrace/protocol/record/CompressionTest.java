@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.xerial.snappy.Snappy;
 
-/** The codecs: formats of clients in other languages, and false sizes. */
+/** The codecs: formats written by clients in other languages, and wrong declared sizes. */
 class CompressionTest {
 
   private static final byte[] TEXT =
@@ -25,7 +25,7 @@ class CompressionTest {
 
   @ParameterizedTest
   @EnumSource(Compression.class)
-  void anyBytes_comeBack(Compression compression) throws Exception {
+  void anyBytes_surviveARoundTrip(Compression compression) throws Exception {
     for (int size :
         new int[] {0, 1, 15, 16, 17, 1000, 32 << 10, 64 << 10, (64 << 10) + 1, 1 << 20}) {
       // given
@@ -146,7 +146,7 @@ class CompressionTest {
   }
 
   @Test
-  void zstdWithTheContentsSize_isRead() {
+  void zstdWithContentSize_isRead() {
     assertThat(Compression.ZSTD.decompress(ByteBuffer.wrap(Zstd.compress(TEXT, 19)), TEXT.length))
         .isEqualTo(ByteBuffer.wrap(TEXT));
   }

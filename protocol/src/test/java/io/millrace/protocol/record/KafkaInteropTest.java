@@ -118,7 +118,7 @@ class KafkaInteropTest {
   }
 
   @Test
-  void lz4Frame_isKafkasFrameHeader() {
+  void lz4Frame_hasKafkasFrameHeader() {
     // given
     List<Draft> drafts = RandomRecords.drafts(new Random(5));
 

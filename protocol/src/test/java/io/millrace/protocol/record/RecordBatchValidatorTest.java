@@ -21,7 +21,7 @@ class RecordBatchValidatorTest {
 
   @ParameterizedTest
   @EnumSource(Compression.class)
-  void honestBatches_areValid(Compression compression) {
+  void wellFormedBatches_areValid(Compression compression) {
     for (long seed = 0; seed < 30; seed++) {
       // given
       List<RandomRecords.Draft> drafts = RandomRecords.drafts(new Random(seed));
@@ -109,7 +109,7 @@ class RecordBatchValidatorTest {
 
   @ParameterizedTest
   @EnumSource(Compression.class)
-  void lyingRecordCount_isRefused(Compression compression) {
+  void wrongRecordCount_isRefused(Compression compression) {
     for (int lie : new int[] {0, -1, 4, 6, 1 << 30, Integer.MAX_VALUE}) {
       changed(
           compression,
@@ -122,7 +122,7 @@ class RecordBatchValidatorTest {
   }
 
   @Test
-  void headersOfTheSystemsOwn_areRefused() {
+  void headerFieldsThatClientsMayNotSet_areRefused() {
     changed(Compression.NONE, ErrorCode.INVALID_RECORD, b -> setBit(b, RecordBatch.CONTROL_BIT));
     changed(
         Compression.NONE,
@@ -140,7 +140,7 @@ class RecordBatchValidatorTest {
   }
 
   @Test
-  void compressionOfOldClients_refusesZstd() {
+  void zstdFromOldClients_isRefused() {
     // given
     ProduceLimits beforeZstd = new ProduceLimits(1 << 20, 1 << 20, false, false);
 
@@ -210,7 +210,7 @@ class RecordBatchValidatorTest {
   @ParameterizedTest
   @EnumSource(Compression.class)
   void mutatedRecords_giveAResultAndNeverMoreThanTheLimit(Compression compression) {
-    // given: every mutation has a right checksum, so that it reaches what is behind it
+    // given: every mutation has a correct checksum, so that it reaches the later checks
     for (long seed = 0; seed < 400; seed++) {
       Random random = new Random(seed);
       ByteBuffer batch =
@@ -223,7 +223,7 @@ class RecordBatchValidatorTest {
       BatchValidation result =
           RecordBatchValidator.validateProduce(MemoryRecords.wrap(batch), limits);
 
-      // then: what is called valid can be read, what is not has a client's error
+      // then: a batch reported as valid can be read, and any other gets a client error
       if (result instanceof Valid valid) {
         assertThat(new RecordBatch(batch, 0).recordList())
             .as("seed %d", seed)
@@ -264,7 +264,7 @@ class RecordBatchValidatorTest {
   }
 
   @Test
-  void replicated_takesRisingOffsetsOnly() {
+  void replicatedBatches_mustHaveIncreasingOffsets() {
     // given
     ByteBuffer one = batch(Compression.NONE, 3);
     ByteBuffer two = batch(Compression.SNAPPY, 4);
@@ -289,7 +289,7 @@ class RecordBatchValidatorTest {
         each.records(1 << 20).forEach(record -> {});
       }
     } catch (CorruptRecordsException expected) {
-      // a clean error is all that is asked for
+      // a clean error is acceptable
     }
   }
 
@@ -297,7 +297,7 @@ class RecordBatchValidatorTest {
     int mutations = 1 + random.nextInt(3);
     for (int i = 0; i < mutations; i++) {
       int at = RecordBatch.ATTRIBUTES + random.nextInt(batch.limit() - RecordBatch.ATTRIBUTES);
-      if (random.nextInt(4) == 0) { // rather the first bytes of the records, where the lengths are
+      if (random.nextInt(4) == 0) { // favour the first bytes of the records, where the lengths are
         at = Math.min(batch.limit() - 1, RecordBatch.HEADER_SIZE + random.nextInt(24));
       }
       batch.put(at, (byte) random.nextInt());

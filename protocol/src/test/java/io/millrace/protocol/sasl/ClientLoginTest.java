@@ -40,7 +40,7 @@ class ClientLoginTest {
         "r=other" + SALT + ",i=4096",
         ""
       })
-  void challengeOfAFalseBroker_getsNoProof(String challenge) {
+  void challengeOfARogueBroker_getsNoProof(String challenge) {
     assertThatThrownBy(() -> first.next().apply(challenge)).isInstanceOf(LoginFailure.class);
   }
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class TlsFailuresTest {
   @Test
-  void anAbortedHandshake_isNoDisagreementAboutCiphers() {
+  void abortedHandshake_isNotReportedAsACipherMismatch() {
     var aborted =
         new SSLHandshakeException(
             "Insufficient buffer remaining for AEAD cipher fragment (2). Needs to be more than tag size (16)");

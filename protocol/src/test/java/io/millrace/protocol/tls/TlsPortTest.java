@@ -133,7 +133,7 @@ class TlsPortTest {
   }
 
   @Test
-  void nodes_shareThePortWithClients_butOnlyTheirProofMakesANode() throws Exception {
+  void nodes_shareThePortWithClients_butMustAuthenticateAsNodes() throws Exception {
     TlsContext context = listen(mutual());
     assertThat(context.implementation()).isEqualTo(provider.isEmpty() ? "BoringSSL" : "JDK");
 

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Writes the enum of APIs and the class that finds the reader of a message by its API. */
+/** Writes the API enum and the class that looks up a message's reader by API key. */
 final class ApiWriter {
 
   private final Map<Integer, Schema> requests = new TreeMap<>(Comparator.naturalOrder());
@@ -90,7 +90,7 @@ final class ApiWriter {
     out.line(" * Reads a " + what.toLowerCase(Locale.ROOT) + "'s body.");
     out.line(" *");
     out.line(
-        " * @throws io.millrace.protocol.codec.MalformedMessageException when the bytes are none");
+        " * @throws io.millrace.protocol.codec.MalformedMessageException when the bytes are malformed");
     out.line(
         " * @throws io.millrace.protocol.codec.UnsupportedFieldException when the API lacks the version");
     out.line(" */");

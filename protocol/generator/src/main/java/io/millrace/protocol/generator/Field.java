@@ -5,12 +5,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * One field of a schema.
  *
- * @param name decapitalised, as the Java component is called
- * @param versions where the field exists, within the message's versions
- * @param nullable where it may be null
- * @param tagged where it is written as a tagged field
+ * @param name decapitalised, like the name of the Java component
+ * @param versions the versions in which the field exists, within the message's versions
+ * @param nullable the versions in which it may be null
+ * @param tagged the versions in which it is written as a tagged field
  * @param tag its tag, -1 when it is never tagged
- * @param flexible where its length is compact
+ * @param flexible the versions in which its length is compact
  * @param ignorable whether a set value may be dropped silently in versions without the field
  * @param defaultText the schema's default; null when it gives none
  */
@@ -82,7 +82,7 @@ record Field(
       case "string" -> guard + "!" + value + ".equals(" + defaultValue() + ")";
       case "bytes" -> guard + value + ".hasRemaining()";
       default ->
-          // Same instance in the usual case, which spares the comparison of structs.
+          // Usually the same instance, which avoids comparing the structs.
           guard
               + value
               + " != "

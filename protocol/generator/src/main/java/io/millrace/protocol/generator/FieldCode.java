@@ -2,7 +2,7 @@ package io.millrace.protocol.generator;
 
 import java.util.stream.Stream;
 
-/** The Java for one field's value on the wire. */
+/** Generates the Java code that reads and writes one field's value. */
 final class FieldCode {
 
   private FieldCode() {}

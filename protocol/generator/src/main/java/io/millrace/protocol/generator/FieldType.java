@@ -26,7 +26,7 @@ record FieldType(String name, boolean array) {
         };
   }
 
-  /** Whether the length's form, and so the value's, depends on the version being flexible. */
+  /** Whether the encoding of the length depends on whether the version is flexible. */
   boolean hasLength() {
     return array || name.equals("string") || name.equals("bytes") || name.equals("records");
   }

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 /**
  * Reads the message schemas out of the kafka-clients jar on its class path and writes Java sources
  * into the directory given as its argument. Does nothing when neither the jar nor the generator has
- * changed since, and leaves files alone whose content stays the same, so that a build compiles only
- * what it must.
+ * changed since the last run, and does not rewrite unchanged files, so that the build recompiles as
+ * little as possible.
  */
 public final class Generator {
 
@@ -48,7 +48,7 @@ public final class Generator {
     }
   }
 
-  /** Tells one state of the inputs from another: the jar, and our own classes. */
+  /** A fingerprint of the inputs: the jar and the generator's own classes. */
   private static String stamp(Path jar) throws IOException, URISyntaxException {
     Path self =
         Path.of(Generator.class.getProtectionDomain().getCodeSource().getLocation().toURI());
@@ -78,7 +78,7 @@ public final class Generator {
       if (entry.getName().startsWith(SCHEMAS) && entry.getName().endsWith(".json")) {
         byte[] json = jar.getInputStream(entry).readAllBytes();
         Schema schema = SchemaParser.parse(new String(json, StandardCharsets.UTF_8));
-        // Some schemas only keep a dead API's number from being used again.
+        // Some schemas exist only to reserve the key of a removed API.
         if (!schema.versions().isEmpty()) {
           schemas.add(schema);
         }

@@ -2,7 +2,7 @@ package io.millrace.protocol.generator;
 
 import java.util.Locale;
 
-/** How things are called in the generated sources. */
+/** Naming rules for the generated sources. */
 final class Names {
 
   private Names() {}
@@ -11,12 +11,12 @@ final class Names {
     return (field.isNullable() ? "@Nullable " : "") + field.type().javaType();
   }
 
-  /** {@code DescribeConfigsRequest} is of the API {@code DESCRIBE_CONFIGS}. */
+  /** {@code DescribeConfigsRequest} belongs to the API {@code DESCRIBE_CONFIGS}. */
   static String apiConstant(Schema schema) {
     return apiName(schema).replaceAll("(?<=[a-z])(?=[A-Z])", "_").toUpperCase(Locale.ROOT);
   }
 
-  /** {@code DescribeConfigsRequest} is of the API {@code DescribeConfigs}. */
+  /** {@code DescribeConfigsRequest} belongs to the API {@code DescribeConfigs}. */
   static String apiName(Schema schema) {
     return schema.name().replaceAll("(Request|Response)$", "");
   }

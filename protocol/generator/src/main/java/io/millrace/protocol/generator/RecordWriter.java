@@ -225,7 +225,7 @@ final class RecordWriter {
     }
   }
 
-  /** Declares what the lengths and the tagged fields depend on, if they do. */
+  /** Declares the variable that lengths and tagged fields depend on, if it is needed. */
   private void flexible() {
     String condition = schema.flexible().condition(struct.versions());
     boolean constant = condition.equals("true") || condition.equals("false");

@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param kind {@code request}, {@code response}, {@code header} or {@code data}
  * @param apiKey the API's number, -1 for headers and data
- * @param latestUnstable whether the highest version is not to be spoken with strangers yet
+ * @param latestUnstable whether the highest version is still unstable
  * @param listeners where a request is served: {@code broker}, {@code controller}
  * @param parts the structs that the message nests
  */

@@ -81,7 +81,7 @@ final class SchemaParser {
       if (node.has("fields")) {
         struct(type.name(), node, versions);
       }
-      // A field that the valid versions do not reach any more has left the message.
+      // Skip fields that exist in none of the valid versions.
       if (!versions.isEmpty()) {
         fields.add(field(node, type, versions));
       }

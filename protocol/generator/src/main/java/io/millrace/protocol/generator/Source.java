@@ -7,7 +7,8 @@ final class Source {
   private int depth;
 
   /**
-   * Appends one line; a leading closing brace goes a step out, a trailing opening one a step in.
+   * Appends one line. A leading closing brace decreases the indentation, and a trailing opening
+   * brace increases it.
    */
   Source line(String line) {
     if (line.startsWith("}")) {
@@ -21,7 +22,7 @@ final class Source {
   }
 
   /**
-   * Opens a block under a condition, or nothing when it always holds. Returns whether {@link #end}
+   * Opens an {@code if} block, unless the condition is always true. Returns whether {@link #end}
    * must close it.
    */
   boolean when(String condition) {

@@ -2,7 +2,7 @@ package io.millrace.protocol.generator;
 
 import java.util.List;
 
-/** A record to be: a whole message or a part of one. */
+/** A record to generate: a whole message or a nested struct. */
 record Struct(String name, Versions versions, String about, List<Field> fields) {
 
   Struct {

@@ -40,7 +40,7 @@ record Versions(int low, int high) {
     return both.isEmpty() ? NONE : both;
   }
 
-  /** What remains without {@code other}, which must reach one of the ends. */
+  /** This range without {@code other}, which must not split it in two. */
   Versions minus(Versions other) {
     Versions cut = intersect(other);
     if (cut.isEmpty()) {

@@ -25,7 +25,7 @@ class SchemaParserTest {
       """;
 
   @Test
-  void schema_isCutToItsValidVersions() throws IOException {
+  void schema_isLimitedToItsValidVersions() throws IOException {
     Schema schema = SchemaParser.parse(SCHEMA);
 
     assertThat(schema.versions()).isEqualTo(new Versions(2, 4));

@@ -27,7 +27,7 @@ class VersionsTest {
     "14+, 3-13, false",
     "none, 3-13, false"
   })
-  void condition_saysNoMoreThanItMust(String versions, String within, String condition) {
+  void condition_omitsRedundantBounds(String versions, String within, String condition) {
     assertThat(Versions.parse(versions).condition(Versions.parse(within))).isEqualTo(condition);
   }
 
