@@ -143,7 +143,7 @@ public final class MetadataNode implements AutoCloseable {
     return serve(next, quorum).thenCompose(bound -> next.quorum.start());
   }
 
-  /** Lets the port answer for this voter. Binds the port the first time. */
+  /** Serves this voter on the controller port. Binds the port the first time. */
   private CompletableFuture<?> serve(Voter next, QuorumConfig quorum) {
     VoterService service =
         new QuorumVoterService(
@@ -173,7 +173,7 @@ public final class MetadataNode implements AutoCloseable {
         .exceptionally(
             failure -> {
               if (!closed) {
-                fatal.onFatal("the removed voter cannot go on without a vote", failure);
+                fatal.onFatal("the removed voter cannot restart as an observer", failure);
               }
               return null;
             });

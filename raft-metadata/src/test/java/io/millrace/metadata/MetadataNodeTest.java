@@ -54,7 +54,7 @@ class MetadataNodeTest {
   @AfterEach
   void stopAll() {
     nodes.values().parallelStream().forEach(MetadataNode::close);
-    assertThat(fatal).as("reasons to end the process").isEmpty();
+    assertThat(fatal).as("fatal errors").isEmpty();
   }
 
   @Test
@@ -124,7 +124,7 @@ class MetadataNodeTest {
                 .error())
         .isEqualTo(ErrorCode.INVALID_UPDATE_VERSION);
 
-    // The controller's whole node goes, broker included.
+    // Stop the controller's whole node, including its broker.
     int lost = Objects.requireNonNull(node(1).client().controllerId());
     int other = lost == 1 ? 2 : 1;
     long revision = image(other).revision();
@@ -146,7 +146,7 @@ class MetadataNodeTest {
       assertThat(image(id).cluster().isActive(id)).isTrue();
     }
 
-    // It comes back and finds its place.
+    // The node restarts and catches up.
     start(lost);
     register(lost);
     await("node sees what it missed", () -> image(lost).topics().topic("payments") != null);
@@ -183,7 +183,7 @@ class MetadataNodeTest {
   }
 
   @Test
-  void removedVoter_goesOnAsABroker_andCanVoteAgain() throws Exception {
+  void removedVoter_continuesAsABroker_andCanVoteAgain() throws Exception {
     voters = freePorts(3);
     for (int id = 1; id <= 3; id++) {
       start(id);

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Measures how long brokers are away. The time begins again when half of them are away, not
- * counting lost ones: then the network or the power has probably failed, and they will return
- * together. A new controller measures from the beginning.
+ * Measures how long brokers have been down. The timers are reset when at least half of the brokers
+ * are down, not counting lost ones: then the network or the power has probably failed, and they
+ * will return together. A new controller starts from zero.
  */
 @ConfinedTo("the controller loop")
 final class AbsentBrokers {
@@ -24,7 +24,7 @@ final class AbsentBrokers {
   }
 
   /**
-   * The brokers that are away for longer than the limit, and are not marked as lost.
+   * The brokers that have been down for longer than the limit, and are not marked as lost.
    *
    * @param limitNanos 0 for no limit
    */

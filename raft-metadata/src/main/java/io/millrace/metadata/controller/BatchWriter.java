@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * was applied, the next command conflicts and is decided again; if not, it is applied after the
  * next one and changes nothing.
  *
- * <p>The end of a broker can change more partitions than fit into a command. These changes do not
+ * <p>The loss of a broker can change more partitions than fit into a command. These changes do not
  * depend on one another, so they are written with several commands, and the rest of the decision
  * with the last one. If that is interrupted, the operation is repeated, because the rest is
  * missing.
@@ -50,10 +50,10 @@ final class BatchWriter {
   /** No more operations are added to a command with this many changes, about 1 MB. */
   private static final int ENOUGH_CHANGES = 10_000;
 
-  /** What changes may take of a command; the rest is for its term, revision and history. */
+  /** The space for changes in a command; the rest is for its term, revision and history. */
   private static final int MAX_BYTES = KvFormat.MAX_COMMAND_BYTES - History.MAX_ENTRY_BYTES - 200;
 
-  /** More than the state of a partition takes. */
+  /** An upper bound on the size of a partition's state. */
   private static final int MAX_PARTITION_BYTES = 10_000;
 
   private static final int MAX_ATTEMPTS = 8;
@@ -236,9 +236,9 @@ final class BatchWriter {
       case FENCED -> onDeposed.run();
       default -> {
         String reason =
-            "its changes of the metadata have "
+            "its metadata changes take "
                 + batch.bytes
-                + " bytes, and a write has at most "
+                + " bytes, but a write may take at most "
                 + KvFormat.MAX_COMMAND_BYTES
                 + ": divide it into smaller requests";
         LOG.error(
@@ -254,7 +254,7 @@ final class BatchWriter {
   private void settle(Batch batch) {
     KvResult result = batch.result;
     if (result == null) {
-      throw new IllegalStateException("a batch settles after its answer");
+      throw new IllegalStateException("cannot settle a batch that has no result");
     }
     if (result.getStatus() == KvResult.Status.OK && !batch.changes.isEmpty()) {
       propose(batch);
@@ -315,15 +315,15 @@ final class BatchWriter {
   private static final class Batch {
     final KvView before;
 
-    /** What no command has had yet. */
+    /** The changes that are not in any command yet. */
     final Map<String, MetadataChange> changes = new TreeMap<>();
 
-    /** The operation behind each change. */
+    /** The operation that caused each change. */
     final Map<String, Operation<?>> origins = new HashMap<>();
 
     final List<Decided<?>> decided = new ArrayList<>();
 
-    /** The size of the changes, at most. */
+    /** An upper bound on the size of the changes. */
     int bytes;
 
     @Nullable KvResult result;

@@ -179,8 +179,8 @@ public final class Controller implements AutoCloseable {
       String actor,
       CompletableFuture<Reply<R>> answer) {
     assert loop.owns("handle");
-    // A lost leadership ends the activity a little later. Heartbeats must not be answered until
-    // then, because a new controller may have fenced the broker.
+    // The controller becomes inactive only shortly after leadership is lost. It must not answer
+    // heartbeats in between, because a new controller may have fenced the broker.
     if (!active || !log.isLeader()) {
       answer.completeExceptionally(unavailable("this node is not the active controller"));
       return;
@@ -220,7 +220,7 @@ public final class Controller implements AutoCloseable {
               }
             });
     if (!writer.submit(operation)) {
-      operation.fail(unavailable("too many operations wait"));
+      operation.fail(unavailable("too many pending operations"));
     }
   }
 
@@ -527,7 +527,7 @@ public final class Controller implements AutoCloseable {
       String name, Function<MetadataImage, ControlDecision<R>> decide) {
     Operation<R> operation = new Operation<>(name, decide);
     if (!writer.submit(operation)) {
-      operation.fail(unavailable("too many operations wait"));
+      operation.fail(unavailable("too many pending operations"));
     }
     return operation.answer();
   }

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
  *     unclean.leader.election.enable} allow it while this node is the active controller
  * @param autoRebalance whether a broker that joins gets its share of the partitions, unless the
  *     metadata say otherwise
- * @param healAfter how long a broker may be away before its replicas are rebuilt on others, unless
- *     the metadata say otherwise; zero for any time
+ * @param healAfter how long a broker may be down before its replicas are rebuilt on others, unless
+ *     the metadata say otherwise; zero for no limit
  */
 public record ControllerConfig(
     Sessions sessions,

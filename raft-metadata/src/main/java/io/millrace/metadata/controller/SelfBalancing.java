@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Begins the {@link AutomaticMoves}, a few at a time, and records which brokers are lost or have
- * their share. All intentions are in the metadata. This object only caches the plan, and a new
+ * Starts the {@link AutomaticMoves}, a few at a time, and records which brokers are lost or have
+ * their share. All durable state is in the metadata. This object only caches the plan, and a new
  * controller plans again.
  */
 @ConfinedTo("the controller loop")
@@ -44,7 +44,7 @@ final class SelfBalancing {
   /** Without the sizes of all partitions, planning begins after this time. */
   private static final long SIZES_NANOS = 15_000_000_000L;
 
-  /** Planning takes at most one part in this many of the loop's time. */
+  /** Planning takes at most 1/PLAN_SHARE of the loop's time. */
   private static final int PLAN_SHARE = 20;
 
   /** Writes a decision of the controller. */
@@ -95,7 +95,7 @@ final class SelfBalancing {
     nothingToDo = false;
   }
 
-  /** Takes in how large partitions are. */
+  /** Records the reported partition sizes. */
   void take(ReportSizes report, MetadataImage image) {
     sizes.take(report);
     sizes.retain(image);
@@ -114,7 +114,7 @@ final class SelfBalancing {
       return;
     }
     if (!Memberships.returned(image).isEmpty()) {
-      // A controller of an older version has let them return.
+      // A controller of an older version unfenced these brokers.
       write("return brokers", Memberships::returned);
       return;
     }
@@ -163,7 +163,7 @@ final class SelfBalancing {
     return use == Host.Use.KEEP || use == Host.Use.LEAVE;
   }
 
-  /** Takes the moves out of the plan whose target brokers do not copy much now. */
+  /** Removes and returns the planned moves whose target brokers have capacity for another copy. */
   private List<Move> due(MetadataImage image) {
     Map<Integer, Integer> copies = AutomaticMoves.copies(image);
     List<Move> due = new ArrayList<>();
@@ -216,7 +216,7 @@ final class SelfBalancing {
           List<MetadataChange> changes = Memberships.lost(latest, brokers);
           if (!changes.isEmpty()) {
             LOG.warn(
-                "Brokers are away for too long, their replicas are rebuilt on others, brokers={}",
+                "Brokers were down too long, rebuilding their replicas on others, brokers={}",
                 brokers);
           }
           return changes;

@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
  * A registered broker.
  *
  * @param id the node id
- * @param epoch the revision of the registration; a request that carries another one comes from a
- *     former life of the broker
+ * @param epoch the revision of the registration; a request that carries another one comes from an
+ *     earlier incarnation of the broker
  * @param incarnation random, new with every start of the process
- * @param directory identifies the data directory; the same after a restart, other after a wiped
- *     disk
+ * @param directory identifies the data directory; the same after a restart, different after the
+ *     disk is wiped
  * @param rack the broker's rack, or null
  * @param endpoints the addresses of its listeners, in the order of its configuration
  * @param fenced true from the registration until it has caught up with the metadata, and again when

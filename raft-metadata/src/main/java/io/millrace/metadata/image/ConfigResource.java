@@ -31,7 +31,7 @@ public record ConfigResource(Type type, String name) implements Comparable<Confi
     }
   }
 
-  /** The configs that hold for every broker. */
+  /** The configs that apply to every broker. */
   public static final ConfigResource BROKER_DEFAULT = new ConfigResource(Type.BROKER, "");
 
   public static ConfigResource topic(String name) {

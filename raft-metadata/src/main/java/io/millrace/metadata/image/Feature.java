@@ -17,7 +17,10 @@ public enum Feature {
   /** At level 1, Kafka Streams programs can use the streams protocol (KIP-1071). */
   STREAMS_VERSION("streams.version", 0, 1, 1),
 
-  /** From level 1 there are share groups (KIP-932). Unlike in Kafka, dead letters need no more. */
+  /**
+   * From level 1 there are share groups (KIP-932). Unlike in Kafka, dead letters need no higher
+   * level.
+   */
   SHARE_VERSION("share.version", 0, 2, 2);
 
   private final String key;

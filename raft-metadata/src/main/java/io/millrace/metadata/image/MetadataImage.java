@@ -61,7 +61,7 @@ public record MetadataImage(
   /** Whether brokers that join get their share of the partitions. */
   public static final String AUTO_REBALANCE = "auto.rebalance.enable";
 
-  /** How long a broker may be away before its replicas are rebuilt on others; 0 for any time. */
+  /** How long a broker may be down before its replicas are rebuilt on others; 0 for no limit. */
   public static final String HEAL_AFTER = "replica.heal.after.ms";
 
   /** Whether a replica outside the ISR may lead the topic if no in-sync replica is alive. */

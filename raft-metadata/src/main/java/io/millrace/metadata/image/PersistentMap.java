@@ -202,7 +202,7 @@ public final class PersistentMap<K extends Comparable<K>, V> implements Iterable
     return balanced(successor, node.left, remove(node.right, successor.key));
   }
 
-  /** The entry of {@code entry} over two subtrees whose heights differ by at most two. */
+  /** A balanced node with the given entry and two subtrees whose heights differ by at most two. */
   private static <K, V> Node<K, V> balanced(
       Node<K, V> entry, @Nullable Node<K, V> left, @Nullable Node<K, V> right) {
     int lean = height(left) - height(right);

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A topic and its partitions.
  *
  * @param id never used again after the topic is deleted
- * @param name legal by Kafka's rule
+ * @param name valid under Kafka's rules
  * @param partitions in order of their index: {@code partitions.get(i).partition() == i}
  */
 public record TopicImage(Uuid id, String name, List<PartitionImage> partitions) {

@@ -11,8 +11,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 
 /**
- * The state of the store as a file: length-delimited parts, first a head, then the entries, then an
- * end with their count, which shows whether the file is complete.
+ * The state of the store as a file: length-delimited parts, first a header, then the entries, then
+ * a trailer with their count, which shows whether the file is complete.
  *
  * <p>Immutable; any thread.
  */
@@ -93,7 +93,7 @@ public final class KvSnapshot {
   private static KvSnapshotPart readPart(InputStream in) throws IOException {
     KvSnapshotPart part = KvSnapshotPart.parseDelimitedFrom(in);
     if (part == null) {
-      throw new IOException("snapshot ends without its end part");
+      throw new IOException("snapshot ends without its trailer");
     }
     return part;
   }

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param nodeId the node that answers
  * @param leaderId the node that leads, or {@link #NO_LEADER}
- * @param leaderReady whether the leader is this node and has applied all of the earlier terms
+ * @param leaderReady whether the leader is this node and has applied all entries of earlier terms
  * @param term the current term; the controller's epoch
  * @param commitIndex the last log index known to be on a majority
  * @param appliedIndex the last log index applied here

@@ -61,7 +61,7 @@ public final class ControllerListener implements AutoCloseable {
     this.clock = clock;
     this.maxConnections = maxConnections;
     this.strangers = new RateLimitedLog(LOG, clock);
-    // Peers that have proven nothing get only a part of the connections.
+    // Unauthenticated peers may use only some of the connections.
     PendingHandshakes pending =
         new PendingHandshakes(Math.max(1, maxConnections / 4), HANDSHAKE_TIMEOUT, clock);
     Executor handshakes = new IdleThreadExecutor("handshake-controller");

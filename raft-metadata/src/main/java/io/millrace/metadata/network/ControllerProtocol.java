@@ -41,8 +41,8 @@ final class ControllerProtocol {
   private ControllerProtocol() {}
 
   /**
-   * The answer to a Kafka client that has taken this port for one for clients: that it is of
-   * another type. Null if the bytes are not the first request of a client.
+   * The response to a Kafka client that has mistaken this port for a client port: an unsupported
+   * endpoint type. Null if the bytes are not the first request of a client.
    *
    * <pre>
    *   length:int32  ApiVersions:int16  version:int16  correlation:int32  ...

@@ -99,7 +99,7 @@ final class Splice extends ChannelInboundHandlerAdapter {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // inherited as an inbound event, which it still is
+  @SuppressWarnings("deprecation") // deprecated in ChannelHandler, but still an inbound event
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     ctx.close();
   }

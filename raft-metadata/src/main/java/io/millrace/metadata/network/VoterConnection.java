@@ -245,7 +245,7 @@ public final class VoterConnection implements AutoCloseable {
     }
 
     @Override
-    @SuppressWarnings("deprecation") // inherited as an inbound event, which it still is
+    @SuppressWarnings("deprecation") // deprecated in ChannelHandler, but still an inbound event
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
       LOG.debug("Connection to voter ends, voter={} cause={}", voter, cause.toString());
       ctx.close();

@@ -28,9 +28,9 @@ import org.slf4j.LoggerFactory;
  * A connection from a broker or a voter. It is not read while too many of its requests wait for an
  * answer. When it ends, the controller is told, and the grace period of the broker begins.
  *
- * <p>The network can deliver a request long after the sender has given it up, and its client has
- * made a newer change through another node. Such requests arrive together after a silence. They are
- * not carried out. A sender that still waits repeats them.
+ * <p>The network can deliver a request long after the sender has given up on it, and its client has
+ * made a newer change through another node. Such requests arrive together after a period without
+ * traffic. They are not executed. A sender that still waits repeats them.
  *
  * <p>Confined to the channel's loop.
  */
@@ -206,7 +206,7 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // inherited as an inbound event, which it still is
+  @SuppressWarnings("deprecation") // deprecated in ChannelHandler, but still an inbound event
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     // Invalid bytes, or the peer has disconnected. An operator does not need to act.
     LOG.debug(

@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The moves that the controller begins by itself. Whether there are any follows from the metadata
- * alone, so a new controller continues where the former one stopped. Pure.
+ * The moves that the controller starts automatically. Whether there are any follows from the
+ * metadata alone, so a new controller continues where the former one stopped. Pure.
  *
  * <ul>
  *   <li>Replicas leave brokers that are drained, lost, or no longer registered.
@@ -173,7 +173,7 @@ public final class AutomaticMoves {
         + " joined";
   }
 
-  /** Begins moves. Leaves out those whose partition or target brokers changed after the plan. */
+  /** Starts moves. Skips those whose partition or target brokers changed after the plan. */
   public static List<MetadataChange> start(MetadataImage image, List<Move> moves) {
     List<MetadataChange> changes = new ArrayList<>();
     for (Move move : moves) {

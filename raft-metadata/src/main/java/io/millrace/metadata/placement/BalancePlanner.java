@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * that. A pure function of brokers and replicas.
  *
  * <p>Each step makes the distribution strictly more even, so planning ends. The steps stop as soon
- * as the rest is small, so a plan for the result of a plan is empty.
+ * as the remaining imbalance is small, so planning again on the result gives an empty plan.
  *
  * <ol>
  *   <li>Replicas leave the brokers that are to be emptied.
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BalancePlanner {
 
-  /** Brokers may differ from the average by one part in this many. */
+  /** Brokers may differ from the average by 1/BYTE_TOLERANCE of it. */
   private static final int BYTE_TOLERANCE = 10;
 
   /** Smaller differences between brokers are not worth a copy. */
@@ -189,7 +189,7 @@ public final class BalancePlanner {
     return load == null ? "" : load.rack;
   }
 
-  /** The brokers that take replicas, in an order. */
+  /** The brokers that take replicas, in the given order. */
   private List<Load> open(Comparator<Load> order) {
     return loads.values().stream()
         .filter(load -> load.host.takesReplicas())
@@ -246,8 +246,8 @@ public final class BalancePlanner {
   }
 
   /**
-   * The receiver with the fewest replicas of those that leave the partition in most racks. If there
-   * are several, the one with the fewest bytes.
+   * Among the receivers that keep the partition in the most racks, the one with the fewest
+   * replicas. If there are several, the one with the fewest bytes.
    */
   private @Nullable Load bestReceiver(Planned one, int from, Predicate<Load> accepted) {
     Load best = null;
@@ -489,7 +489,7 @@ public final class BalancePlanner {
     }
   }
 
-  // Makes the replica first whose broker has the fewest leaders, if that helps.
+  // Makes the broker with the fewest leaders the preferred leader, if that improves the balance.
   private boolean preferAnother(Planned one, Load leader) {
     boolean isCopied = !one.before.brokers().containsAll(one.brokers);
     Load successor = null;

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.IntPredicate;
 
-/** Changes leaders and ISRs of many partitions after an event of a broker. */
+/** Changes leaders and ISRs of many partitions after a broker changes state. */
 public final class Elections {
 
   private Elections() {}
@@ -82,7 +82,7 @@ public final class Elections {
 
   /**
    * As {@link #withoutBroker}, for a broker whose data is gone for good: partitions of which it had
-   * the only in-sync replica go on with the other replicas.
+   * the only in-sync replica continue with the other replicas.
    */
   public static List<MetadataChange> withoutLostBroker(MetadataImage image, int id) {
     IntPredicate others = other -> other != id && image.cluster().isActive(other);

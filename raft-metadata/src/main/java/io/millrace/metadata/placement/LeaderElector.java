@@ -90,7 +90,10 @@ public final class LeaderElector {
     return unclean ? uncleanly(state, state.isr(), electable(state), active) : state;
   }
 
-  /** An active eligible replica leads alone, and the former ISR becomes eligible. */
+  /**
+   * An active eligible replica becomes the leader and only ISR member, and the former ISR becomes
+   * eligible.
+   */
   private static PartitionImage electEligible(PartitionImage state, IntPredicate active) {
     int leader = firstActive(state.replicas(), state.eligible(), active);
     return Reassignments.finish(state.next(leader, List.of(leader)), active);
@@ -128,7 +131,10 @@ public final class LeaderElector {
     return othersActive ? withoutBroker(state, broker, active, false) : state;
   }
 
-  /** Who may lead after an unclean election. Replicas that a move is adding may still be empty. */
+  /**
+   * The replicas that may lead after an unclean election. Replicas that a move is adding may still
+   * be empty.
+   */
   private static List<Integer> electable(PartitionImage state) {
     return state.replicas().stream()
         .filter(id -> !state.isBeingAdded(id) || state.isr().contains(id))
@@ -147,7 +153,10 @@ public final class LeaderElector {
         state.next(leader, List.of(leader)).withoutEligible(id -> true), active);
   }
 
-  /** The first active broker in an order that is also among others, or {@code NO_LEADER}. */
+  /**
+   * The first active broker in the given order that is also in the second list, or {@code
+   * NO_LEADER}.
+   */
   static int firstActive(List<Integer> order, List<Integer> among, IntPredicate active) {
     for (int id : order) {
       if (among.contains(id) && active.test(id)) {

@@ -41,7 +41,7 @@ public final class Memberships {
     return changes;
   }
 
-  /** These brokers are away for too long. Leaves out those that have returned. */
+  /** Marks brokers that have been down too long as lost. Skips those that have returned. */
   public static List<MetadataChange> lost(MetadataImage image, Collection<Integer> brokers) {
     List<MetadataChange> changes = new ArrayList<>();
     for (int id : brokers) {
@@ -53,7 +53,7 @@ public final class Memberships {
     return changes;
   }
 
-  /** These brokers have their share of the partitions. */
+  /** Records that these brokers have their share of the partitions. */
   public static List<MetadataChange> settled(MetadataImage image, Collection<Integer> brokers) {
     List<MetadataChange> changes = new ArrayList<>();
     for (int id : brokers) {

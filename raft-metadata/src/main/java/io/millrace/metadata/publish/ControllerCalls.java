@@ -78,7 +78,8 @@ final class ControllerCalls {
    * Sends a request. The future completes on the loop.
    *
    * @param actor who asks, for the history of the metadata
-   * @param waiting whether somebody still waits for the answer. If not, the request is not repeated
+   * @param waiting whether the caller is still waiting for the answer. If not, the request is not
+   *     repeated
    */
   <R extends ControllerResponse> CompletableFuture<Answer<R>> ask(
       ControllerRequest<R> request, String actor, BooleanSupplier waiting, long timeoutNanos) {

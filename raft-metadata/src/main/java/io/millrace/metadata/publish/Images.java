@@ -12,12 +12,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Creates the first step for a new listener. */
+/** Creates the first delta for a new listener. */
 final class Images {
 
   private Images() {}
 
-  /** The step from the empty image to this one. */
+  /** The delta from the empty image to this one. */
   static ImageReplay.Step fromNothing(MetadataImage image) {
     List<TopicImage> topics = new ArrayList<>();
     List<PartitionChange> partitions = new ArrayList<>();

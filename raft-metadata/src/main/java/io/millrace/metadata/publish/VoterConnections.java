@@ -135,8 +135,7 @@ final class VoterConnections implements ControllerCalls.Voters {
   }
 
   private void onLoop(Runnable task) {
-    loop.tryExecute(
-        task); // refused only when the client is closed, or so far behind that the next failure
-    // shows it
+    // Rejected only if the client is closed, or so overloaded that the next failure reveals it.
+    loop.tryExecute(task);
   }
 }

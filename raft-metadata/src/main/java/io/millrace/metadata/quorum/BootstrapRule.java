@@ -42,7 +42,7 @@ public final class BootstrapRule {
   }
 
   /**
-   * Decides.
+   * Determines the voters from the answers.
    *
    * @param nodeId this node
    * @param own the incarnation with which this node itself answers; null if it is not a controller

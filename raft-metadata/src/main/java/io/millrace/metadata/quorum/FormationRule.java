@@ -25,7 +25,7 @@ final class FormationRule {
   private FormationRule() {}
 
   /**
-   * Decides.
+   * Decides what this voter does next.
    *
    * @param self this voter, whose storage is empty
    * @param configured all configured voters, including this one

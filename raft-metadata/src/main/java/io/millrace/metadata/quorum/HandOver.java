@@ -99,10 +99,7 @@ final class HandOver {
     maintenance.run(this::look, LOOK_MILLIS);
   }
 
-  /**
-   * The voter with the longest log of those that answer; if possible not the one that was asked
-   * last.
-   */
+  /** The responding voter with the longest log; if possible not the one that was asked last. */
   private QuorumStatus.@Nullable Voter successor() {
     return raft.voters().stream()
         .filter(voter -> voter.nodeId() != nodeId)

@@ -53,7 +53,7 @@ final class LeaderWatch implements AutoCloseable {
 
     long term();
 
-    /** The controller port of a member; null if it is none. */
+    /** The controller port of a member; null if it is not a member. */
     @Nullable VoterAddress address(int leader);
 
     /** How many members start an election before this one. */

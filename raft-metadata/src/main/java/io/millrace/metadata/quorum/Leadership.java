@@ -54,7 +54,7 @@ final class Leadership {
     }
   }
 
-  /** Ratis leads in the term and has applied all that was committed before. Applier thread. */
+  /** Ratis leads in the term and has applied all previously committed entries. Applier thread. */
   void onLeaderReady(long term) {
     synchronized (this) {
       announcedTerm = term;
@@ -65,7 +65,7 @@ final class Leadership {
     ready(term);
   }
 
-  /** This node leads in no term up to this one. Any thread; does not block. */
+  /** This node does not lead in any term up to this one. Any thread; does not block. */
   void onNotLeader(long term) {
     synchronized (this) {
       lostTerm = Math.max(lostTerm, term);

@@ -36,7 +36,7 @@ final class MovedVoters {
     this.before = KnownVoters.readFile(file);
   }
 
-  /** Those of the members that were given another address, with this address. */
+  /** The members whose address has changed, with the new address. */
   List<VoterIdentity> among(List<VoterIdentity> members) {
     List<VoterIdentity> moved = new ArrayList<>();
     for (VoterIdentity member : members) {

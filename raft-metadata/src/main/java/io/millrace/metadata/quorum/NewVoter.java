@@ -57,7 +57,7 @@ final class NewVoter implements ServerInterceptor {
     if (division == null) {
       return;
     }
-    long term = division.getInfo().getCurrentTerm(); // first: Ratis rejects a term that has passed
+    long term = division.getInfo().getCurrentTerm(); // do this first: Ratis rejects a stale term
     RaftPeerId leader = division.getInfo().getLeaderId();
     if (leader == null) {
       return;

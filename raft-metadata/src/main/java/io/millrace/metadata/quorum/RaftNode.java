@@ -68,7 +68,9 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
   private final ClientId adminClient = ClientId.randomId();
   private final AtomicLong adminCalls = new AtomicLong();
 
-  /** The voters whose addresses in the log are wrong, as they are there and as they are now. */
+  /**
+   * The voters whose addresses in the log are wrong, with their logged and their current addresses.
+   */
   private final Map<VoterIdentity, VoterIdentity> moved;
 
   private RaftNode(
@@ -337,7 +339,7 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
   }
 
   /**
-   * Writes the present addresses of the voters to the log. Ratis ignores a change of addresses
+   * Writes the current addresses of the voters to the log. Ratis ignores a change of addresses
    * alone, so the priority changes too: that of all voters, which has no effect. The next change of
    * the voters resets it.
    */

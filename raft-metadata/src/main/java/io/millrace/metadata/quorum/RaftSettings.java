@@ -57,7 +57,7 @@ final class RaftSettings {
         properties, alone ? millis(10) : time(config.timing().electionMax()));
     RaftServerConfigKeys.Rpc.setRequestTimeout(properties, millis(3_000));
     // Safety: the default gives up on a slow new voter after three election timeouts, and leaves it
-    // half a member.
+    // partly added.
     RaftServerConfigKeys.setStagingTimeout(properties, millis(30_000));
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(2_000));

@@ -417,7 +417,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
     return file != null && (file.formation() != Formation.JOINING || isMember(file.self()));
   }
 
-  // ---- upkeep
+  // ---- maintenance
 
   private void tick() {
     RaftNode running = node;
@@ -451,7 +451,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
     } catch (IOException e) {
       tellFatal("the metadata directory " + config.directory() + " cannot be written", e);
     } catch (RuntimeException e) {
-      LOG.error("Upkeep of the metadata quorum failed", e);
+      LOG.error("Maintenance of the metadata quorum failed", e);
     }
   }
 
@@ -670,7 +670,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
 
     @Override
     public void onClosed() {
-      onMaintenance(RatisQuorum.this::tick); // finds out why
+      onMaintenance(RatisQuorum.this::tick); // the tick determines the cause
     }
 
     @Override

@@ -9,7 +9,7 @@ import java.util.concurrent.Executor;
 /**
  * Notices that this voter was removed from the quorum. The leader sends nothing to a removed voter,
  * and Ratis closes the server of one that starts an election. So a voter without a leader asks the
- * others, and only believes a leader.
+ * others, and trusts only a leader's answer.
  *
  * <p>Confined to the maintenance thread.
  */
@@ -36,7 +36,7 @@ final class RemovalCheck {
   }
 
   /**
-   * Looks at this voter. Call it once a second.
+   * Checks whether this voter was removed. Call it once a second.
    *
    * @param isClosed whether the server of Ratis has closed
    * @param others where to ask

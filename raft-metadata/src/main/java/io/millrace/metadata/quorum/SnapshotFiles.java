@@ -126,7 +126,7 @@ final class SnapshotFiles {
           position.getIndex(),
           e);
     } finally {
-      delete(temporary); // there unless the snapshot was finished
+      delete(temporary); // still exists unless the snapshot was finished
       synchronized (lock) {
         writing = false;
       }

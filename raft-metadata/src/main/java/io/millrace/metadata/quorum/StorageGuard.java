@@ -36,9 +36,9 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>A power cut can damage the records that were being flushed. They were never acknowledged, and
- * there are at most {@link #FLUSH_GROUP} of them. Bad records that close to the end are cut off,
- * after the file was copied. Any other damage, and a log that ends before the last applied entry,
- * is reported to the operator.
+ * there are at most {@link #FLUSH_GROUP} of them. Bad records within that distance of the end are
+ * cut off, after the file was copied. Any other damage, and a log that ends before the last applied
+ * entry, is reported to the operator.
  */
 final class StorageGuard {
 

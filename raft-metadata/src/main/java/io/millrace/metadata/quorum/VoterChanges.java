@@ -44,7 +44,7 @@ final class VoterChanges {
   /**
    * The change in progress.
    *
-   * @param request the operator's request; null if a voter returned with a new storage
+   * @param request the operator's request; null if a voter returned with new storage
    */
   private record Running(
       @Nullable VoterChange request, List<VoterIdentity> next, CompletableFuture<Void> done) {}
@@ -139,7 +139,7 @@ final class VoterChanges {
     VoterIdentity observer = observers.find(request.nodeId());
     if (observer == null && observers.mayMissSome()) {
       throw new NotLeaderException(
-          "this node leads since a moment and does not know the observers yet", status.leaderId());
+          "this node just became leader and does not know the observers yet", status.leaderId());
     }
     return VoterChangeRule.add(
         members, request.nodeId(), request.directoryId(), observer, isAlive(status));
@@ -163,7 +163,7 @@ final class VoterChanges {
         "Changing the voters of the metadata quorum, from={} to={} reason={}",
         Voters.describe(members),
         Voters.describe(next),
-        request == null ? "a voter returned with a new storage" : "request to " + request);
+        request == null ? "a voter returned with new storage" : "request to " + request);
     node.replaceMembers(members, next)
         .whenComplete(
             (reply, failure) -> {

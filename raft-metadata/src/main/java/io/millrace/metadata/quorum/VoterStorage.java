@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  *   saved/             copies of what the guard cut off, and damaged logs put aside
  * </pre>
  *
- * <p>Confined to the maintenance thread, but for {@link #voter}.
+ * <p>Confined to the maintenance thread, except for {@link #voter}.
  */
 final class VoterStorage implements AutoCloseable {
 
@@ -99,8 +99,8 @@ final class VoterStorage implements AutoCloseable {
   }
 
   /**
-   * Those of the members that have another address now than in the log, with this address. The only
-   * voter is reached wherever it listens.
+   * The members whose address differs from the one in the log, with the new address. The only voter
+   * is reached wherever it listens.
    */
   List<VoterIdentity> moved(List<VoterIdentity> members) {
     return voter.isOnlyMember() ? List.of(voter.self()) : moved.among(members);

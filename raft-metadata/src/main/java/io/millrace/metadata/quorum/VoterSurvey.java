@@ -40,7 +40,7 @@ public record VoterSurvey(
    * Evaluates the answers.
    *
    * @param nodeId this node
-   * @param self this node's own status; null when it is no voter
+   * @param self this node's own status; null when it is not a voter
    */
   public static VoterSurvey of(
       int nodeId,

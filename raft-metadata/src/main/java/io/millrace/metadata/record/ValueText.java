@@ -19,7 +19,7 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Shows the values of the store as JSON, for people. Pure. */
+/** Renders the values of the store as human-readable JSON. Pure. */
 public final class ValueText {
 
   private ValueText() {}
@@ -104,7 +104,7 @@ public final class ValueText {
     }
   }
 
-  /** Optional and empty fields say nothing, and secrets are never shown. */
+  /** Empty optional fields are omitted, and secrets are never shown. */
   private static boolean isShown(Message message, FieldDescriptor field) {
     if (field.getOptions().getDebugRedact()) {
       return false;

@@ -201,7 +201,7 @@ public record AlterConfigs(List<ResourceChange> resources, boolean validateOnly)
   private static Result checkDrain(MetadataImage image, ConfigResource resource) {
     if (resource.name().isEmpty()) {
       return Result.of(
-          ErrorCode.INVALID_CONFIG, "all brokers cannot be drained at once; name one broker");
+          ErrorCode.INVALID_CONFIG, "cannot drain all brokers at once; name one broker");
     }
     String obstacle = AutomaticMoves.obstacle(image, Integer.parseInt(resource.name()));
     return obstacle == null

@@ -30,7 +30,7 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<IsrChange> par
   }
 
   /**
-   * @param leaderEpoch of the leadership that asks
+   * @param leaderEpoch the leader epoch of the sender
    * @param partitionEpoch the epoch of the state that the leader has seen
    */
   public record IsrChange(

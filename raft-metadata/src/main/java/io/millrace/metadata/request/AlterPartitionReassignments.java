@@ -17,9 +17,9 @@ import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
- * Moves partitions to other brokers, or cancels such moves. Only the intention is written here. The
- * brokers copy the records, and {@link AlterPartition} ends a move when all target replicas are in
- * sync. The messages are those of Kafka where it has them.
+ * Moves partitions to other brokers, or cancels such moves. This only records the target replicas.
+ * The brokers copy the records, and {@link AlterPartition} ends a move when all target replicas are
+ * in sync. The messages are those of Kafka where it has them.
  *
  * @param allowReplicationFactorChange whether a partition may get more or fewer replicas than
  *     before
@@ -192,14 +192,14 @@ public record AlterPartitionReassignments(
     throw new RejectedException(
         ErrorCode.INVALID_REPLICA_ASSIGNMENT,
         unable
-            + " because of its original replicas "
+            + " because, of its original replicas "
             + move.original()
-            + " only "
+            + ", only "
             + inSync
             + " are in sync, and min.insync.replicas is "
             + change.minInSync()
             + ". Reassign it to "
             + Stream.concat(inSync.stream(), move.original().stream()).distinct().toList()
-            + " to return when they are.");
+            + " to move it back once they are in sync.");
   }
 }

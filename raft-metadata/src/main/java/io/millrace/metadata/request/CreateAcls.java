@@ -7,7 +7,7 @@ import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.acl.Acl;
 import java.util.List;
 
-/** Adds valid ACLs, all or none. One that exists already is no error. */
+/** Adds valid ACLs, all or none. An ACL that already exists is not an error. */
 public record CreateAcls(List<Acl> acls) implements ControllerRequest<Result> {
   /** How many ACLs a request may create or delete. The controller writes them at once. */
   public static final int MAX_PER_REQUEST = 10_000;

@@ -14,12 +14,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads entries of the metadata store, or the history of their changes. For people: values are
- * JSON, and keys have the names of topics instead of their ids.
+ * Reads entries of the metadata store, or the history of their changes. The output is
+ * human-readable: values are JSON, and keys have the names of topics instead of their ids.
  *
  * @param prefix the beginning of the keys
- * @param historyAfter the changes after this revision are read; -1 reads the present entries
- * @param from where to continue with the present entries: {@link Response#next}; empty to begin
+ * @param historyAfter the changes after this revision are read; -1 reads the current entries
+ * @param from where to continue with the current entries: {@link Response#next}; empty to begin
  */
 public record ReadMetadata(String prefix, long historyAfter, String from)
     implements ControllerRequest<ReadMetadata.Response> {
@@ -36,7 +36,7 @@ public record ReadMetadata(String prefix, long historyAfter, String from)
    * @param entries in the order of their keys, or of their revisions
    * @param complete false if there are more entries than fit into a response
    * @param lastRevision the last revision that was searched
-   * @param next where to continue with the present entries; empty if these are the last
+   * @param next where to continue with the current entries; empty if these are the last
    */
   public record Response(List<Entry> entries, boolean complete, long lastRevision, String next)
       implements ControllerResponse {
@@ -51,8 +51,8 @@ public record ReadMetadata(String prefix, long historyAfter, String from)
    * @param value JSON; null after a deletion
    * @param before the value before the change, as JSON; null if there was none
    * @param revision the one that wrote the value
-   * @param timeMs when it changed; 0 for present entries
-   * @param actor who asked for the change; empty for present entries
+   * @param timeMs when it changed; 0 for current entries
+   * @param actor who asked for the change; empty for current entries
    * @param operation what was asked for
    * @param difference what the change did, in short
    */

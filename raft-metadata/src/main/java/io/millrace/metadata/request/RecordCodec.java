@@ -214,7 +214,7 @@ final class RecordCodec {
     }
   }
 
-  /** A value with a content of any length. */
+  /** A variable-length value. */
   private abstract static class Compound implements Value {
     /** Most values are small, and each gets its own buffer. */
     private static final int BUFFER_BYTES = 64;

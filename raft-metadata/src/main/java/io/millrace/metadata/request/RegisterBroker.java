@@ -78,13 +78,13 @@ public record RegisterBroker(
               ErrorCode.INVALID_REGISTRATION,
               "broker "
                   + brokerId
-                  + " came with data directory "
+                  + " registered with data directory "
                   + directory
                   + " instead of "
                   + old.directory()
                   + ", but it is the only in-sync replica of "
                   + onlyCopy
-                  + ": bring the old directory back, or accept the loss of what only it has and"
+                  + ": restore the old directory, or accept losing its unreplicated records and"
                   + " remove the old broker with 'millrace broker remove "
                   + brokerId
                   + " --force'");

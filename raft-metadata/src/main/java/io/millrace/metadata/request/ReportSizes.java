@@ -5,7 +5,7 @@ import io.millrace.protocol.Uuid;
 import java.util.Map;
 
 /**
- * A broker tells the active controller how large the partitions are that it leads. The controller
+ * A broker tells the active controller the sizes of the partitions that it leads. The controller
  * uses the sizes for the moves that it begins, and does not store them.
  *
  * @param brokerEpoch the epoch of its registration

@@ -41,7 +41,7 @@ public record UnregisterBroker(int brokerId) implements ControllerRequest<Result
     changes.add(MetadataChange.delete(new RecordKey.BrokerStorage(brokerId)));
     changes.add(MetadataChange.delete(new RecordKey.BrokerMembership(brokerId)));
     changes.add(MetadataChange.delete(new RecordKey.Broker(brokerId)));
-    // They were about this broker, not about another one that gets its id.
+    // These configs applied to this broker, not to a later one with the same id.
     for (String intention : List.of(MetadataImage.CORDONED, MetadataImage.DRAIN)) {
       changes.add(
           MetadataChange.delete(new RecordKey.Config(ConfigResource.broker(brokerId), intention)));

@@ -19,7 +19,7 @@ public record UpdateFeatures(List<Update> updates, boolean validateOnly)
   }
 
   /**
-   * @param downgrade whether the level may be lowered, and only that
+   * @param downgrade if true, the level may be lowered but not raised
    */
   public record Update(String feature, int level, boolean downgrade) {}
 

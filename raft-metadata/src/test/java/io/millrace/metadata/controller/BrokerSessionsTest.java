@@ -19,7 +19,7 @@ class BrokerSessionsTest {
   }
 
   @Test
-  void brokerThatIsSilentWhileMostAreHeard_hasTheGraceOfATakeover() {
+  void silentBroker_getsTheTakeoverGrace_whenMostSendHeartbeats() {
     takeOver();
     sessions.touch(1, 11, 5, 300);
     sessions.touch(2, 12, 6, 400);
@@ -28,17 +28,17 @@ class BrokerSessionsTest {
   }
 
   @Test
-  void brokerThatIsSilentWhileAsManyAreHeard_hasTheGraceOfATakeover() {
+  void silentBroker_getsTheTakeoverGrace_whenHalfSendHeartbeats() {
     sessions.assume(1, 11, GRACE, 0);
     sessions.assume(2, 12, GRACE, 0);
-    sessions.touch(1, 11, 5, 300); // the controller's own
+    sessions.touch(1, 11, 5, 300); // the broker on the controller's node
     assertThat(sessions.expired(GRACE)).containsExactly(new Owner(2, 12));
   }
 
   @Test
-  void brokersThatAreSilentTogether_haveAWholeSession() {
+  void silentMajority_getsAFullSessionTimeout() {
     takeOver();
-    sessions.touch(2, 12, 6, 400); // the controller's own
+    sessions.touch(2, 12, 6, 400); // the broker on the controller's node
     assertThat(sessions.expired(TTL - 1)).isEmpty();
     assertThat(sessions.expired(TTL)).containsExactly(new Owner(1, 11), new Owner(3, 13));
   }

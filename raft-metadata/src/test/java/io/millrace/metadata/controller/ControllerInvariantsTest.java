@@ -100,7 +100,7 @@ class ControllerInvariantsTest {
     assertThat(cluster.image().revision()).isEqualTo(before);
     cluster.stopBroker(12);
     cluster.time.runUntil(
-        "a silent broker is fenced still",
+        "a silent broker is still fenced",
         () -> !cluster.image().cluster().isActive(12),
         7 * SECOND);
   }
@@ -119,13 +119,14 @@ class ControllerInvariantsTest {
     awaitFenced(cluster, 13);
     awaitFenced(cluster, 14);
 
-    // when the controller goes, and one of those who were left
+    // when the controller fails, along with one of the remaining brokers
     cluster.stopBroker(12);
     cluster.quorum.elect(2);
     long since = cluster.time.monotonicNanos();
     awaitFenced(cluster, 12);
 
-    // then half of those who may be heard were, and the grace counts instead of a session
+    // then half of the unfenced brokers have sent a heartbeat, so the grace period applies instead
+    // of the session timeout
     assertThat(cluster.time.monotonicNanos() - since).isLessThan(2 * SECOND);
   }
 
@@ -207,7 +208,7 @@ class ControllerInvariantsTest {
       cluster.time.runFor(cluster.random.nextLong(2 * SECOND));
     }
 
-    // When it calms down every partition with a live ISR member has a leader that is alive.
+    // Once the failures stop, every partition with a live ISR member has a leader that is alive.
     for (int id = 11; id <= 15; id++) {
       if (!cluster.isRunning(id)) {
         cluster.startBroker(id);

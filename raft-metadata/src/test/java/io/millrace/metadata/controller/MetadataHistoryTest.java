@@ -16,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What the metadata say about their own changes. */
+/** Tests the history of metadata changes. */
 class MetadataHistoryTest {
 
   private final SimulatedControllers cluster = new SimulatedControllers(1, Weather.FAIR);
@@ -81,7 +81,7 @@ class MetadataHistoryTest {
   }
 
   @Test
-  void revision_takesThePlaceOfTheOneThatIsTooOld() {
+  void newRevision_replacesTheOldestEntry() {
     assertThat(new History.Writer(7 + History.LENGTH, 0).put().getKey())
         .isEqualTo(new History.Writer(7, 0).put().getKey())
         .isNotEqualTo(new History.Writer(8, 0).put().getKey());

@@ -52,7 +52,7 @@ class NewControllerTest {
   }
 
   @Test
-  void revisionsThatWait_takeOnePlaceInTheQueueOfTheLoop() {
+  void pendingRevisions_useOneSlotInTheLoopQueue() {
     SplittableRandom random = new SplittableRandom(1);
     SimulatedScheduler time = new SimulatedScheduler(random);
     SimulatedQuorum quorum = new SimulatedQuorum(time.loop("quorum"), random, Weather.FAIR);

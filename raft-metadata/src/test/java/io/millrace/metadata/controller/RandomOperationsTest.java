@@ -45,7 +45,7 @@ class RandomOperationsTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
-  void everyRevision_keepsTheRules_andIsTheSameFromChangesAndFromASnapshot(long seed) {
+  void everyRevision_keepsTheInvariants_andMatchesItsSnapshot(long seed) {
     SimulatedControllers cluster = new SimulatedControllers(seed, Weather.FAIR);
     cluster.quorum.elect(1);
     cluster.time.runFor(SimulatedControllers.SECOND);

@@ -58,7 +58,7 @@ class ReturnedBrokersTest {
   }
 
   @Test
-  void brokerThatComesAndGoes_isGivenLeadershipOnceInTheInterval() {
+  void flappingBroker_isGivenLeadershipOncePerInterval() {
     returned.observe(cluster(SimulatedControllers.broker(1, 5, false)), 0);
     assertThat(returned.due(10 * SECOND)).containsExactly(1);
     returned.ended(List.of(1), true, 10 * SECOND);

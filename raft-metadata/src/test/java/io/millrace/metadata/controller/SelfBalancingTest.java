@@ -84,7 +84,7 @@ class SelfBalancingTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, -1})
-  void clockThatJumpsAnHour_fencesNobody_andDoesNotChangeTheTimeOfHealing(int hours) {
+  void clockThatJumpsAnHour_fencesNoBroker_andDoesNotAffectTheHealDelay(int hours) {
     SimulatedControllers cluster = cluster(2, 11, 12, 13, 14);
     cluster.stopBroker(12);
     cluster.time.runFor(15 * SECOND);
@@ -123,7 +123,7 @@ class SelfBalancingTest {
 
     cluster.startBroker(12);
     cluster.awaitActive(12);
-    cluster.time.runFor(HEAL_SECONDS / 2 * SECOND); // the time of broker 13 begins only now
+    cluster.time.runFor(HEAL_SECONDS / 2 * SECOND); // the timer for broker 13 starts only now
     cluster.startBroker(13);
     cluster.awaitActive(13);
     settle(cluster);
@@ -156,7 +156,7 @@ class SelfBalancingTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
-  void randomLife_keepsInSyncReplicas_andEndsInRest(long seed) {
+  void randomEvents_keepInSyncReplicas_andAllMovesFinish(long seed) {
     SimulatedControllers cluster = cluster(seed, 11, 12, 13, 14, 15);
     SplittableRandom random = new SplittableRandom(seed);
     int down = 0;

@@ -37,7 +37,9 @@ final class SimulatedControllers {
   final SimulatedQuorum quorum;
   final List<MetadataImage> history = new ArrayList<>();
 
-  /** Revisions whose image from the changes is not the one from a snapshot. */
+  /**
+   * Revisions at which the image built from the changes differs from the one built from a snapshot.
+   */
   final List<Long> differences = new ArrayList<>();
 
   private final MetadataLog recorded;

@@ -14,7 +14,7 @@ class PersistentMapTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void everyVersion_staysWhatItWas(long seed) {
+  void everyVersion_staysUnchanged(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     List<PersistentMap<Integer, Integer>> versions = new ArrayList<>();
     List<TreeMap<Integer, Integer>> models = new ArrayList<>();

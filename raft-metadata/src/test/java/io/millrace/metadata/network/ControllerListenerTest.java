@@ -244,7 +244,7 @@ class ControllerListenerTest {
   }
 
   @Test
-  void requestAfterASilence_isNotCarriedOut_untilItIsRepeated() throws Exception {
+  void requestAfterAnIdlePeriod_isNotExecuted_untilItIsRetried() throws Exception {
     try (VoterConnection connection = connect()) {
       assertThat(termAt(connection)).isEqualTo(1);
 
@@ -349,7 +349,7 @@ class ControllerListenerTest {
     }
   }
 
-  /** The system's clock, put forward. */
+  /** The system clock plus an offset. */
   private static final class SkippingClock implements Clock {
     private final AtomicLong skipped = new AtomicLong();
 
@@ -368,7 +368,7 @@ class ControllerListenerTest {
     }
   }
 
-  /** A quorum of one that agrees with itself at once. */
+  /** A single-voter quorum that commits at once. */
   private static final class OneNodeLog implements MetadataLog {
     final AppliedLog applied = new AppliedLog(100);
     volatile int leader = 1;

@@ -29,12 +29,12 @@ class VoterLineTest {
           new NetworkVoterDirectory(ControllerNetwork.of(loops, null))
               .keepLine(voter, gone::countDown)) {
         assertThat(line).isNotNull();
-        // when the connection breaks, it is made again
+        // when the connection breaks, it is reopened
         port.accept().close();
         try (Socket again = port.accept()) {
           assertThat(again.isConnected()).isTrue();
           assertThat(gone.getCount()).isEqualTo(1);
-          // when the process ends, so do its port and its connections
+          // when the process ends, its port and its connections close
           port.close();
         }
         assertThat(gone.await(30, TimeUnit.SECONDS)).isTrue();
@@ -55,7 +55,7 @@ class VoterLineTest {
           new NetworkVoterDirectory(ControllerNetwork.of(loops, null))
               .keepLine(voter, gone::countDown)) {
         assertThat(line).isNotNull();
-        // it is refused at least once, and goes on trying
+        // it is refused at least once, and keeps retrying
         VoterConnection.connect(ControllerNetwork.of(loops, null), voter, Duration.ofSeconds(30))
             .handle((c, e) -> e)
             .join();

@@ -102,7 +102,7 @@ class BalancePlannerTest {
 
   /** Random clusters with racks, dead and emptied brokers, and very different sizes. */
   @Test
-  void anyPlan_keepsTheRules_andASecondPlanIsEmpty() {
+  void anyPlan_keepsTheInvariants_andASecondPlanIsEmpty() {
     for (long seed = 0; seed < 1_500; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       List<Host> hosts = new ArrayList<>();

@@ -82,7 +82,7 @@ class LeaderElectorTest {
   }
 
   @Test
-  void replicaThatLeavesAMinorityBehind_staysEligible_untilAMajorityIsInSync() {
+  void replicaThatLeavesTheIsrBelowAMajority_staysEligible_untilAMajorityIsInSync() {
     assertThat(state(1, 1, 2, 3).next(1, List.of(1, 2)).eligible()).isEmpty();
     assertThat(withEligible2().eligible()).containsExactly(2);
     assertThat(withEligible2().next(1, List.of(1, 3)).eligible()).isEmpty();

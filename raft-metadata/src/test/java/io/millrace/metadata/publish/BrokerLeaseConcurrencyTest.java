@@ -11,7 +11,7 @@ class BrokerLeaseConcurrencyTest {
   private static final long LEASE = 66;
 
   @Test
-  void isValid_whileALateAnswerTellsOfTheFence_isFalse() {
+  void isValid_whileALateResponseReportsFencing_isFalse() {
     Interleavings.explore(
         300,
         () -> {
@@ -20,7 +20,7 @@ class BrokerLeaseConcurrencyTest {
           lease.confirmed(false, 0);
           Interleavings.inParallel(
               () -> lease.confirmed(true, 80),
-              () -> check(!lease.isValid(90), "the lease ended at 66, and then came the fence"));
+              () -> check(!lease.isValid(90), "the lease expired at 66, before the fencing"));
         });
   }
 

@@ -71,7 +71,7 @@ class ControllerCallsTest {
   }
 
   @Test
-  void requestOfAClientThatHasGone_isNotRepeated() {
+  void requestOfADisconnectedClient_isNotRepeated() {
     ActiveController voters = new ActiveController(List.of(1, 2), -1);
     ControllerCalls client = new ControllerCalls(voters, loop, time, () -> -1, answered -> {});
     CompletableFuture<Result> result = ask(client, 8);
@@ -131,7 +131,7 @@ class ControllerCallsTest {
     final List<Integer> asked = new ArrayList<>();
     int active;
 
-    /** Whether it takes the next request for a late one. */
+    /** Whether it rejects the next request as delayed. */
     boolean suspicious;
 
     ActiveController(List<Integer> ids, int active) {

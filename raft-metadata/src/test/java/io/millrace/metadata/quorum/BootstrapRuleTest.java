@@ -62,7 +62,7 @@ class BootstrapRuleTest {
   }
 
   @Test
-  void controllerThatTheListLacks_waitsForTheQuorumOfTheOthers() {
+  void unlistedController_waitsForTheOthersToFormAQuorum() {
     assertThat(decide(2, "y", List.of(A), Map.of(A, fresh(1, "x"))).waitingFor())
         .contains("its own address is missing there");
   }

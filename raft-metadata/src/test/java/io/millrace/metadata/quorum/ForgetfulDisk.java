@@ -20,7 +20,7 @@ final class ForgetfulDisk implements RaftDirectory.Force {
   private boolean cut;
 
   /**
-   * @param tree the directory that forgets
+   * @param tree the directory that loses unsynced entries
    * @param durable where its durable names are kept, on the same file system
    */
   ForgetfulDisk(Path tree, Path durable) {

@@ -22,7 +22,7 @@ class FormationRuleTest {
   private final VoterIdentity third = Voters.identity(three, "cc");
 
   @Test
-  void allAnswerEmpty_foundsWithAllInNodeOrder() {
+  void allAnswerEmpty_formsAQuorumOfAllInNodeOrder() {
     Decision decision =
         FormationRule.decide(self, configured, Map.of(3, empty(third), 2, empty(second)));
 
@@ -60,7 +60,7 @@ class FormationRuleTest {
   }
 
   @Test
-  void othersOnlyJoinThemselves_waits() {
+  void otherVoterIsStillJoining_waits() {
     VoterStatus joining =
         VoterStatus.newBuilder().setSelf(third).setFormation(Formation.JOINING).build();
 
@@ -80,7 +80,7 @@ class FormationRuleTest {
   }
 
   @Test
-  void singleVoter_foundsAtOnce() {
+  void singleVoter_formsAQuorumAtOnce() {
     Decision decision = FormationRule.decide(self, List.of(one), Map.of());
 
     assertThat(decision.action()).isEqualTo(Action.START);

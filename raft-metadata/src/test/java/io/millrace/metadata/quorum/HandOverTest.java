@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Voter 1 leads and stops; time passes when the test says so. */
+/** Voter 1 leads and stops; the test controls the clock. */
 class HandOverTest implements HandOver.Raft {
 
   private final Deque<Runnable> tasks = new ArrayDeque<>();

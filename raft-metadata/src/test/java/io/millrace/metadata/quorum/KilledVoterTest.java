@@ -29,7 +29,7 @@ class KilledVoterTest {
   void everythingAcknowledgedBeforeKill9_isThereAfterwards() throws Exception {
     List<String> acknowledged = new ArrayList<>();
     for (int round = 0; round < 2; round++) {
-      // given a process that prints each key once it was told that the key is safe
+      // given a process that prints each key once its write is acknowledged
       Process process = fork("/round-" + round + "-");
       try (BufferedReader out =
           new BufferedReader(

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Voter 3 watches; times are those at which it asked to be called. */
+/** Voter 3 watches the leader. The logged times are the delays of the tasks that it schedules. */
 class LeaderWatchTest {
 
   private static final List<VoterAddress> VOTERS =
@@ -25,7 +25,7 @@ class LeaderWatchTest {
   private final LeaderWatch watch = new LeaderWatch(3, steps, steps);
 
   @Test
-  void goneLeader_causesOneElection_afterTheTurnOfTheOthers() {
+  void deadLeader_causesOneElection_afterTheStaggerDelay() {
     // given
     steps.leader = 1;
     watch.start(steps);
@@ -37,13 +37,13 @@ class LeaderWatchTest {
     steps.runDue();
     steps.runDue();
 
-    // then voter 2 was let go first
+    // then the election is delayed, so that voter 2 can go first
     assertThat(steps.log)
         .containsExactly("line to 1", "in 0", "in 0", "in 500", "in 5000", "stand for 1");
   }
 
   @Test
-  void deathOfALeader_countsForItsTerm_andNotForEver() {
+  void deadLeader_isReportedOnlyForItsTerm_andForALimitedTime() {
     steps.leader = 1;
     watch.start(steps);
     watch.observe();
@@ -72,7 +72,7 @@ class LeaderWatchTest {
     watch.observe();
     steps.runDue();
 
-    // then its own line is kept instead, and late news of the first says nothing
+    // then voter 2 is watched instead, and a late report about voter 1 is ignored
     steps.gone(0);
     steps.runDue();
     assertThat(steps.log)
@@ -109,7 +109,7 @@ class LeaderWatchTest {
       int gone = voters.awaitLeader();
       int other = gone == 1 ? 2 : 1;
 
-      // when the others are told so of a leader that speaks still, and is never silent
+      // when the others are told that the leader is gone, although it still sends heartbeats
       TestVoters.await(
           "another leader",
           () -> {
@@ -124,7 +124,7 @@ class LeaderWatchTest {
     }
   }
 
-  /** Everything around the watch: writes down what it does. */
+  /** A fake environment for the watch that records its calls. */
   private static final class Steps
       implements VoterDirectory, LeaderWatch.Maintenance, LeaderWatch.Raft {
     final List<String> log = new ArrayList<>();

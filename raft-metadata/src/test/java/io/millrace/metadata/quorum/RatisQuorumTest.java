@@ -22,7 +22,7 @@ class RatisQuorumTest {
   @TempDir Path directory;
 
   @Test
-  void singleVoter_foundsItselfAndKeepsItsDataOverARestart() throws Exception {
+  void singleVoter_formsAQuorumAndKeepsItsDataAcrossARestart() throws Exception {
     try (TestVoters voters = new TestVoters(directory, 1)) {
       // given
       RatisQuorum quorum = voters.start(1);
@@ -239,7 +239,7 @@ class RatisQuorumTest {
   @Test
   void onlyVoterWithAnotherAddress_isReachedThere() throws Exception {
     try (TestVoters voters = new TestVoters(directory, 2)) {
-      // given a voter that called itself by another name
+      // given a voter that had another host name
       int port = voters.addresses().get(0).port();
       voters.start(1, List.of(new VoterAddress(1, "127.0.0.1", port)));
       voters.put("/a", "1");
@@ -273,7 +273,7 @@ class RatisQuorumTest {
       voters.startAll();
       voters.put("/a", "2");
 
-      // then the log has the addresses too, so that they count without the configuration
+      // then the log has the addresses too, so that they apply without the configuration
       TestVoters.await(
           "the new addresses in the log",
           () ->

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands for a voter's controller port: copies bytes both ways between a client and Ratis' private
- * port, and can be cut to play a broken network. Blocking threads, for tests.
+ * Stands in for a voter's controller port: copies bytes both ways between a client and Ratis'
+ * private port, and can be cut to simulate a network failure. Blocking threads, for tests.
  */
 final class SpliceProxy implements AutoCloseable {
 
@@ -75,7 +75,7 @@ final class SpliceProxy implements AutoCloseable {
       copy(from, to);
       back.join();
     } catch (IOException e) {
-      // One side is gone; so is the other below.
+      // One side has closed; the other is closed below.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {

@@ -114,7 +114,7 @@ class StorageGuardTest {
   }
 
   @Test
-  void damagedLogBesideOtherVoters_isMovedAwayAndCopiedFromThem() throws Exception {
+  void damagedLogWithOtherVoters_isMovedAwayAndCopiedFromThem() throws Exception {
     try (TestVoters three = new TestVoters(directory.resolve("three"), 3)) {
       three.startAll();
       three.put("/a", "1");
@@ -227,7 +227,7 @@ class StorageGuardTest {
         .hasMessageContaining(reason);
   }
 
-  /** As after kill -9 before anything was noted. */
+  /** Simulates kill -9 before the applied index was stored. */
   private void stopForgettingApplied() throws IOException {
     voters.stop(1);
     Files.delete(voters.directory(1).resolve("applied-index"));

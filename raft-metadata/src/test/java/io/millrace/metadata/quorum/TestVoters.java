@@ -168,7 +168,7 @@ final class TestVoters implements AutoCloseable, VoterDirectory {
     return leader[0];
   }
 
-  /** Puts through whichever voter leads, however often leadership moves meanwhile. */
+  /** Writes through the current leader, retrying across leader changes. */
   KvResult put(String key, String value) {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     while (true) {
@@ -236,7 +236,7 @@ final class TestVoters implements AutoCloseable, VoterDirectory {
   static void await(String what, BooleanSupplier condition) {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).as("waited in vain for " + what).isLessThan(deadline);
+      assertThat(System.nanoTime()).as("timed out waiting for " + what).isLessThan(deadline);
       LockSupport.parkNanos(5_000_000);
     }
   }

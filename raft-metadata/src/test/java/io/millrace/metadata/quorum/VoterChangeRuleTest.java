@@ -59,7 +59,7 @@ class VoterChangeRuleTest {
   }
 
   @Test
-  void voter_isRemovedUnlessTheRestIsNoLivingMajority() {
+  void voter_isRemovedOnlyIfAMajorityOfTheRestIsAlive() {
     assertThat(remove(List.of(ONE, TWO, THREE), THREE, 3)).containsExactly(ONE, TWO);
     assertThat(remove(List.of(ONE, TWO), TWO)).containsExactly(ONE);
     assertRefused(() -> remove(List.of(ONE, TWO, THREE), TWO, 3), ErrorCode.INVALID_REQUEST)

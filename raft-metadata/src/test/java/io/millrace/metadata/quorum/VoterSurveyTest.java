@@ -15,7 +15,7 @@ class VoterSurveyTest {
   private static final VoterAddress TWO = new VoterAddress(2, "b", 9093);
 
   @Test
-  void rightList_needsNoAdvice() {
+  void correctList_needsNoAdvice() {
     assertThat(advice(Map.of(ONE, member(1), TWO, member(2)))).isEmpty();
     assertThat(advice(Map.of())).isEmpty();
   }

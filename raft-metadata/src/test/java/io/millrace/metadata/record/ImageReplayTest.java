@@ -148,7 +148,7 @@ class ImageReplayTest {
     log.apply(1, command.build());
   }
 
-  /** The partitions of an image after the changes that a step names. */
+  /** The partitions of an image after the changes in a delta. */
   private static List<String> patched(MetadataImage before, ImageReplay.Step step) {
     List<String> all = partitions(before);
     for (PartitionChange change : step.delta().partitions()) {
@@ -188,7 +188,7 @@ class ImageReplayTest {
     }
   }
 
-  /** What a controller could write, at random. */
+  /** Random changes that a controller could write. */
   private static final class RandomChanges {
     private final SplittableRandom random;
 
@@ -212,7 +212,7 @@ class ImageReplayTest {
                                 new RecordKey.Partition(topic.id(), state.partition()))));
             changes.add(MetadataChange.delete(new RecordKey.Topic(topic.id())));
             if (random.nextBoolean()) {
-              addTopic(changes, topic.name()); // deleted and made again in one revision
+              addTopic(changes, topic.name()); // deleted and recreated in one revision
             }
           }
         }

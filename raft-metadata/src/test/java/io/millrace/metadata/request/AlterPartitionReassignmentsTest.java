@@ -70,7 +70,7 @@ class AlterPartitionReassignmentsTest {
     MetadataImage twoIsDown = Images.fenced(withIsr(moving, 1, 2, 3), 2);
 
     assertThat(result(twoIsDown, Change.cancel("t", 0, 2)).message())
-        .contains("original replicas [1, 2] only [1] are in sync", "min.insync.replicas is 2");
+        .contains("original replicas [1, 2], only [1] are in sync", "min.insync.replicas is 2");
     assertThat(result(twoIsDown, Change.cancel("t", 0, 1))).isEqualTo(Result.OK);
   }
 

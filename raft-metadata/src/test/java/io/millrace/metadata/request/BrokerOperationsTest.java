@@ -30,7 +30,7 @@ class BrokerOperationsTest {
   private final MetadataImage image = withTopic(Map.of(0, List.of(1, 2, 3), 1, List.of(2, 3, 1)));
 
   @Test
-  void newBroker_registersFenced_andIsLetInOnceItHasCaughtUp() {
+  void newBroker_registersFenced_andIsUnfencedOnceItHasCaughtUp() {
     var decision = decide(image, registration(4, 1, 7), false);
     MetadataImage registered = Images.after(image, decision);
     BrokerImage broker = Objects.requireNonNull(registered.cluster().broker(4));
@@ -47,7 +47,7 @@ class BrokerOperationsTest {
   }
 
   @Test
-  void repeatedRegistration_answersTheSameEpoch() {
+  void repeatedRegistration_returnsTheSameEpoch() {
     var decision = decide(image, registration(1, 1, 7), true);
 
     assertThat(decision.changes()).isEmpty();
@@ -56,7 +56,7 @@ class BrokerOperationsTest {
   }
 
   @Test
-  void otherDirectory_isRefusedWhileTheFirstIsAlive_takenAfterwards() {
+  void otherDirectory_isRefusedWhileTheFirstIsAlive_andAcceptedAfterwards() {
     var alive = decide(image, registration(1, 99, 8), true);
     var gone = decide(image, registration(1, 99, 8), false);
 
@@ -128,7 +128,7 @@ class BrokerOperationsTest {
   }
 
   @Test
-  void controlledShutdown_movesLeadershipAway_andCountsWhatStays() {
+  void controlledShutdown_movesLeadershipAway_andCountsRemainingPartitions() {
     var decision = decide(image, new ControlledShutdown(1, epoch(image, 1)));
     MetadataImage after = Images.after(image, decision);
     MetadataImage alone = Images.fenced(Images.fenced(image, 3), 2);
@@ -141,7 +141,7 @@ class BrokerOperationsTest {
   }
 
   @Test
-  void failedDisk_losesWhatLiesOnIt_andNothingElse() {
+  void failedDisk_affectsOnlyItsOwnReplicas() {
     MetadataImage after = report(image, 1, new BrokerStorage(true, 1, offline(0)));
 
     assertThat(partition(after, 0))
@@ -150,7 +150,7 @@ class BrokerOperationsTest {
     assertThat(after.cluster().isActive(1)).isTrue();
     assertThat(after.cluster().takesReplicas(1)).isTrue();
     assertThat(alter(after, 2, 1, 1, 2, 1).error()).isEqualTo(ErrorCode.INELIGIBLE_REPLICA);
-    // Nor is it elected there by any other way.
+    // Nor can it be elected for that partition in any other way.
     MetadataImage othersGone = Images.fenced(Images.fenced(after, 3), 2);
     assertThat(partition(othersGone, 0).leader()).isEqualTo(PartitionImage.NO_LEADER);
     assertThat(Elections.electPreferred(after, 10)).isEmpty();
@@ -166,11 +166,11 @@ class BrokerOperationsTest {
     assertThat(partition(failed, 0).leader()).isEqualTo(PartitionImage.NO_LEADER);
     assertThat(partition(failed, 1).leader()).isEqualTo(1);
     assertThat(partition(back, 0).leader()).isEqualTo(1);
-    // The log's former life ends with its epoch: it may have appended what is gone now.
+    // A new leader epoch begins, because the log may have lost records that it had appended.
     assertThat(partition(back, 0).leaderEpoch()).isEqualTo(partition(alone, 0).leaderEpoch() + 2);
   }
 
-  /** What it told the leader of its former log must not bring it into the ISR. */
+  /** Fetches from before the disk failure must not bring the replica into the ISR. */
   @Test
   void replicaThatComesBackFromAFailedDisk_startsANewLeaderEpoch() {
     MetadataImage failed = report(image, 2, new BrokerStorage(true, 0, offline(0)));
@@ -251,7 +251,7 @@ class BrokerOperationsTest {
   }
 
   @Test
-  void firstReplicaThatReturnsAfterThat_leads() {
+  void firstReplicaToReturn_leadsAfterTheLastInSyncReplicaIsUnregistered() {
     MetadataImage lost = Images.withoutEligible(allFenced());
     MetadataImage waiting = Images.after(lost, decide(lost, new UnregisterBroker(1), false));
 
@@ -281,7 +281,7 @@ class BrokerOperationsTest {
   }
 
   @Test
-  void isrChange_isAdmittedFromTheLeaderOfTheEpoch_only() {
+  void isrChange_isAcceptedOnlyFromTheCurrentLeader() {
     assertThat(alter(1, 0, 0, 1, 2).error()).isEqualTo(ErrorCode.NONE);
     assertThat(alter(2, 0, 0, 1, 2).error()).isEqualTo(ErrorCode.INVALID_REQUEST);
     assertThat(alter(1, 1, 0, 1, 2).error()).isEqualTo(ErrorCode.NOT_CONTROLLER);

@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Images for the tables of decisions. */
+/** Images for the table-driven tests of decisions. */
 final class Images {
 
   private Images() {}

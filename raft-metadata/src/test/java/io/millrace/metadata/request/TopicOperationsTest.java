@@ -86,7 +86,7 @@ class TopicOperationsTest {
   }
 
   @Test
-  void oneBadTopic_doesNotHinderTheNext() {
+  void oneBadTopic_doesNotAffectTheNext() {
     CreateTopics request =
         new CreateTopics(List.of(new NewTopic("/", 1, 1), new NewTopic("good", 2, 3)), false);
 

@@ -32,10 +32,10 @@ public final class SimulatedQuorum {
   /**
    * The delays and failures.
    *
-   * @param minDelayNanos the shortest way of a message
+   * @param minDelayNanos the shortest delay of a message
    * @param maxDelayNanos the longest
-   * @param lostAnswers of 1,000 answers
-   * @param doubledEntries of 1,000 entries
+   * @param lostAnswers per 1,000 answers
+   * @param doubledEntries per 1,000 entries
    */
   public record Weather(
       long minDelayNanos, long maxDelayNanos, int lostAnswers, int doubledEntries) {
@@ -65,8 +65,8 @@ public final class SimulatedQuorum {
   }
 
   /**
-   * A voter's end of the log; the same for the same id. A node that comes later catches up from the
-   * first entry.
+   * A voter's view of the log; the same object for the same id. A node that comes later catches up
+   * from the first entry.
    */
   public MetadataLog node(int id) {
     Node node = nodes.computeIfAbsent(id, Node::new);
@@ -75,8 +75,8 @@ public final class SimulatedQuorum {
   }
 
   /**
-   * Forgets a node's memory, as a crash does; {@link #node} brings it back with all entries to
-   * apply again.
+   * Discards a node's in-memory state, as a crash does; {@link #node} brings it back with all
+   * entries to apply again.
    */
   public void crash(int id) {
     Node node = nodes.remove(id);
@@ -89,8 +89,8 @@ public final class SimulatedQuorum {
   }
 
   /**
-   * Makes the node the leader of a new term. It is ready once it has applied what was agreed upon
-   * before.
+   * Makes the node the leader of a new term. It is ready once it has applied all previously
+   * committed entries.
    */
   public void elect(int id) {
     Node successor = nodes.get(id);
@@ -106,7 +106,7 @@ public final class SimulatedQuorum {
     successor.readyAt(entries.size(), newTerm);
   }
 
-  /** Leaves the quorum without a leader until the next {@link #elect}: nothing is agreed upon. */
+  /** Leaves the quorum without a leader until the next {@link #elect}: nothing is committed. */
   public void loseLeader() {
     Node last = nodes.get(leader);
     long oldTerm = term;
@@ -175,7 +175,7 @@ public final class SimulatedQuorum {
 
     private void agree(Proposal proposal) {
       if (!inFlight.remove(proposal)) {
-        return; // settled when the leader was overtaken
+        return; // already resolved when the leader was replaced
       }
       if (chance(weather.lostAnswers)) {
         later(
@@ -191,7 +191,7 @@ public final class SimulatedQuorum {
       }
     }
 
-    /** Another node leads: what is in flight is agreed upon under its old term, or lost. */
+    /** Another node leads: proposals in flight are committed in their old term, or lost. */
     void overtaken() {
       for (Proposal proposal : inFlight) {
         if (random.nextBoolean()) {

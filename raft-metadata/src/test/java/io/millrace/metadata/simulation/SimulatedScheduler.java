@@ -41,7 +41,7 @@ public final class SimulatedScheduler implements Clock {
     wallOffsetMillis += millis;
   }
 
-  /** A loop of its own name; a node has several. */
+  /** Creates a named loop; a node has several. */
   public EventLoop loop(String name) {
     return new Loop(name);
   }
@@ -55,7 +55,7 @@ public final class SimulatedScheduler implements Clock {
     now = end;
   }
 
-  /** Everything stands still for a time, as processes do that get no CPU. */
+  /** Advances time without running tasks, as when processes get no CPU. */
   public void freeze(long nanos) {
     now += nanos;
   }
@@ -108,7 +108,7 @@ public final class SimulatedScheduler implements Clock {
 
     @Override
     public void execute(Runnable task) {
-      // A hand-over takes up to 20 µs; never before an earlier one.
+      // A submitted task is delayed by up to 20 µs, but never overtakes an earlier one.
       lastTime = Math.max(lastTime, now + random.nextLong(20_000));
       queue.add(new Task(lastTime, sequence++, this, task));
     }
