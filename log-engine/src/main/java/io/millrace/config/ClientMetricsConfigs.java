@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * The configs of a subscription to metrics of clients (KIP-714). They are stored for Kafka's tools;
- * brokers do not collect metrics of clients. Constants; any thread.
+ * The configs of a client metrics subscription (KIP-714). They are stored for Kafka's tools;
+ * brokers do not collect client metrics. Constants; any thread.
  */
 public final class ClientMetricsConfigs {
 

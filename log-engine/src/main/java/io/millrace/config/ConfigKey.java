@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param allowed the range in words, as it appears in error messages and in the reference
  * @param sentence what the key does
  * @param parser text to value; null when the text is not in the range
- * @param limiter turns a value that is allowed but cannot be used into the nearest that can
+ * @param limiter clamps an allowed but unusable value to the nearest usable one
  */
 public record ConfigKey<T>(
     String name,
@@ -37,9 +37,8 @@ public record ConfigKey<T>(
   }
 
   /**
-   * The same key with a narrower range of values that work. Others that Kafka allows are accepted
-   * and replaced by the nearest that works, so that a configuration file made for Kafka starts a
-   * node.
+   * The same key with a narrower range of usable values. Other values that Kafka allows are clamped
+   * to this range, so that a node starts with a configuration file written for Kafka.
    */
   public ConfigKey<T> usable(T lowest, T highest) {
     return new ConfigKey<>(
@@ -189,7 +188,7 @@ public record ConfigKey<T>(
   }
 
   /**
-   * A text with a syntax of its own.
+   * A string with its own syntax.
    *
    * @param parser returns null for a text that is not allowed
    */

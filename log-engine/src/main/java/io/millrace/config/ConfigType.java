@@ -1,6 +1,6 @@
 package io.millrace.config;
 
-/** What kind of value a key holds, with the code that DescribeConfigs has for it. */
+/** The type of a config value, with its code in DescribeConfigs. */
 public enum ConfigType {
   BOOLEAN(1),
   STRING(2),
@@ -9,7 +9,7 @@ public enum ConfigType {
   LONG(5),
   DOUBLE(6),
   LIST(7),
-  /** A secret. Its value appears in no answer, message or log. */
+  /** A secret. Its value never appears in a response, message or log. */
   PASSWORD(9);
 
   private final byte wireCode;

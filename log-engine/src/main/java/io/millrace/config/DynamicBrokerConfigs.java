@@ -180,7 +180,7 @@ public final class DynamicBrokerConfigs {
    */
   public static void check(String name, String value) {
     ConfigKey<?> key = find(name);
-    if (name.matches("(.*\\.)?ssl\\.\\w+\\.location")) { // how Kafka is told to reload
+    if (name.matches("(.*\\.)?ssl\\.\\w+\\.location")) { // Kafka's way to trigger a reload
       throw new ConfigException(
           name
               + " cannot be changed while the broker runs: replace the file instead, and the broker reloads it by itself");

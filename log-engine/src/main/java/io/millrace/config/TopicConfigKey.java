@@ -3,7 +3,7 @@ package io.millrace.config;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key that a topic can have of its own.
+ * A config key that can be set per topic.
  *
  * @param key its declaration
  * @param nodeKey the node-wide key that is the default of topics on this cluster; null when there
@@ -19,7 +19,7 @@ public record TopicConfigKey(
   }
 
   /**
-   * Checks a value that somebody sets for a topic.
+   * Checks a value that is set for a topic.
    *
    * @throws ConfigException naming key, value and range
    */

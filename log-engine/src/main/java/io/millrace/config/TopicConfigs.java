@@ -115,7 +115,7 @@ public final class TopicConfigs {
           Integer.MAX_VALUE,
           "Largest size of one segment file of a log.");
 
-  /** Wins over {@link #SEGMENT_BYTES}; Kafka's own tests set it to get small segments. */
+  /** Overrides {@link #SEGMENT_BYTES}; Kafka's own tests set it to get small segments. */
   public static final ConfigKey<Integer> INTERNAL_SEGMENT_BYTES =
       ConfigKey.integer(
               "internal.segment.bytes",
@@ -269,9 +269,9 @@ public final class TopicConfigs {
   }
 
   /**
-   * A key's default as a topic of so many replicas has it. Only min.insync.replicas differs: unless
-   * it is set, two of three or more replicas must have a record before it is acknowledged, so that
-   * the loss of one disk loses no acknowledged record.
+   * A key's default for a topic with the given replication factor. Only min.insync.replicas
+   * differs: unless it is set, two of three or more replicas must have a record before it is
+   * acknowledged, so that the loss of one disk loses no acknowledged record.
    */
   public static String defaultText(ConfigKey<?> key, int replicas) {
     return key.equals(MIN_IN_SYNC)

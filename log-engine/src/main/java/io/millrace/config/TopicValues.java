@@ -9,7 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values in force for one topic: its own configs, then the node's defaults, then the defaults
+ * The effective values for one topic: its own configs, then the node's defaults, then the defaults
  * of the keys. Immutable; any thread.
  *
  * @param own the configs that were set for the topic
@@ -33,7 +33,7 @@ public record TopicValues(Map<String, String> own, Map<String, String> nodeDefau
         try {
           return key.parse(text);
         } catch (ConfigException outOfRange) {
-          // The next level decides, see above.
+          // Fall back to the next level.
         }
       }
     }

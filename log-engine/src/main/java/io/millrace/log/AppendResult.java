@@ -11,8 +11,8 @@ public sealed interface AppendResult {
   /**
    * Offsets are assigned; the bytes are written before the loop's current turn ends.
    *
-   * @param logAppendTime the stamp given to the batches, or -1 when the topic keeps its clients'
-   *     timestamps
+   * @param logAppendTime the timestamp assigned to the batches, or -1 when the topic keeps its
+   *     clients' timestamps
    */
   record Appended(long baseOffset, long lastOffset, long logAppendTime, long logStartOffset)
       implements AppendResult {}

@@ -6,10 +6,10 @@ import java.util.function.DoubleSupplier;
  * A node's settings for compaction, named as in Kafka.
  *
  * @param threads {@code log.cleaner.threads}
- * @param dedupeBufferBytes {@code log.cleaner.dedupe.buffer.size}: what all cleanings at one time
- *     may hold of keys; a log with more is cleaned piece by piece
+ * @param dedupeBufferBytes {@code log.cleaner.dedupe.buffer.size}: memory for the keys of all
+ *     concurrent cleanings; a log with more keys is cleaned in several passes
  * @param ioMaxBytesPerSecond {@code log.cleaner.io.max.bytes.per.second}: read and written, by all
- *     cleanings together; asked again and again
+ *     cleanings together; can change at run time
  * @param backoffMs {@code log.cleaner.backoff.ms}: how long to wait when there is nothing to clean
  */
 public record CleanerConfig(

@@ -1,7 +1,7 @@
 package io.millrace.log;
 
 /**
- * How compaction is doing on a node, for an operator.
+ * A node's compaction statistics, for operators.
  *
  * @param cleanings finished since the start
  * @param bytesRead by cleanings since the start

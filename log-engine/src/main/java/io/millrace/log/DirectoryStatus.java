@@ -5,12 +5,13 @@ import java.util.List;
 /**
  * The state of a log directory.
  *
- * @param path as an operator knows it
+ * @param path the path shown to operators
  * @param offlineReason why it is out of service; empty while it is in service
- * @param full whether it is out of service for want of room alone, so that it can be opened again
+ * @param full whether it is out of service only because the disk is full, so that it can be
+ *     reopened
  * @param totalBytes the size of its file system, -1 when not known
  * @param usableBytes what is left of it, -1 when not known
- * @param scrubPercent how far the present round of the background check is, 0 to 100; -1 when the
+ * @param scrubPercent how far the current round of the background check is, 0 to 100; -1 when the
  *     check is off
  * @param logs the logs in it, as far as they are known
  * @param copies unfinished copies of logs in other directories
@@ -39,7 +40,10 @@ public record DirectoryStatus(
     return offlineReason.isEmpty();
   }
 
-  /** Whether it was full and has room again: a twentieth of the disk, or 64 MiB if that is less. */
+  /**
+   * Whether it was full and has free space again: a twentieth of the disk, or 64 MiB if that is
+   * less.
+   */
   public boolean hasRoomAgain() {
     return full && usableBytes >= Math.min(ROOM_TO_GO_ON, totalBytes / PART_TO_GO_ON);
   }

@@ -1,9 +1,9 @@
 package io.millrace.log;
 
 /**
- * A topic's settings as far as its logs care, named as in Kafka.
+ * The topic settings that affect its logs, named as in Kafka.
  *
- * @param segmentBytes {@code segment.bytes}: a segment is rolled before it grows beyond
+ * @param segmentBytes {@code segment.bytes}: a segment is rolled before it exceeds this size
  * @param segmentMs {@code segment.ms}: a segment is rolled when its first batch is this old
  * @param retentionMs {@code retention.ms}: -1 keeps forever
  * @param retentionBytes {@code retention.bytes}: -1 keeps everything
@@ -13,8 +13,8 @@ package io.millrace.log;
  * @param logAppendTime whether {@code message.timestamp.type} is {@code LogAppendTime}
  * @param flushBeforeAck {@code flush.before.ack}: false lets records count as durable before they
  *     were flushed
- * @param indexIntervalBytes {@code index.interval.bytes}: about so many bytes lie between two index
- *     entries
+ * @param indexIntervalBytes {@code index.interval.bytes}: the approximate number of bytes between
+ *     two index entries
  * @param fileDeleteDelayMs {@code file.delete.delay.ms}: how long removed segments stay for readers
  *     in flight
  * @param compaction whether and how old values of a key are removed
@@ -32,7 +32,7 @@ public record LogConfig(
     long fileDeleteDelayMs,
     CompactionConfig compaction) {
 
-  /** Less than this holds no record batch. */
+  /** No record batch fits in a smaller segment. */
   public static final int MIN_SEGMENT_BYTES = 14;
 
   /** Kafka's defaults, but flushing before the acknowledgement. */
@@ -86,7 +86,7 @@ public record LogConfig(
     }
   }
 
-  /** The age at which the active segment ends, so that what is in it can be cleaned in time. */
+  /** The age at which the active segment is rolled, so that its records can be cleaned in time. */
   public long effectiveSegmentMs() {
     return compaction.enabled() ? Math.min(segmentMs, compaction.maxLagMs()) : segmentMs;
   }

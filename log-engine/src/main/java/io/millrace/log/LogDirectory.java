@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *     any no log is compacted
  * @param scrubLoop where stored batches are checked in the background; directories may share it,
  *     and without it nothing is checked
- * @param readers where records are read for clients that the memory does not hold any more; refuses
- *     when too many reads wait
+ * @param readers runs client reads of records that are no longer in memory; rejects tasks when too
+ *     many are queued
  */
 public record LogDirectory(
     LogStorage storage,

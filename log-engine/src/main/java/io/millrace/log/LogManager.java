@@ -9,12 +9,12 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The logs of one node: opens and recovers them, makes and deletes them, flushes, checkpoints and
- * retains them, and takes a failed directory out of service.
+ * The logs of one node. Opens, recovers, creates, deletes, flushes and checkpoints them, applies
+ * retention, and takes a failed directory out of service.
  *
  * <p>Thread-safe. A directory that fails goes offline: its logs answer {@code KAFKA_STORAGE_ERROR}
- * for good, a flush that failed is never tried again, the other directories go on. One that was
- * full may be opened again ({@link #reopen}), after any other failure it takes a new start.
+ * permanently, and a failed flush is never retried. The other directories stay in service. One that
+ * was full may be reopened ({@link #reopen}); any other failure requires a restart.
  */
 public interface LogManager {
 
@@ -25,9 +25,9 @@ public interface LogManager {
   Collection<PartitionLog> logs();
 
   /**
-   * The log of a partition, made when it is missing in the online directory that has the fewest. A
-   * log that belongs to an earlier incarnation of the topic (another topic id) is set aside for
-   * deletion first. Touches the disk briefly; any thread.
+   * The log of a partition, created, if it is missing, in the online directory with the fewest
+   * logs. A log that belongs to an earlier incarnation of the topic (another topic id) is set aside
+   * for deletion first. Touches the disk briefly; any thread.
    *
    * @param isNew whether the replica cannot have been here before. Otherwise no log is created
    *     while a directory is missing, because the records may be there
@@ -79,13 +79,14 @@ public interface LogManager {
   @Nullable PartitionLog resume(TopicPartitionId id, LogConfig config);
 
   /**
-   * Deletes a log: it leaves {@link #logs()} and its name on disk when the future completes, its
-   * bytes after {@code file.delete.delay.ms}. Does nothing when there is no log of that topic id.
+   * Deletes a log: when the future completes, it is no longer in {@link #logs()} and its directory
+   * is renamed. The files are removed after {@code file.delete.delay.ms}. Does nothing when there
+   * is no log of that topic id.
    */
   CompletableFuture<Void> delete(TopicPartitionId id);
 
   /**
-   * Makes an empty log for a copy of a replica in another directory. It is not among {@link
+   * Creates an empty log for a copy of a replica in another directory. It is not among {@link
    * #logs()}, and the next start deletes it unless {@link #replaceByCopy} was called. Blocks on the
    * disk; any thread.
    *
@@ -95,25 +96,25 @@ public interface LogManager {
   PartitionLog createCopy(TopicPartitionId id, String directory, LogConfig config);
 
   /**
-   * Puts a copy in the place of the log, and deletes that. Nothing may use the log any more. Blocks
+   * Replaces a log with its copy and deletes the original. Nothing may use the log any more. Blocks
    * on the disk; any thread.
    *
    * @param replaced called when the copy is in its place and the log is not deleted yet
-   * @throws LogStorageException if the disk fails. The copy is still one then
+   * @throws LogStorageException if the disk fails. The copy then remains a copy
    */
   void replaceByCopy(TopicPartitionId id, Runnable replaced);
 
   /** Deletes a copy; does nothing without one. Any thread. */
   void deleteCopy(TopicPartitionId id);
 
-  /** Every directory with what is in it; asks the file systems. */
+  /** The status of every directory; queries the file systems. */
   List<DirectoryStatus> directories();
 
   /**
-   * Opens a directory again that was full, as a start does: recovers its logs from what is on disk.
-   * They come back as other {@link PartitionLog}s; the ones before stay offline. Completes when it
-   * is in service, exceptionally when it is not: what was wrong, or still is, can be tried again
-   * later. Any thread; the work is done on the first flush loop.
+   * Reopens a directory that was full, and recovers its logs from disk as at startup. They come
+   * back as new {@link PartitionLog}s; the old instances stay offline. Completes when the directory
+   * is in service, or exceptionally if reopening fails; it can then be retried. Any thread; the
+   * work is done on the first flush loop.
    */
   CompletableFuture<Void> reopen(String path);
 
@@ -129,23 +130,23 @@ public interface LogManager {
    */
   void onDirectoryOffline(BiConsumer<String, String> listener);
 
-  /** How compaction is doing. */
+  /** Compaction statistics. */
   CleanerStats cleanerStats();
 
-  /** How far the background check for damaged data is, of all directories in service. */
+  /** The progress of the background check for damaged data, across all directories in service. */
   ScrubStats scrubStats();
 
-  /** Applies retention to every log now, beside the schedule. */
+  /** Applies retention to every log now, in addition to the scheduled checks. */
   CompletableFuture<Void> retain();
 
   /**
-   * Flushes everything, writes the marks that make the next start quick, closes all files. The
-   * loops stay the caller's.
+   * Flushes everything, writes the clean shutdown markers, and closes all files. The caller still
+   * owns the loops.
    */
   CompletableFuture<Void> shutdown();
 
   /**
-   * Drops everything as a killed process does: nothing is flushed or marked, memory is given back.
+   * Drops everything as a killed process does: nothing is flushed or marked, memory is released.
    * For simulations, on the thread that runs the loops.
    */
   void abandon();

@@ -5,10 +5,10 @@ package io.millrace.log;
  *
  * @param defaults what topics inherit
  * @param tailCacheBytes how much of the newest bytes of all logs of one directory is kept in memory
- *     for readers; at the limit the oldest part is let go
+ *     for readers; at the limit the oldest part is evicted
  * @param producers how long idempotent producers are remembered
  * @param retentionCheckIntervalMs {@code log.retention.check.interval.ms}
- * @param checkpointIntervalMs how often recovery points and high watermarks are written down
+ * @param checkpointIntervalMs how often recovery points and high watermarks are written to disk
  * @param cleaner limits of compaction
  * @param scrubBytesPerSecond {@code log.scrub.io.max.bytes.per.second}: how much the background
  *     check of stored batches reads in each directory; 0 turns it off

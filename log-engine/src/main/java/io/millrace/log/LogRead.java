@@ -5,17 +5,17 @@ import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.Records;
 import java.util.List;
 
-/** The answer to a read. The receiver must release {@link #asRecords()}. */
+/** The result of a read. The receiver must release {@link #asRecords()}. */
 public sealed interface LogRead {
 
   /**
    * Whole batches, the first of which holds the asked offset, or none when there is nothing to read
    * yet.
    *
-   * @param nextOffset where to read on: one past the last record returned, the asked offset when
-   *     empty
-   * @param aborted the transactions among the records that do not count, by their first offset;
-   *     empty unless asked for
+   * @param nextOffset the next offset to read: one past the last record returned, the asked offset
+   *     when empty
+   * @param aborted the aborted transactions among the records, by their first offset; empty unless
+   *     asked for
    */
   record Data(Records records, long nextOffset, List<AbortedTransaction> aborted)
       implements LogRead {
@@ -25,7 +25,7 @@ public sealed interface LogRead {
     }
   }
 
-  /** The asked offset lies outside of the log. */
+  /** The requested offset is outside the log's range. */
   record OutOfRange(long logStartOffset, long logEndOffset) implements LogRead {}
 
   /** The log's directory is offline. */

@@ -44,7 +44,7 @@ public interface PartitionLog {
 
   // ---- on the append loop
 
-  /** Takes new topic settings; they count from the next append on. */
+  /** Applies new topic settings, starting with the next append. */
   void reconfigure(LogConfig config);
 
   /**
@@ -57,8 +57,8 @@ public interface PartitionLog {
   AppendResult appendAsLeader(MemoryRecords batches, int leaderEpoch);
 
   /**
-   * Says what {@link #appendAsLeader} would answer to a batch of an idempotent producer because of
-   * its sequence or its transaction. Appends nothing.
+   * Runs the sequence and transaction checks of {@link #appendAsLeader} on a batch of an idempotent
+   * producer. Appends nothing.
    *
    * @return {@code Duplicate} if the log has the batch; {@code Rejected} if the batch does not
    *     follow the last one of its producer; null if it does
@@ -113,7 +113,7 @@ public interface PartitionLog {
    */
   void truncateTo(long offset);
 
-  /** Empties the log and lets it go on at an offset that a leader named. */
+  /** Empties the log and restarts it at an offset given by the leader. */
   void truncateFullyAndStartAt(long offset);
 
   /**
@@ -126,14 +126,14 @@ public interface PartitionLog {
   void storeLogStart(Runnable then);
 
   /**
-   * Reads good batches from what a rebuild took out of this log. Blocks on the disk.
+   * Reads intact batches from the segments that a rebuild set aside. Blocks on the disk.
    *
    * @param offset the log end, where the batches continue this log
    * @return null when there is no good copy
    */
   @Nullable MemoryRecords readFormer(long offset);
 
-  /** Deletes what a rebuild took out of this log: other replicas have it all by now. */
+  /** Deletes the segments that a rebuild set aside, once other replicas have all their records. */
   void removeFormer();
 
   /** Publishes the high watermark; only forward, and at most the log end. */
@@ -164,7 +164,7 @@ public interface PartitionLog {
 
   /**
    * Adds a listener, called on the append loop with the reason when the log's directory goes
-   * offline, at once if it is.
+   * offline, or immediately if it is already offline.
    */
   void onOffline(Consumer<String> listener);
 
@@ -198,12 +198,12 @@ public interface PartitionLog {
   boolean isOffline();
 
   /**
-   * What is damaged in the flushed data on disk, as far as it is known: a reader or the scrubber
-   * found it. Reads of the damaged part fail, all else goes on. Null when nothing is known.
+   * Describes the damage that a reader or the scrubber found in the flushed data; null if none is
+   * known. Only reads of the damaged part fail.
    */
   @Nullable String damage();
 
-  /** Whether what a rebuild took out of this log is still there. */
+  /** Whether segments that a rebuild set aside still exist. */
   boolean hasFormer();
 
   /** Bytes of all segments. */
@@ -226,7 +226,7 @@ public interface PartitionLog {
   LogRead readCommitted(long fromOffset, int maxBytes, long upToOffset, boolean minOneBatch);
 
   /**
-   * Reads at least one batch for a reader that jumps about, and so loads nothing ahead.
+   * Reads at least one batch for a random-access reader, without read-ahead.
    *
    * @param committed like {@link #readCommitted} up to the last stable offset; otherwise like
    *     {@link #read} up to the high watermark
@@ -235,7 +235,7 @@ public interface PartitionLog {
 
   /**
    * Whether {@link #read} from an offset in this log, or sending what it returns, may wait for the
-   * disk. Never waits itself. Call {@link #load} first then.
+   * disk. Never waits itself. If true, call {@link #load} first.
    *
    * @param committed whether the read is a {@link #readCommitted}, which also needs the indexes of
    *     aborted transactions
@@ -266,8 +266,8 @@ public interface PartitionLog {
   @Nullable TimestampOffset offsetForTimestamp(long timestamp);
 
   /**
-   * Notes that a client's batch was refused before anybody looked into it, with an error after
-   * which the client sends it again. Any thread.
+   * Notes that a client's batch was refused with a retriable error before it was parsed. Any
+   * thread.
    */
   void appendRefused();
 

@@ -6,9 +6,9 @@ import java.util.function.LongSupplier;
  * How long a log remembers idempotent producers, to recognize their retries.
  *
  * @param expirationMs {@code producer.id.expiration.ms}: after this time without a batch a producer
- *     is forgotten; asked again before each search
- * @param checkIntervalMs {@code producer.id.expiration.check.interval.ms}: time between two
- *     searches for such producers
+ *     is forgotten; read again before each check
+ * @param checkIntervalMs {@code producer.id.expiration.check.interval.ms}: time between two checks
+ *     for expired producers
  */
 public record ProducerExpiration(LongSupplier expirationMs, long checkIntervalMs) {
 

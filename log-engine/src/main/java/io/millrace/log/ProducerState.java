@@ -4,7 +4,7 @@ package io.millrace.log;
  * What a log knows of an idempotent or transactional producer.
  *
  * @param lastSequence of the producer's epoch, -1 when nothing was appended under it
- * @param lastActiveMs when it was last heard of, in wall time
+ * @param lastActiveMs the wall-clock time of its last activity
  * @param coordinatorEpoch of its last transaction marker, -1 when there was none
  * @param transactionStart the first offset of its open transaction, -1 when none is open
  */

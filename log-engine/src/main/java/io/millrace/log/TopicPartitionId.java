@@ -5,8 +5,8 @@ import io.millrace.protocol.Uuid;
 
 /**
  * One partition of one incarnation of a topic. The name becomes a directory name, so an instance of
- * this type is the proof that the name is safe: legal characters only, never {@code .} or {@code
- * ..}, short enough for a file system.
+ * this type guarantees that the name is safe: legal characters only, never {@code .} or {@code ..},
+ * short enough for a file system.
  *
  * @param topicId tells a re-created topic from its predecessor; {@link Uuid#ZERO} is refused
  * @param partition 0 or more

@@ -9,12 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the tests of compaction do to a log. */
+/** Log operations shared by the compaction tests. */
 final class CompactedLog {
 
   private CompactedLog() {}
 
-  /** Small segments, cleaned as soon as there is something; more settings come over these. */
+  /** Small segments, cleaned as soon as there is something; further settings override these. */
   static LogFixture open(String... more) {
     List<String> settings =
         new ArrayList<>(

@@ -286,7 +286,7 @@ final class CompactionPropertyTest {
     }
 
     private void truncate() {
-      // Never below what was once replicated, also when a restart has forgotten how far that was.
+      // Never below an earlier high watermark, even if a restart has lowered it.
       long lowest = Math.min(end(), highWatermark);
       long offset = lowest + random.nextLong(end() - lowest + 1);
       fixture.log.truncateTo(offset);
@@ -294,7 +294,7 @@ final class CompactionPropertyTest {
       note("truncate " + offset, true);
     }
 
-    /** The log ends here now. */
+    /** Truncates the model to this offset. */
     private void forget(long end, long atMost) {
       assertThat(end).isLessThanOrEqualTo(atMost);
       model.tailMap(end, true).clear();
@@ -388,7 +388,7 @@ final class CompactionPropertyTest {
         before = seen.offset();
         Known known = model.get(seen.offset());
         if (known == null) {
-          throw new AssertionError("nobody wrote the record at " + seen.offset());
+          throw new AssertionError("unexpected record at " + seen.offset());
         }
         assertThat(seen.key()).isEqualTo(known.key());
         assertThat(seen.value()).isEqualTo(known.value());
@@ -401,7 +401,9 @@ final class CompactionPropertyTest {
             if (offset < fixture.log.logEndOffset()) {
               latest.put(known.key(), offset);
               boolean free = offset < highWatermark && now - known.appendedMs() + 5 >= minLagMs;
-              assertThat(free || offsets.contains(offset)).as("untouchable " + offset).isTrue();
+              assertThat(free || offsets.contains(offset))
+                  .as("must be retained: offset " + offset)
+                  .isTrue();
             }
           });
       latest.forEach(
@@ -456,7 +458,7 @@ final class CompactionPropertyTest {
       fixture.manager.abandon();
     }
 
-    /** Seals what is there, with a record that nobody else writes. */
+    /** Seals the active segment by appending a filler record. */
     private void fill() {
       String value = "x".repeat(600);
       for (int i = 0; i < 2; i++) {

@@ -43,7 +43,7 @@ final class CompactionReadTest {
   private static final int BATCHES = 800;
 
   @Test
-  void readersBesideTheCleaner_seeTheLatestOfEachKeyAndNothingWrong(@TempDir Path directory)
+  void readersDuringCleaning_seeTheLatestOfEachKeyAndNoWrongRecord(@TempDir Path directory)
       throws Exception {
     Clock clock = Clock.system();
     LogConfig config =
@@ -132,7 +132,7 @@ final class CompactionReadTest {
       LogRead.Data data = (LogRead.Data) read;
       MemoryRecords records = inMemory(data.records());
       if (records == null) {
-        continue; // its file was given back before it was read, as after file.delete.delay.ms
+        continue; // the file was closed before the read, as after file.delete.delay.ms
       }
       if (data.nextOffset() == next) {
         assertThat(log.logEndOffset())
@@ -154,7 +154,7 @@ final class CompactionReadTest {
     }
     long endNow = log.logEndOffset();
     for (long offset = Math.max(0, end - KEYS); offset < end; offset++) {
-      if (offset + KEYS >= endNow) { // else it was superseded while this reading went on
+      if (offset + KEYS >= endNow) { // otherwise it was superseded during this read
         assertThat(latest.get("k" + offset % KEYS)).isEqualTo(offset);
       }
     }

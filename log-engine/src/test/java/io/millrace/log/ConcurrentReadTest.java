@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Readers on their own threads beside the appends, over chunk evictions and segment rolls. */
+/** Readers that run concurrently with appends, chunk evictions and segment rolls. */
 @Timeout(60)
 final class ConcurrentReadTest {
 
@@ -32,8 +32,8 @@ final class ConcurrentReadTest {
   /** With flushes, segments are written behind the journal. */
   @ParameterizedTest
   @ValueSource(strings = {"false", "true"})
-  void readersBesideTheAppender_seeEveryRecordOnceAndInOrder(
-      String flushes, @TempDir Path directory) throws Exception {
+  void readersDuringAppends_seeEveryRecordOnceAndInOrder(String flushes, @TempDir Path directory)
+      throws Exception {
     Clock clock = Clock.system();
     LogConfig config = LogFixture.settings("segment.bytes", "30000", "flush.before.ack", flushes);
     try (ThreadEventLoop append =

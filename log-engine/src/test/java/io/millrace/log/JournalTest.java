@@ -191,7 +191,7 @@ final class JournalTest {
   }
 
   @Test
-  void killAtAnyStepOfAReuse_thenAPowerCutAtAnyStepOfTheStart_bringNothingBack() {
+  void killDuringAReuse_thenPowerCutDuringStartup_restoresNoStaleRecords() {
     for (int kill = 0; kill < 8; kill++) {
       for (int cut = 0; cut < 20; cut++) {
         LogFixture fixture = new LogFixture(new JournalConfig(12 * BLOCK, 1));

@@ -25,10 +25,13 @@ import org.junit.jupiter.api.Test;
  */
 final class KilledInTheMiddleTest {
 
-  /** How many ways to lose power are tried at each change; each leaves other names. */
+  /**
+   * How many ways to lose power are tried at each change; each preserves different directory
+   * entries.
+   */
   private static final int WAYS_TO_LOSE_POWER = 12;
 
-  /** How an end of the process leaves the disk. */
+  /** The state in which a crash leaves the disk. */
   private interface Ending extends Consumer<SimulatedStorage> {}
 
   private static List<Ending> endings() {
@@ -42,7 +45,7 @@ final class KilledInTheMiddleTest {
     return endings;
   }
 
-  /** A log, what is done to it, and what must hold after a death in the middle of that. */
+  /** A log, an operation on it, and what must hold after a crash during that operation. */
   private interface Scene {
     LogFixture prepare();
 
@@ -51,7 +54,7 @@ final class KilledInTheMiddleTest {
     void check(LogFixture fixture);
   }
 
-  /** Plays the scene with a death at each change; returns how many there are. */
+  /** Runs the scenario with a crash at each disk change; returns the number of changes. */
   private static int dieAtEachChange(Scene scene) {
     List<Ending> endings = endings();
     for (int changes = 0; ; changes++) {
@@ -100,7 +103,7 @@ final class KilledInTheMiddleTest {
   }
 
   @Test
-  void truncationAcrossSegments_keepsWhatIsBelowTheCut() {
+  void truncationAcrossSegments_keepsRecordsBelowTheOffset() {
     int changes =
         dieAtEachChange(
             new TwelveRecords() {
@@ -121,7 +124,7 @@ final class KilledInTheMiddleTest {
   }
 
   @Test
-  void lossOfPowerAfterADeathInATruncation_cutsWhatIsTornAndNoMore() {
+  void powerLossAfterAKillDuringTruncation_removesOnlyTheTornWrite() {
     dieAtEachChange(
         new TwelveRecords() {
           @Override
@@ -187,7 +190,7 @@ final class KilledInTheMiddleTest {
   }
 
   @Test
-  void cleanedSegmentInThePlaceOfSeveral_keepsTheLatestOfEachKey() {
+  void swapOfSeveralSegments_keepsTheLatestOfEachKey() {
     int changes =
         dieAtEachChange(
             new Scene() {

@@ -34,7 +34,7 @@ final class KilledProcessTest {
   private static final TopicPartitionId ID = new TopicPartitionId(new Uuid(3, 4), "killed", 0);
 
   @Test
-  void whatAKilledProcessAcknowledged_isThere(@TempDir Path directory) throws Exception {
+  void acknowledgedRecords_surviveAKill(@TempDir Path directory) throws Exception {
     for (int round = 1; round <= 3; round++) {
       long acknowledged = appendUntilKilled(directory, 200 * round);
       assertThat(recoveredEnd(directory)).as("round " + round).isGreaterThanOrEqualTo(acknowledged);
@@ -64,7 +64,7 @@ final class KilledProcessTest {
         if (line.startsWith(Child.PREFIX) && line.endsWith(";")) {
           last = Long.parseLong(line.substring(Child.PREFIX.length(), line.length() - 1));
           if (++heard == lines) {
-            child.toHandle().destroyForcibly(); // SIGKILL; what it printed until then still comes
+            child.toHandle().destroyForcibly(); // SIGKILL; earlier output can still be read
           }
         }
       }
@@ -134,7 +134,7 @@ final class KilledProcessTest {
     return MemoryRecords.wrap(bytes.flip());
   }
 
-  /** Appends without end and prints each durable end. */
+  /** Appends forever and prints each durable end. */
   static final class Child {
 
     static final String PREFIX = "durable ";

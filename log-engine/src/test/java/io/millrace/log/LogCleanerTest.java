@@ -14,7 +14,7 @@ import io.millrace.protocol.Uuid;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** When the cleaner works on a log, and what becomes of a cleaning that cannot go on. */
+/** When the cleaner works on a log, and how it handles failures. */
 final class LogCleanerTest {
 
   @Test
@@ -118,7 +118,7 @@ final class LogCleanerTest {
   }
 
   @Test
-  void cleaningThatBreaks_isTriedAgainLater() {
+  void failedCleaning_isRetriedLater() {
     // given
     LogFixture fixture = forty();
     fixture.disk.breakForces(true);
@@ -159,7 +159,7 @@ final class LogCleanerTest {
   }
 
   @Test
-  void cleaningOfADirectoryThatFails_givesItsMemoryBack_whereverItIs() {
+  void directoryFailure_releasesTheCleanersMemory_atAnyStep() {
     boolean cleaned = false;
     for (int steps = 0; !cleaned; steps++) {
       assertThat(steps).isLessThan(10_000);
@@ -198,7 +198,7 @@ final class LogCleanerTest {
   }
 
   @Test
-  void stopInTheMiddleOfACleaning_isCleanAndLosesNothing_whereverItComes() throws IOException {
+  void stopDuringACleaning_isCleanAndLosesNothing_atAnyStep() throws IOException {
     boolean cleaned = false;
     for (int steps = 0; !cleaned; steps++) {
       assertThat(steps).isLessThan(10_000);
@@ -217,7 +217,7 @@ final class LogCleanerTest {
   }
 
   @Test
-  void policyTakenBack_endsCleaning() {
+  void removingTheCompactPolicy_endsCleaning() {
     // given
     LogFixture fixture = CompactedLog.open();
     put(fixture, "a", "1");

@@ -58,7 +58,7 @@ final class LogCompactionTest {
   }
 
   @Test
-  void tombstone_staysForItsTimeAndThenGoes_alsoWithoutNewRecords() {
+  void tombstone_isRemovedAfterItsRetention_evenWithoutNewRecords() {
     // given
     LogFixture fixture = CompactedLog.open();
     put(fixture, "a", "1");
@@ -109,7 +109,7 @@ final class LogCompactionTest {
   }
 
   @Test
-  void tombstoneThatTheLeaderCleaned_staysItsTimeOnTheFollowerToo() {
+  void tombstoneThatTheLeaderCleaned_getsItsFullRetentionOnTheFollower() {
     // given: the leader has removed the deleted record, the follower has not
     LogFixture leader = CompactedLog.open();
     put(leader, "a", "1");
@@ -129,7 +129,7 @@ final class LogCompactionTest {
     follower.log.setHighWatermark(follower.log.logEndOffset());
     assertThat(offsets(follower)).startsWith(0L, 1L);
 
-    // when: the leader's time for the tombstone has passed
+    // when: the tombstone has expired on the leader
     follower.clock.advanceMillis(6000);
     clean(follower);
 
@@ -160,7 +160,7 @@ final class LogCompactionTest {
   }
 
   @Test
-  void youngRecords_areLeftAlone() {
+  void recordsWithinTheMinimumLag_areNotCleaned() {
     // given
     LogFixture fixture = CompactedLog.open("min.compaction.lag.ms", "10000");
     put(fixture, "a", "1");
@@ -232,7 +232,7 @@ final class LogCompactionTest {
   }
 
   @Test
-  void abortedRecordsGo_andTheirMarkerADeleteHorizonLater() {
+  void abortedRecords_areRemoved_andTheirMarkerAfterTheDeleteHorizon() {
     // given
     LogFixture fixture = CompactedLog.open();
     put(fixture, "a", "1");
@@ -249,10 +249,10 @@ final class LogCompactionTest {
     // when
     clean(fixture);
 
-    // then: an aborted record is no reason for an older one to go
+    // then: an aborted record does not supersede an older one
     assertThat(offsets(fixture)).containsExactly(0L, 2L, 3L, 4L);
 
-    // when: one that counts replaces it
+    // when: a committed record supersedes it
     put(fixture, "a", "3");
     seal(fixture);
     clean(fixture);
@@ -355,7 +355,7 @@ final class LogCompactionTest {
   }
 
   @Test
-  void compactAlone_keepsWhatIsOld() {
+  void compactWithoutDelete_keepsOldRecords() {
     // given
     LogFixture fixture = CompactedLog.open("retention.ms", "100000", "retention.bytes", "1");
     put(fixture, "a", "1");

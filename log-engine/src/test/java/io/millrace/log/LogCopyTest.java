@@ -12,7 +12,7 @@ import io.millrace.protocol.Uuid;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Copies of a log in another directory, and what a restart makes of them. */
+/** Copies of a log in another directory, and how a restart handles them. */
 class LogCopyTest {
 
   private static final TopicPartitionId ID = new TopicPartitionId(new Uuid(1, 1), "orders", 0);
@@ -65,7 +65,7 @@ class LogCopyTest {
   }
 
   @Test
-  void unfinishedCopy_isNoLog_andIsGoneAfterARestart() {
+  void unfinishedCopy_isNotListed_andIsDeletedByARestart() {
     write(logs.getOrCreate(ID, LogConfig.DEFAULT), 3);
     String home = home();
     PartitionLog copy = logs.createCopy(ID, other(), LogConfig.DEFAULT);
@@ -73,7 +73,7 @@ class LogCopyTest {
 
     assertThat(logs.logs()).singleElement().matches(log -> log.logEndOffset() == 3);
     assertThatThrownBy(() -> logs.createCopy(ID, home, LogConfig.DEFAULT))
-        .hasMessageContaining("copied already");
+        .hasMessageContaining("already being copied");
 
     restart();
     assertThat(logs.logs()).singleElement().matches(log -> log.logEndOffset() == 3);
@@ -83,7 +83,7 @@ class LogCopyTest {
   }
 
   @Test
-  void completedCopy_takesThePlaceOfTheLog_alsoAfterARestart() {
+  void completedCopy_replacesTheLog_evenAfterARestart() {
     write(logs.getOrCreate(ID, LogConfig.DEFAULT), 3);
     String target = other();
     PartitionLog copy = logs.createCopy(ID, target, LogConfig.DEFAULT);

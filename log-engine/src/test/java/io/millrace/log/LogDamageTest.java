@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Flushed data that something other than this process cut or changed. */
+/** Flushed data that something other than this process truncated or changed. */
 final class LogDamageTest {
 
   private static String segment(long base) {
@@ -292,7 +292,7 @@ final class LogDamageTest {
   }
 
   @Test
-  void missingSegmentAndDamagedCheckpoint_doNotCostTheLaterSegments() throws IOException {
+  void missingSegmentAndDamagedCheckpoint_keepTheLaterSegments() throws IOException {
     LogFixture fixture = eight();
     fixture.clock.advanceMillis(10_000); // a checkpoint
     fixture.run();
@@ -353,7 +353,7 @@ final class LogDamageTest {
   }
 
   @Test
-  void damageThatRetentionFinds_isNotedAndTheDirectoryGoesOn() throws IOException {
+  void damageThatRetentionFinds_isRecordedAndTheDirectoryStaysOnline() throws IOException {
     LogFixture fixture = eight("retention.ms", "1000");
     fixture.stopAndReopen();
     fixture.disk.delete("orders-3/" + SegmentFiles.name(0, SegmentFiles.TIME_INDEX));
@@ -453,7 +453,7 @@ final class LogDamageTest {
   }
 
   @Test
-  void damagedBaseOffsetBehindLoadedRecords_doesNotPassForTheirEnd() throws IOException {
+  void damagedBaseOffsetAfterLoadedRecords_isNotMistakenForTheirEnd() throws IOException {
     LogFixture fixture = LogFixture.withoutJournal("index.interval.bytes", "1");
     int size = (int) three(fixture, LogFixture.EPOCH);
     fixture.stopAndReopen();
@@ -484,7 +484,7 @@ final class LogDamageTest {
   }
 
   @Test
-  void suspectRecordsThatAreCutMeanwhile_areNoDamage() throws IOException {
+  void suspectRecordsThatAreTruncatedMeanwhile_areNotReportedAsDamage() throws IOException {
     LogDamageFixture damaged = new LogDamageFixture();
     damaged.flip(65);
     damaged.fixture.log.read(0, 1, Long.MAX_VALUE, true); // the append loop is told
@@ -492,7 +492,7 @@ final class LogDamageTest {
     PartitionLog log = damaged.fixture.log;
     log.truncateTo(0);
     log.appendAsLeader(Batches.of(1, "new"), LogFixture.EPOCH);
-    log.truncateTo(1); // cuts nothing, but writes the new record
+    log.truncateTo(1); // truncates nothing, but writes the new record
     damaged.fixture.run();
 
     assertThat(log.logEndOffset()).isEqualTo(1);
@@ -604,7 +604,7 @@ final class LogDamageTest {
   // ---- rebuilding
 
   @Test
-  void rebuiltLog_keepsTheSegmentsBeforeTheDamage_andGoesOnAsAFollower() throws IOException {
+  void rebuiltLog_keepsTheSegmentsBeforeTheDamage_andContinuesAsAFollower() throws IOException {
     LogFixture fixture = eight();
     stop(fixture);
     fixture.disk.cut(segment(6), 1);
@@ -665,7 +665,7 @@ final class LogDamageTest {
 
     assertThat(fixture.values()).containsExactly("v0", "v1");
     fixture.append("new");
-    fixture.clock.advanceMillis(100_000); // the old files go
+    fixture.clock.advanceMillis(100_000); // the old files are deleted
     fixture.run();
     fixture.stopAndReopen();
     assertThat(fixture.values()).containsExactly("v0", "v1", "new");
@@ -702,7 +702,7 @@ final class LogDamageTest {
   }
 
   @Test
-  void readThatMeetsDamage_returnsTheBatchesBeforeIt() throws IOException {
+  void readThatHitsDamage_returnsTheBatchesBeforeIt() throws IOException {
     LogDamageFixture damaged = new LogDamageFixture();
     long size = damaged.size();
     damaged.flip((int) size - 2); // in the last batch
@@ -732,7 +732,7 @@ final class LogDamageTest {
   }
 
   @Test
-  void logWithoutItsEnd_cannotGoOn() throws IOException {
+  void logWithAMissingEnd_cannotBeResumed() throws IOException {
     LogFixture fixture = eight();
     stop(fixture);
     fixture.disk.cut(segment(6), 1);
@@ -757,7 +757,7 @@ final class LogDamageTest {
   }
 
   @Test
-  void compactedLog_isRebuiltFromNothing() throws IOException {
+  void compactedLog_isRebuiltEmpty() throws IOException {
     LogFixture fixture = eight();
     stop(fixture);
     fixture.disk.cut(segment(6), 1);
@@ -781,7 +781,7 @@ final class LogDamageTest {
       try {
         rebuild(fixture);
       } catch (SimulatedStorage.Dead | LogStorageException e) {
-        // as meant
+        // expected
       }
       boolean whole = !fixture.disk.hasDied();
       fixture.disk.crash();

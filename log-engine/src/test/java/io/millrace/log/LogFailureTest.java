@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 final class LogFailureTest {
 
   @Test
-  void failedFlush_takesTheDirectoryOfflineForGood() {
+  void failedFlush_takesTheDirectoryOfflinePermanently() {
     LogFixture fixture = new LogFixture();
     fixture.append("a");
     List<String> heard = new ArrayList<>();
@@ -77,7 +77,7 @@ final class LogFailureTest {
   }
 
   @Test
-  void fullDisk_namesThePathAndClaimsNothing() {
+  void fullDisk_reportsThePathAndAcknowledgesNothing() {
     LogFixture fixture = new LogFixture();
     fixture.append("a");
     List<String> heard = new ArrayList<>();
@@ -95,7 +95,7 @@ final class LogFailureTest {
   }
 
   @Test
-  void fullDisk_isOpenedAgainOnceItHasRoom_withAllThatWasDurable() {
+  void fullDisk_isReopenedOnceItHasSpace_withAllDurableRecords() {
     LogFixture fixture = new LogFixture();
     fixture.append("a");
     fixture.disk.limitBytes(fixture.disk.usedBytes() + 2);
@@ -160,10 +160,10 @@ final class LogFailureTest {
   }
 
   @Test
-  void recreatedTopic_isMadeWhereALogOfTheEarlierOneIsDamaged() throws IOException {
+  void recreatedTopic_replacesADamagedLogOfTheEarlierOne() throws IOException {
     LogFixture fixture = new LogFixture();
     fixture.append("a");
-    fixture.clock.advanceMillis(10_000); // a checkpoint calls it flushed
+    fixture.clock.advanceMillis(10_000); // a checkpoint records it as flushed
     fixture.run();
     fixture.disk.corrupt(LogFixture.ID.directoryName() + "/00000000000000000000.log", 16);
     fixture.disk.kill();
@@ -190,7 +190,7 @@ final class LogFailureTest {
   }
 
   @Test
-  void failedFlush_isNotOpenedAgain_forTheKernelMayHaveDroppedThePages() {
+  void failedFlush_preventsReopening_becauseTheKernelMayHaveDroppedThePages() {
     LogFixture fixture = new LogFixture();
     fixture.disk.failForces(true);
     fixture.append("a");
@@ -204,7 +204,7 @@ final class LogFailureTest {
   }
 
   @Test
-  void replicaThatMayLieInAMissingDirectory_isNotRecreated() {
+  void replicaThatMayBeInAMissingDirectory_isNotRecreated() {
     LogFixture fixture = new LogFixture();
     fixture.manager.shutdown();
     fixture.run();
@@ -287,7 +287,7 @@ final class LogFailureTest {
   }
 
   @Test
-  void otherDirectories_goOn() {
+  void otherDirectories_stayOnline() {
     LogFixture fixture = new LogFixture();
     fixture.manager.shutdown();
     fixture.run();
@@ -425,7 +425,7 @@ final class LogFailureTest {
   }
 
   @Test
-  void recreatedTopic_getsNothingOfAFlushOfTheOldOne() throws IOException {
+  void recreatedTopic_isNotAffectedByAFlushOfTheOldOne() throws IOException {
     LogFixture fixture = new LogFixture("segment.bytes", "1024");
     for (int i = 0; i < 30; i++) {
       fixture.log.appendAsLeader(Batches.of(1, "x".repeat(200)), LogFixture.EPOCH);
@@ -477,7 +477,7 @@ final class LogFailureTest {
     CompletableFuture<Void> closed = fixture.manager.shutdown();
     fixture.run();
 
-    // then: nobody waits for a flush that never comes
+    // then: the shutdown does not wait for the failed flush
     assertThat(closed).isCompleted();
     fixture.disk.failForces(false);
     fixture.crashAndReopen();

@@ -106,7 +106,7 @@ final class LogFixture {
         clock);
   }
 
-  /** Lets all loops do all that is due. */
+  /** Runs all due tasks on all loops. */
   void run() {
     ManualLoop.runAll(appendLoop, flushLoop, cleanerLoop);
   }
@@ -117,7 +117,7 @@ final class LogFixture {
     ManualLoop.runAll(appendLoop);
   }
 
-  /** Lets the loops do so many tasks in turn, if they have as many. */
+  /** Runs at most this many tasks, alternating between the loops. */
   void runSteps(int steps) {
     List<ManualLoop> loops = List.of(appendLoop, flushLoop, cleanerLoop);
     for (int left = steps, idle = 0; left > 0 && idle < loops.size(); idle++) {
@@ -141,7 +141,7 @@ final class LogFixture {
     return append(Batches.of(clock.wallMillis(), values));
   }
 
-  /** Starts again on what the disk has. The loops forget what they had to do. */
+  /** Restarts from the state on disk. Pending tasks of the loops are dropped. */
   void reopen() {
     reopenDirectory();
     log = manager.getOrCreate(ID, config);
@@ -174,7 +174,7 @@ final class LogFixture {
     reopen();
   }
 
-  /** Reads from an offset to the end with small fetches; the taker releases what it is given. */
+  /** Reads from an offset to the end with small fetches; the callback must release the records. */
   void read(long from, Consumer<MemoryRecords> taker) {
     long next = from;
     while (next < log.logEndOffset()) {

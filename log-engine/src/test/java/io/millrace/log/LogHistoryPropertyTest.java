@@ -195,7 +195,7 @@ final class LogHistoryPropertyTest {
       note("truncate " + offset, true);
     }
 
-    /** The producer goes on behind what is in the log, as after an error it learned of. */
+    /** The producer continues after its last batch in the log, as it would after an error. */
     private void continueProducer() {
       producerEpoch++;
       sequence = 0;

@@ -137,7 +137,7 @@ final class LogRecoveryTest {
   void damageBelowTheRecoveryPoint_isRefusedAtEveryStart() throws IOException {
     LogFixture fixture = eightFlushedRecords();
     fixture.disk.corrupt(FIRST_SEGMENT, 16);
-    fixture.disk.delete("orders-3/00000000000000000000.index"); // so that it is walked
+    fixture.disk.delete("orders-3/00000000000000000000.index"); // so that it is scanned
 
     for (int start = 0; start < 4; start++) {
       fixture.disk.kill();
@@ -152,7 +152,7 @@ final class LogRecoveryTest {
   }
 
   @Test
-  void damageOfASegmentThatIsNotWalked_isReportedOnlyToReadersOfThatRange() throws IOException {
+  void damageInASegmentThatIsNotScanned_isReportedOnlyToReadersOfThatRange() throws IOException {
     LogFixture fixture = eightFlushedRecords();
     fixture.disk.corrupt(FIRST_SEGMENT, 16); // the magic
     try (LogFile second = fixture.disk.open("orders-3/00000000000000000002.log", false)) {
@@ -178,7 +178,8 @@ final class LogRecoveryTest {
   void missingSegmentBelowTheRecoveryPoint_isRefusedAndNothingIsDropped() throws IOException {
     LogFixture fixture = eightFlushedRecords();
     fixture.disk.rename("orders-3/00000000000000000002.log", "elsewhere");
-    fixture.disk.delete("orders-3/00000000000000000000.index"); // so that the one before is walked
+    // so that the previous one is scanned
+    fixture.disk.delete("orders-3/00000000000000000000.index");
 
     assertThatThrownBy(fixture::killAndReopen)
         .hasMessageContaining("lacks the offsets from 2 to 4");
@@ -219,7 +220,7 @@ final class LogRecoveryTest {
   }
 
   @Test
-  void cleanStop_keepsOffsetsAndNeedsNoWalk() throws IOException {
+  void cleanStop_keepsOffsetsAndNeedsNoScan() throws IOException {
     LogFixture fixture = new LogFixture();
     fixture.append("a");
     fixture.append("b");

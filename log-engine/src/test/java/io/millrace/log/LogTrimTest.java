@@ -49,11 +49,11 @@ final class LogTrimTest {
   }
 
   @Test
-  void truncationDuringAFlush_isNotTakenForDurable() {
+  void truncationDuringAFlush_doesNotAdvanceTheDurableEnd() {
     LogFixture fixture = withTen();
     fixture.log.appendAsLeader(Batches.of(1, "late"), LogFixture.EPOCH);
     fixture.appendLoop.runOne();
-    fixture.flushLoop.runOne(); // the flush of 11 is done, its news not yet heard
+    fixture.flushLoop.runOne(); // the flush of 11 is done but not yet reported
     fixture.log.truncateTo(7);
     fixture.log.appendAsLeader(Batches.of(1, "a", "b", "c", "d", "e"), 6);
 
@@ -85,7 +85,7 @@ final class LogTrimTest {
   }
 
   @Test
-  void truncationBehindADamagedBatch_removesTheBatchAsWell() throws IOException {
+  void truncationAfterADamagedBatch_removesTheBatchAsWell() throws IOException {
     LogFixture fixture = withTen();
     long bytesOfOne = fixture.log.sizeInBytes() / 10;
     fixture.disk.corrupt(
@@ -117,7 +117,7 @@ final class LogTrimTest {
   }
 
   @Test
-  void truncatingFully_goesOnAtTheNamedOffset() {
+  void fullTruncation_continuesAtTheGivenOffset() {
     LogFixture fixture = withTen("segment.bytes", "250");
 
     fixture.log.truncateFullyAndStartAt(500);

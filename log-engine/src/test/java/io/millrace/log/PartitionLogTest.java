@@ -131,7 +131,7 @@ final class PartitionLogTest {
   }
 
   @Test
-  void tailCacheAtItsLimit_letsOldBytesGoAndReadsThemFromTheFile() {
+  void tailCacheAtItsLimit_evictsOldBytesAndReadsThemFromTheFile() {
     LogFixture fixture = new LogFixture();
     fixture.managerConfig = new LogManagerConfig(LogConfig.DEFAULT, 0, 1000, 1000, 1000);
     fixture.killAndReopen();

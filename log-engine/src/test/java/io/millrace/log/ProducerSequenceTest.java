@@ -195,7 +195,7 @@ final class ProducerSequenceTest {
   }
 
   @Test
-  void truncationOfAllRememberedBatches_recallsTheOnesBeforeThem() {
+  void truncationOfAllRememberedBatches_restoresTheEarlierOnes() {
     LogFixture fixture = new LogFixture();
     for (int i = 0; i < 8; i++) {
       send(fixture, 0, i, "value-" + i);
@@ -208,7 +208,7 @@ final class ProducerSequenceTest {
   }
 
   @Test
-  void producerThatPausedBeyondItsExpiration_goesOn() {
+  void producerThatPausedBeyondItsExpiration_canContinue() {
     LogFixture fixture = new LogFixture();
     fixture.configure(new ProducerExpiration(50_000, 1000), CleanerConfig.DEFAULT, 0);
     fixture.reopen();

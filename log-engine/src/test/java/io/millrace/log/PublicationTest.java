@@ -80,7 +80,7 @@ final class PublicationTest {
         new Class<?>[] {type},
         (proxy, method, arguments) -> {
           boolean isRead = List.of("read", "slice", "isCached").contains(method.getName());
-          if (isRead) { // the look's own
+          if (isRead) { // made by the reader itself
             return call(target, method, arguments);
           }
           reader.run();

@@ -18,7 +18,7 @@ final class SharedDirectoryTest {
   private final LogFixture fixture = new LogFixture();
 
   @Test
-  void whatIsNoLog_isNotReplacedByOne_andTheDirectoryGoesOn() throws IOException {
+  void foreignFiles_areNotReplacedByALog_andTheDirectoryStaysOnline() throws IOException {
     TopicPartitionId file = new TopicPartitionId(new Uuid(7, 8), "file", 1);
     fixture.disk.createDirectory("photos-0");
     fixture.disk.open("photos-0/holiday.jpg", true).close();
@@ -28,7 +28,7 @@ final class SharedDirectoryTest {
       assertThatThrownBy(() -> fixture.manager.getOrCreate(taken, fixture.config, true))
           .isInstanceOf(LogStorageException.class)
           .hasMessageContaining("disk-a/" + taken.directoryName())
-          .hasMessageContaining("move it away");
+          .hasMessageContaining("move them away");
     }
     fixture.append("a");
 
@@ -38,7 +38,7 @@ final class SharedDirectoryTest {
   }
 
   @Test
-  void directoryOfSomebodyElse_isLeftAlone_whateverItsName() throws IOException {
+  void foreignDirectory_isLeftAlone_whateverItsName() throws IOException {
     fixture.disk.createDirectory("node-1");
     fixture.disk.open("node-1/meta.properties", true).close();
     fixture.disk.createDirectory("node-1/orders-0");
@@ -71,7 +71,7 @@ final class SharedDirectoryTest {
   }
 
   @Test
-  void emptyDirectory_isGoodEnoughForALog() throws IOException {
+  void emptyDirectory_isUsedForALog() throws IOException {
     fixture.disk.createDirectory("photos-0");
 
     fixture.log = fixture.manager.getOrCreate(PHOTOS, fixture.config, true);
@@ -95,7 +95,7 @@ final class SharedDirectoryTest {
   }
 
   @Test
-  void segmentsWithoutAMark_areKeptWhenALogTakesTheirName() throws IOException {
+  void segmentsWithoutMetadata_areKeptWhenALogTakesTheirName() throws IOException {
     for (int i = 0; i < 2; i++) {
       fixture.disk.createDirectory("photos-0");
       fixture.disk.open("photos-0/" + SEGMENT, true).close();
@@ -125,7 +125,7 @@ final class SharedDirectoryTest {
   @Test
   void unreadableLog_isNotRecreated_andReturnsOnceItIsReadable() throws IOException {
     fixture.append("a");
-    fixture.clock.advanceMillis(10_000); // a checkpoint calls it flushed
+    fixture.clock.advanceMillis(10_000); // a checkpoint records it as flushed
     fixture.run();
     fixture.disk.deny(LogFixture.ID.directoryName());
 
@@ -140,7 +140,7 @@ final class SharedDirectoryTest {
 
   @Test
   void logThatCouldNotBeReadAtStart_isNotRecreatedWhileTheNodeRuns() throws IOException {
-    fixture.append("a"); // no checkpoint knows of it yet
+    fixture.append("a"); // it is not in a checkpoint yet
     fixture.disk.deny(LogFixture.ID.directoryName());
     assertThatThrownBy(fixture::killAndReopen).isInstanceOf(LogStorageException.class);
 

@@ -243,7 +243,7 @@ final class TransactionPropertyTest {
     // ---- what happens to the log
 
     private void truncate() {
-      if (compacted) { // what is left of the producers would be another test
+      if (compacted) { // producer state after compaction is out of scope here
         return;
       }
       long offset = highWatermark + random.nextLong(end() - highWatermark + 1);
@@ -282,7 +282,7 @@ final class TransactionPropertyTest {
       fixture.log.setHighWatermark(highWatermark);
     }
 
-    /** What is damaged is found in the batches again. */
+    /** Damaged files are rebuilt from the batches. */
     private void damageIndexes() {
       try {
         String directory = LogFixture.ID.directoryName();
@@ -473,7 +473,7 @@ final class TransactionPropertyTest {
   }
 
   @Test
-  void openTransaction_takesItsOwnBatchesOnly() {
+  void openTransaction_acceptsOnlyItsOwnBatches() {
     LogFixture fixture = new LogFixture();
     fixture.append(transactional(0, 0));
 

@@ -13,19 +13,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides batch by batch, in order, what a cleaning leaves.
+ * Decides, batch by batch and in order, which records a cleaning retains.
  *
  * <ul>
- *   <li>A record stays when it is the newest of its key, or not below the end of the stretch that
- *       was read into the map. A record without a key goes.
+ *   <li>A record stays when it is the newest of its key, or not below the end of the range that was
+ *       read into the map. A record without a key is removed.
  *   <li>A tombstone stays until the delete horizon of its batch. The cleaning that removes the
  *       older records of the key sets it, also when the batch has one already: that came from
- *       another replica, whose older records went at another time.
- *   <li>Records of aborted transactions go. Those of committed ones are like any others; open
- *       transactions are never cleaned.
- *   <li>The marker of a transaction stays until a delete horizon that the cleaning sets which finds
- *       no record of the transaction any more, in whatever segment. Until then a reader may have
- *       seen some of the records, and must learn how the transaction ended (KAFKA-8351).
+ *       another replica, whose older records were removed at another time.
+ *   <li>Records of aborted transactions are removed. Those of committed ones are like any others;
+ *       open transactions are never cleaned.
+ *   <li>The marker of a transaction stays until its delete horizon, which is set by the first
+ *       cleaning that finds no record of the transaction in any segment. Until then a reader may
+ *       have seen some of the records, and must learn how the transaction ended (KAFKA-8351).
  *   <li>A batch that loses all its records stays as a header when it is the last of its segment, of
  *       its leader epoch, or one of the last five of its producer: so segments still end where the
  *       next begins, epochs end where they ended on other replicas, and a repeated request is still
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BatchFilter {
 
-  /** Takes what stays. */
+  /** Receives the retained batches. */
   interface Output {
     void write(RecordBatch batch) throws IOException;
   }
@@ -49,7 +49,7 @@ final class BatchFilter {
   private final Set<Long> rememberedBatches;
   private final Output output;
   private final BitSet kept = new BitSet();
-  private @Nullable RecordBatch emptied; // the last batch, when nothing of it stayed so far
+  private @Nullable RecordBatch emptied; // the last batch, if it lost all its records
   private long nextHorizonMs = Long.MAX_VALUE;
   private long recordsRead;
   private long recordsKept;
@@ -80,7 +80,7 @@ final class BatchFilter {
     return withRecords;
   }
 
-  /** When the next tombstone or marker that was kept may go. */
+  /** When the next tombstone or marker that was kept may be removed. */
   long nextHorizonMs() {
     return nextHorizonMs;
   }
@@ -103,7 +103,7 @@ final class BatchFilter {
   }
 
   /**
-   * Takes the next batch.
+   * Processes the next batch.
    *
    * @throws CorruptRecordsException when it is damaged: a new checksum must not make it look good
    */
@@ -202,7 +202,7 @@ final class BatchFilter {
     if (batch.hasProducerId() && rememberedBatches.contains(batch.lastOffset())) {
       output.write(header);
     } else {
-      // Copied, because the batch's bytes are read over before it is known what follows.
+      // Copied, because the buffer is overwritten before the next batch is known.
       emptied = BatchThinner.empty(header);
     }
   }

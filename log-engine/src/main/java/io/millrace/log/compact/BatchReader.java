@@ -17,7 +17,7 @@ final class BatchReader {
 
   private final LogFile file;
   private final long end;
-  private long filePosition; // behind what is in the buffer
+  private long filePosition; // the end of the buffered bytes
   private ByteBuffer buffer;
   private int at;
 

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A segment that is being written in the place of others, under a name that recovery removes.
+ * A segment that is being written to replace others, under a name that recovery removes.
  *
  * <p>Confined to one cleaning.
  */

@@ -17,7 +17,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One cleaning of one log, in small steps, so that it can be slowed down and ended at any point.
+ * One cleaning of one log, in small steps, so that it can be throttled or aborted at any point.
  *
  * <pre>
  *   MAPPING: read the dirty part, note each key's newest offset
@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  *   DONE
  * </pre>
  *
- * <p>Confined to a cleaner loop. Reads segments only; writes one file that is not the log's yet.
+ * <p>Confined to a cleaner loop. Reads segments only; writes one file that is not yet part of the
+ * log.
  */
 public final class Compaction {
 
@@ -43,7 +44,7 @@ public final class Compaction {
    * @param rememberedBatches last offsets of batches that a producer may send again
    * @param segmentBytes how large a new segment may become
    * @param memoryBytes for the keys
-   * @param expiredMs tombstones with a delete horizon up to this time go
+   * @param expiredMs tombstones with a delete horizon up to this time are removed
    */
   public record Task(
       LogStorage storage,
@@ -59,10 +60,10 @@ public final class Compaction {
       long expiredMs,
       long deleteRetentionMs) {}
 
-  /** Segments, and the one that is to take their place. */
+  /** Source segments and the cleaned segment that replaces them. */
   public record Rewritten(List<Segment> sources, Segment cleaned) {}
 
-  /** How far a cleaning is. */
+  /** The phase of a cleaning. */
   public enum Phase {
     MAPPING,
     CLEANING,
@@ -70,7 +71,7 @@ public final class Compaction {
     DONE
   }
 
-  /** As many files as are renamed at once; the owner of the log waits for that. */
+  /** The most files renamed at once, because the log's owner waits for the renames. */
   private static final int MAX_GROUP = 32;
 
   private static final int BUFFER = 1 << 20;
@@ -82,7 +83,7 @@ public final class Compaction {
   private final LatestOffsets latest;
   private final AbortedRecords aborted;
 
-  /** Producers with records left of the transaction that is open where the next group begins. */
+  /** Producers whose transaction is open at the start of the next group and still has records. */
   private Set<Long> withRecords = Set.of();
 
   private final long goal;
@@ -122,12 +123,12 @@ public final class Compaction {
     return phase;
   }
 
-  /** Where the part ends that is clean once this is done. */
+  /** The end of the clean part once this cleaning is done. */
   public long mappedEnd() {
     return mappedEnd;
   }
 
-  /** When the next tombstone may go; known at the end. */
+  /** When the next tombstone may be removed; known at the end. */
   public long nextHorizonMs() {
     return nextHorizonMs;
   }
@@ -148,7 +149,7 @@ public final class Compaction {
     return recordsKept;
   }
 
-  /** Records that went because they had no key. */
+  /** The number of records removed because they had no key. */
   public long withoutKey() {
     return withoutKey;
   }
@@ -157,7 +158,7 @@ public final class Compaction {
     return latest.size();
   }
 
-  /** What waits in READY. */
+  /** The group that waits to be swapped in, in phase READY. */
   public Rewritten rewritten() {
     Rewritten ready = rewritten;
     if (phase != Phase.READY || ready == null) {
@@ -175,7 +176,7 @@ public final class Compaction {
   }
 
   /**
-   * Works until about so many bytes were read, or the phase is READY or DONE.
+   * Works until about the given number of bytes were read, or the phase is READY or DONE.
    *
    * @throws CorruptRecordsException when a batch is damaged
    */
@@ -288,7 +289,7 @@ public final class Compaction {
       return;
     }
     segmentIndex = groupStart();
-    // A segment that was cleaned before is often as it should be: look before writing.
+    // A segment that was cleaned before often needs no change, so check before rewriting it.
     checking =
         groupEnds.get(group) - segmentIndex == 1
             && pieces.get(segmentIndex).nextOffset() <= task.firstDirty();
@@ -369,7 +370,7 @@ public final class Compaction {
       throw new IOException(
           "cleaning needs up to "
               + bytes
-              + " bytes beside "
+              + " bytes in addition to "
               + FREE_BYTES
               + " kept free, the disk has "
               + usable
@@ -397,7 +398,7 @@ public final class Compaction {
       bytesWritten += cleaned.bytes();
       Segment segment = cleaned.finish();
       long end = sources.get(sources.size() - 1).nextOffset();
-      // Of all others, no record is left.
+      // The other aborted transactions have no records left.
       aborted
           .endingBetween(Math.max(mappedEnd, segment.baseOffset()), end)
           .forEach(segment.aborted()::add);
@@ -417,7 +418,7 @@ public final class Compaction {
     return segments.get(Math.min(segmentIndex, segments.size() - 1));
   }
 
-  /** Removes what was written and is not the log's. */
+  /** Deletes any output that has not become part of the log. */
   public void abandon() throws IOException {
     CleanedSegment cleaned = output;
     output = null;

@@ -4,8 +4,8 @@ package io.millrace.log.compact;
  * The limits of a cleaning.
  *
  * @param firstDirty below it every key has at most one record; nothing below was read into the map
- * @param mappedEnd where the stretch ends that was read into the map; a batch begins here
- * @param expiredMs tombstones with a horizon up to this time go
+ * @param mappedEnd the end of the range that was read into the map; a batch begins here
+ * @param expiredMs tombstones with a horizon up to this time are removed
  * @param newHorizonMs the horizon of tombstones that are cleaned for the first time
  */
 public record CompactionBounds(long firstDirty, long mappedEnd, long expiredMs, long newHorizonMs) {

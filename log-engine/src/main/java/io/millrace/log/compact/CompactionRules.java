@@ -45,7 +45,7 @@ public final class CompactionRules {
     return count;
   }
 
-  /** How dirty some cleanable segments are when all below an offset was cleaned. */
+  /** The clean and dirty bytes of the cleanable segments, given the first dirty offset. */
   public static Dirt dirt(List<Piece> cleanable, long firstDirtyOffset) {
     long clean = 0;
     long dirty = 0;
@@ -64,7 +64,7 @@ public final class CompactionRules {
    *
    * @param oldestDirtyMs the timestamp of the oldest record not cleaned, -1 when unknown
    * @param horizonMs the delete horizon of the next tombstone
-   * @param expiredMs tombstones with a horizon up to this time may go
+   * @param expiredMs tombstones with a horizon up to this time may be removed
    */
   public static boolean isDue(
       Dirt dirt,
@@ -83,7 +83,7 @@ public final class CompactionRules {
   }
 
   /**
-   * Neighbours that become one segment: together not over the size of one, few enough to swap
+   * Groups adjacent segments for merging: together no larger than one segment, few enough to swap
    * quickly, their offsets not too far apart for an index. A piece that is over any limit by itself
    * is a group of one.
    *

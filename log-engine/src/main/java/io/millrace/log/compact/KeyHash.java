@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 
 /**
  * SipHash-2-4 with 128 bits and a random secret for each cleaning. If two keys had the same hash,
- * one would lose its value, so nobody must be able to create such keys.
+ * one would lose its value, so clients must not be able to construct collisions.
  *
  * <p>Confined to its user: the result of the last key stays here, to allocate nothing per key.
  */

@@ -3,9 +3,9 @@ package io.millrace.log.compact;
 import io.millrace.protocol.record.RecordCursor;
 
 /**
- * The newest offset of each key in a stretch of log, in memory that was fixed before: 24 bytes a
- * slot, two halves of the key's hash and the offset. At the limit {@link #hasRoomFor} says no, and
- * the stretch ends there.
+ * The newest offset of each key in a range of the log, in a fixed amount of memory. A slot takes 24
+ * bytes: the two halves of the key's hash, and the offset. The range ends where {@link #hasRoomFor}
+ * returns false.
  *
  * <pre>
  *   hash high : int64 | hash low : int64 | offset + 1 : int64   (0: free)
@@ -15,7 +15,7 @@ import io.millrace.protocol.record.RecordCursor;
  */
 public final class LatestOffsets {
 
-  /** What one slot costs. */
+  /** The size of one slot. */
   public static final int SLOT_BYTES = 24;
 
   private static final int WORDS = SLOT_BYTES / 8;
@@ -29,7 +29,7 @@ public final class LatestOffsets {
 
   /**
    * @param memoryBytes how much may be used
-   * @param keys how many there are at most; fewer than the memory holds take less
+   * @param keys an upper bound on the number of keys; only the memory they need is allocated
    */
   public LatestOffsets(long memoryBytes, long keys, long secret0, long secret1) {
     long affordable = Math.min(memoryBytes / SLOT_BYTES, Integer.MAX_VALUE / WORDS - 8);
@@ -40,7 +40,7 @@ public final class LatestOffsets {
     this.hash = new KeyHash(secret0, secret1);
   }
 
-  /** The bytes that so many keys would take, at most what is allowed. */
+  /** The memory needed for this many keys, capped at the limit. */
   public static long bytesFor(long memoryBytes, long keys) {
     return Math.min(memoryBytes, ((long) (keys / LOAD) + 2) * SLOT_BYTES);
   }
@@ -54,7 +54,7 @@ public final class LatestOffsets {
     return limit;
   }
 
-  /** Whether so many further keys certainly fit. */
+  /** Whether this many more keys certainly fit. */
   public boolean hasRoomFor(int keys) {
     return keys <= limit - size;
   }
@@ -77,7 +77,7 @@ public final class LatestOffsets {
     return size == 0 ? -1 : slots[find(record) + 2] - 1;
   }
 
-  /** The key's slot, or the free one where it belongs; there always is one, see the load. */
+  /** The key's slot, or the free one where it belongs; the load factor guarantees a free slot. */
   private int find(RecordCursor record) {
     hash.of(record.bytes(), record.keyPosition(), record.keyLength());
     long high = hash.high();

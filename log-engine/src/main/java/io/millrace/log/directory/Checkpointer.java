@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Gathering runs on the append loop. Writing blocks on the disk.
  */
-@ConfinedTo("the append loop, but for writing and for the entries of unopened logs")
+@ConfinedTo("the append loop, except for writing and for the entries of unopened logs")
 final class Checkpointer {
 
   /** A checkpoint to write; one with a higher sequence is newer. */
@@ -39,7 +39,7 @@ final class Checkpointer {
 
   /**
    * Keeps the entry of a log that could not be opened. Without it, the next start would take the
-   * damage for an incomplete write and cut the log there.
+   * damage for an incomplete write and truncate the log there.
    */
   void remember(OffsetsCheckpoint.Entry unopened) {
     ofUnopened.put(unopened.id().directoryName(), unopened);
@@ -54,7 +54,7 @@ final class Checkpointer {
     return !ofUnopened.isEmpty();
   }
 
-  /** Writes the checkpoint, unless a newer one is there already. Blocking. */
+  /** Writes the checkpoint, unless a newer one was already written. Blocking. */
   void write(Checkpoint checkpoint) throws IOException {
     file.write(checkpoint.sequence(), checkpoint.entries());
   }

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class CleanerBudget {
 
-  /** A limit above this is none. */
+  /** A limit above this means unlimited. */
   private static final double UNLIMITED = 1e15;
 
   private final CleanerConfig config;
@@ -47,10 +47,10 @@ final class CleanerBudget {
     memoryLeft.addAndGet(bytes);
   }
 
-  /** How long to rest after some bytes were read or written. */
+  /** How long to pause after some bytes were read or written. */
   long restNanos(long bytes) {
     double bytesPerSecond = config.ioMaxBytesPerSecond().getAsDouble();
-    if (bytesPerSecond != lastRate) { // what was done at the former rate counts no more
+    if (bytesPerSecond != lastRate) { // forget what was counted at the old rate
       lastRate = bytesPerSecond;
       freeAtNanos.set(clock.monotonicNanos());
     }

@@ -36,10 +36,10 @@ final class CleanerWorker {
 
   private static final Logger LOG = LoggerFactory.getLogger(CleanerWorker.class);
 
-  /** Read in one go, before other tasks of the loop have their turn and a limit is checked. */
+  /** The bytes read per step, before yielding to other tasks and checking the rate limit. */
   private static final int STEP_BYTES = 1 << 20;
 
-  /** After a failure that may pass, a full disk for one. */
+  /** The retry delay after a possibly transient failure, such as a full disk. */
   private static final long RETRY_MS = 600_000;
 
   private static final long LONGEST_REST_NANOS = 1_000_000_000;
@@ -50,7 +50,10 @@ final class CleanerWorker {
   private final EventLoop loop;
   private volatile CleanerStats stats = CleanerStats.NONE;
 
-  /** The cleaning under way, which holds memory of the node's; confined to the cleaner loop. */
+  /**
+   * The cleaning under way, which holds part of the node's memory budget; confined to the cleaner
+   * loop.
+   */
   private @Nullable Run current;
 
   CleanerWorker(LogCleaner cleaner, EventLoop loop) {
@@ -72,7 +75,7 @@ final class CleanerWorker {
     final Compaction compaction;
     final long memory;
     final long startNanos;
-    long throttled; // bytes that a rest was taken for
+    long throttled; // bytes already charged to the rate limit
 
     Run(CleaningInput input, Compaction compaction, long memory, long startNanos) {
       this.input = input;
@@ -104,7 +107,7 @@ final class CleanerWorker {
     cleaner.afterBackoff(this::look);
   }
 
-  /** Append loop: what there is to clean. */
+  /** Append loop: collects the logs that may need cleaning. */
   private void look() {
     long now = cleaner.clock.wallMillis();
     List<CleaningInput> inputs = new ArrayList<>();
@@ -155,7 +158,7 @@ final class CleanerWorker {
   private void claim(CleaningInput.Choice choice) {
     Set<Long> remembered = choice.input().log().beginCleaning(choice);
     if (remembered == null) {
-      look(); // another worker was quicker, or the log was cut
+      look(); // another worker was quicker, or the log was truncated
     } else {
       toCleaner(() -> begin(choice, remembered));
     }
@@ -191,7 +194,7 @@ final class CleanerWorker {
               input.expiredMs(now),
               config.compaction().deleteRetentionMs());
       compaction = new Compaction(task, SECRETS.nextLong(), SECRETS.nextLong());
-    } catch (IOException | RuntimeException | Error e) { // want of memory, above all
+    } catch (IOException | RuntimeException | Error e) { // most likely out of memory
       cleaner.budget.giveMemoryBack(memory);
       ended(input, e);
       return;
@@ -201,7 +204,7 @@ final class CleanerWorker {
     step(run);
   }
 
-  /** Cleaner loop: a piece of work, and then a rest as long as the limit asks for. */
+  /** Cleaner loop: runs one step, then pauses as long as the rate limit requires. */
   private void step(Run run) {
     Compaction compaction = run.compaction;
     try {
@@ -262,7 +265,7 @@ final class CleanerWorker {
     toAppend(() -> swap(run, rewritten));
   }
 
-  /** Append loop: begins, and goes on as each step's names are on disk. */
+  /** Append loop: starts the swap, which continues as each step's renames become durable. */
   private void swap(Run run, Compaction.Rewritten rewritten) {
     SegmentSwap swap = run.input.log().beginSwap(run.input.generation(), rewritten);
     if (swap == null) {
@@ -306,7 +309,7 @@ final class CleanerWorker {
                 }));
   }
 
-  /** Append loop; a log that is gone meanwhile ends the cleaning. */
+  /** Append loop; ends the cleaning if the log was removed meanwhile. */
   private void inAppend(Run run, DiskWork work) {
     if (!run.input.log().isServing()) {
       toCleaner(() -> failed(run, null));
@@ -319,13 +322,13 @@ final class CleanerWorker {
     }
   }
 
-  /** The cleaner loop makes the names durable; then the append loop goes on. */
+  /** Syncs the directory on the cleaner loop, then continues on the append loop. */
   private void synced(Run run, Runnable then) {
     SegmentedLog log = run.input.log();
     onDisk(run, () -> log.storage().syncDirectory(log.directory()), then);
   }
 
-  /** The cleaner loop waits for the disk; then the append loop goes on. */
+  /** Runs blocking work on the cleaner loop, then continues on the append loop. */
   private void onDisk(Run run, DiskWork work, Runnable then) {
     toCleaner(
         () -> {
@@ -339,7 +342,7 @@ final class CleanerWorker {
         });
   }
 
-  /** Cleaner loop: what was forced may be lost, as after any flush that failed. */
+  /** Cleaner loop: as after any failed flush, the written data may be lost. */
   private void failedFlush(Run run, IOException e) {
     toAppend(() -> diskFailed(run, e));
   }
@@ -389,7 +392,7 @@ final class CleanerWorker {
   }
 
   /**
-   * Cleaner loop: ends a cleaning that cannot go on.
+   * Cleaner loop: ends a cleaning that cannot continue.
    *
    * @param cause null if the log changed during the cleaning
    */
@@ -439,8 +442,8 @@ final class CleanerWorker {
   }
 
   /**
-   * Cleaner loop, when no step begins any more: what was under way lets go of what it holds. The
-   * memory is the whole node's, whose other directories go on.
+   * Cleaner loop, after the worker has stopped: releases the resources of the current cleaning. The
+   * memory budget is shared with the node's other directories, which keep running.
    */
   void letGo() {
     Run run = current;
@@ -448,12 +451,14 @@ final class CleanerWorker {
       return;
     }
     giveMemoryBack(run);
-    if (run.compaction.phase() != Compaction.Phase.READY) { // else it may be the log's by now
+    if (run.compaction.phase() != Compaction.Phase.READY) { // else it may be swapped in already
       abandon(run);
     }
   }
 
-  /** Append loop: the log is left alone for a while, unless it was only that it changed. */
+  /**
+   * Append loop: suspends cleaning of the log, unless the cleaning failed because the log changed.
+   */
   private void giveUp(CleaningInput input, Throwable cause) {
     if (!input.log().isServing() || !input.log().isUnchanged(input)) {
       return;

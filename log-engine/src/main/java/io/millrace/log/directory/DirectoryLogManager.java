@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The logs of a node, spread over its directories. Thread-safe: making and deleting logs takes a
+ * The logs of a node, spread over its directories. Thread-safe: creating and deleting logs takes a
  * lock, looking up does not.
  */
 public final class DirectoryLogManager implements LogManager {
@@ -51,7 +51,7 @@ public final class DirectoryLogManager implements LogManager {
   private final List<Served> directories = new CopyOnWriteArrayList<>();
   private final Map<String, String> failedAtStart = new HashMap<>();
 
-  /** Logs that could not be opened, with the directories that they lie in. */
+  /** Logs that could not be opened, with their directories. */
   private final Map<TopicPartitionId, Unopened> unopened = new ConcurrentHashMap<>();
 
   /** Directories below the log directories that could not be read at start. */
@@ -153,8 +153,9 @@ public final class DirectoryLogManager implements LogManager {
   }
 
   /**
-   * A replica that was made elsewhere while its directory was out of service is here twice now.
-   * What reaches further, by epoch first, has all that the other was ever relied upon for.
+   * Resolves duplicates: a replica that was recreated elsewhere while its directory was offline now
+   * has two logs. The one that is further ahead, by epoch and then by offset, is kept: it has all
+   * the records that the other was relied on for.
    */
   private void keepTheFurther(DirectoryRuntime runtime) throws IOException {
     for (SegmentedLog log : List.copyOf(runtime.logs())) {
@@ -271,7 +272,7 @@ public final class DirectoryLogManager implements LogManager {
   }
 
   /**
-   * Takes no lock: it is asked all the time, and a directory that is opened again holds it long.
+   * Takes no lock: it is called often, and reopening a directory holds the lock for a long time.
    */
   @Override
   public Map<TopicPartitionId, String> damagedLogs() {
@@ -377,7 +378,7 @@ public final class DirectoryLogManager implements LogManager {
       TopicPartitionId id, String directory, LogConfig config) {
     if (closed || copyHolder(id) != null) {
       throw new LogStorageException(
-          closed ? "the logs are closed" : "log " + id + " is being copied already");
+          closed ? "the logs are closed" : "log " + id + " is already being copied");
     }
     for (Served served : directories) {
       DirectoryRuntime runtime = served.runtime();
@@ -425,7 +426,7 @@ public final class DirectoryLogManager implements LogManager {
         return served.runtime().catalog().delete(log);
       }
     }
-    throw new IllegalStateException("log " + log.id() + " is in no directory");
+    throw new IllegalStateException("log " + log.id() + " is not in any directory");
   }
 
   @Override
@@ -459,14 +460,14 @@ public final class DirectoryLogManager implements LogManager {
           new LogStorageException(
               old.isFull()
                   ? "a flush or cleaning of " + old.root() + " is still under way"
-                  : old.root() + " is not offline for want of room"));
+                  : old.root() + " did not go offline because of a full disk"));
       return;
     }
     DirectoryRuntime fresh =
         new DirectoryRuntime(
             before.directory(), config, clock, cleanerBudget, this::directoryFailed);
     DirectoryOpener opener = new DirectoryOpener(before.directory().storage(), config, clock);
-    synchronized (this) { // held meanwhile: nothing may be made or deleted where it looks
+    synchronized (this) { // no log may be created or deleted during the scan
       if (closed) {
         done.completeExceptionally(new LogStorageException("the logs are closed"));
         return;
@@ -475,7 +476,7 @@ public final class DirectoryLogManager implements LogManager {
         opener.open(fresh);
         for (DirectoryOpener.Unopened log : opener.unopened().values()) {
           if (log.damage() == null) {
-            // Readable a moment ago, so it is the disk: it must not go on without the log.
+            // It was readable a moment ago, so the disk is failing. Keep the directory offline.
             throw new IOException(log.reason());
           }
         }

@@ -41,8 +41,9 @@ final class DirectoryOpener {
   /**
    * A log that could not be recovered.
    *
-   * @param damage what is missing or changed; null when the log could not be read, which may pass
-   * @param known what the checkpoint says of it
+   * @param damage what is missing or changed; null when the log could not be read, which may be
+   *     transient
+   * @param known its checkpoint entry
    */
   record Unopened(
       String reason, @Nullable LogDamage damage, OffsetsCheckpoint.@Nullable Entry known) {}
@@ -66,14 +67,16 @@ final class DirectoryOpener {
     this.clock = clock;
   }
 
-  /** The name under which a deleted log waits; no partition's directory is named so. */
+  /**
+   * The name of a deleted log until its files are removed; never a valid partition directory name.
+   */
   static String deletedName(TopicPartitionId id) {
     return DELETED_PREFIX + id.topicId() + "." + id.partition() + DELETED_SUFFIX;
   }
 
   /**
-   * A free name under which what is in the way of a replica's log is kept; no partition's directory
-   * is named so.
+   * An unused name for files that occupy the path of a replica's log; never a valid partition
+   * directory name.
    */
   static String strayName(LogStorage storage, TopicPartitionId id) throws IOException {
     String base = strayPrefix(id);
@@ -120,7 +123,7 @@ final class DirectoryOpener {
           storage.describe());
     }
     if (clean) {
-      // Gone before the first append: a crash from now on must not find it.
+      // Delete it before the first append, so that a later crash does not look like a clean stop.
       storage.delete(CLEAN_FILE);
       storage.syncDirectory("");
     }
@@ -137,8 +140,8 @@ final class DirectoryOpener {
     findMissing(runtime, names, checkpoint.values());
     if (!clean) {
       storage.syncDirectory("");
-      // Logs may end below what the last checkpoint calls flushed, if a truncation was cut short.
-      // What is appended from here on is not.
+      // After an interrupted truncation, a log may end below its checkpointed recovery point. New
+      // appends must not count as flushed.
       runtime.checkpointNow();
     }
     LOG.info(
@@ -180,8 +183,8 @@ final class DirectoryOpener {
     try {
       return looksLikePartition(name) && LogCatalog.isCopy(storage, name);
     } catch (IOException e) {
-      LOG.debug("cannot look into a directory path={}/{}", storage.describe(), name, e);
-      return false; // opening it will tell
+      LOG.debug("cannot list a directory path={}/{}", storage.describe(), name, e);
+      return false; // opening it will report the error
     }
   }
 
@@ -200,7 +203,7 @@ final class DirectoryOpener {
       throws IOException {
     OffsetsCheckpoint.Entry known = checkpoint.get(name);
     OffsetsCheckpoint.Entry flushed =
-        known != null && known.recoveryPoint() > 0 ? known : null; // so it cannot be given up
+        known != null && known.recoveryPoint() > 0 ? known : null; // must not be discarded
     TopicPartitionId id = null;
     Occupant occupant = Occupant.FOREIGN;
     IOException notRestored = journal.failures().get(name);

@@ -52,7 +52,9 @@ final class DirectoryRuntime implements LogHost {
   private final Executor readers;
   private final FlushLoopWork disk;
 
-  /** Closes and removes segments. Never behind work that waits for a free file descriptor. */
+  /**
+   * Closes and removes segments. Never queued behind work that waits for a free file descriptor.
+   */
   private final FlushLoopWork removals;
 
   private final LogManagerConfig config;
@@ -147,7 +149,7 @@ final class DirectoryRuntime implements LogHost {
         List.copyOf(catalog.copies()));
   }
 
-  /** Whether nothing of it touches the disk any more, so that another may take its place. */
+  /** Whether all its disk access has ended, so that it can be replaced. */
   boolean isQuiet() {
     return !isOnline() && flush.isQuiet() && cleanerIsQuiet;
   }
@@ -156,7 +158,7 @@ final class DirectoryRuntime implements LogHost {
     return full;
   }
 
-  /** Its logs, found and made and deleted by name. */
+  /** The catalog that looks up, creates and deletes its logs by name. */
   LogCatalog catalog() {
     return catalog;
   }
@@ -192,13 +194,12 @@ final class DirectoryRuntime implements LogHost {
   public void writeSoon(SegmentedLog log) {
     toWrite.add(log);
     if (!writeScheduled) {
-      // Runs behind the appends that wait in the loop's queue by now, so they share one write and
-      // one flush.
+      // Runs after the appends that are already queued, so they share one write and one flush.
       writeScheduled = true;
       try {
         appendLoop.execute(this::writeAll);
       } catch (RejectedExecutionException full) {
-        appendLoop.schedule(this::writeAll, 0); // takes no place in the queue
+        appendLoop.schedule(this::writeAll, 0); // bypasses the bounded queue
       }
     }
   }
@@ -310,7 +311,7 @@ final class DirectoryRuntime implements LogHost {
     disk.run(work);
   }
 
-  /** Begins the schedules. */
+  /** Starts the periodic tasks. */
   void start() {
     scheduleCheckpoint();
     scheduleRetention();
@@ -334,7 +335,7 @@ final class DirectoryRuntime implements LogHost {
             try {
               writeCheckpoint();
             } finally {
-              scheduleCheckpoint(); // whatever becomes of this one
+              scheduleCheckpoint(); // even if this one failed
             }
           }
         },
@@ -364,7 +365,7 @@ final class DirectoryRuntime implements LogHost {
             try {
               retain();
             } finally {
-              scheduleRetention(); // whatever becomes of this one
+              scheduleRetention(); // even if this one failed
             }
           }
         },
@@ -412,7 +413,7 @@ final class DirectoryRuntime implements LogHost {
     return done;
   }
 
-  /** Ends the service without writing to the disk. */
+  /** Stops without writing to the disk. */
   void abandon() {
     journal.stop();
     endService();
@@ -431,7 +432,10 @@ final class DirectoryRuntime implements LogHost {
     }
   }
 
-  /** Gives back the memory of an offline directory, and closes its files once readers had time. */
+  /**
+   * Releases the memory of an offline directory, and closes its files after a delay for reads in
+   * progress.
+   */
   void closeLater() {
     appendLoop.schedule(() -> logs().forEach(SegmentedLog::dropTail), 0);
     disk.runLater(this::closeFiles, config.defaults().fileDeleteDelayMs());
@@ -446,7 +450,7 @@ final class DirectoryRuntime implements LogHost {
     }
   }
 
-  /** Flushes, writes the clean mark, closes; an offline directory is only closed. */
+  /** Flushes, writes the clean shutdown marker, closes; an offline directory is only closed. */
   CompletableFuture<Void> shutdown(DirectoryOpener.Hold hold) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     appendLoop.execute(() -> cleaner.stopThen(() -> beginShutdown(hold, done)));
@@ -484,7 +488,7 @@ final class DirectoryRuntime implements LogHost {
 
               checkpointer.write(last);
             }
-            // With unopened logs the next start must look at them as after a crash.
+            // With unopened logs, the next start must run crash recovery.
             boolean marked = clean && journal.clear() && !checkpointer.hasUnopened();
             if (marked) {
               DirectoryOpener.markClean(storage);

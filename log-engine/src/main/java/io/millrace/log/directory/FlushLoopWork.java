@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a directory asks of its disk without waiting for it: runs on the flush loop, in the order of
- * the calls. When it fails, the append loop takes the directory out of service. Any thread.
+ * Runs a directory's disk work asynchronously on the flush loop, in submission order. If the work
+ * fails, the append loop takes the directory out of service. Any thread.
  */
 final class FlushLoopWork {
 
@@ -37,7 +37,7 @@ final class FlushLoopWork {
     runThen(work, () -> {});
   }
 
-  /** Goes on with the task on the flush loop when the work is done, and not when it failed. */
+  /** Runs the work and, if it succeeds, then the task, both on the flush loop. */
   void runThen(DiskWork work, Runnable then) {
     flushLoop.execute(
         () -> {
@@ -74,7 +74,7 @@ final class FlushLoopWork {
     appendLoop.schedule(() -> run(work), TimeUnit.MILLISECONDS.toNanos(delayMs));
   }
 
-  /** Takes the directory out of service, from another thread than the append loop's. */
+  /** Takes the directory out of service, from a thread other than the append loop. */
   void failed(IOException cause) {
     appendLoop.execute(() -> host.failed(cause));
   }

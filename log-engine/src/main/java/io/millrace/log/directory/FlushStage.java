@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Group flush of a directory. At most one pass is under way; what is written meanwhile gathers for
- * the next, so the slower the disk, the more each flush covers.
+ * Group flush of a directory. At most one pass is under way; what is written meanwhile accumulates
+ * for the next, so the slower the disk, the more each flush covers.
  *
  * <p>Small appends go to the {@link Journal}, which needs one flush for all of them. The files of
  * the other logs are flushed in parallel. If a pass needs only the journal and the disk is fast,
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>After a failed flush there is never another: the kernel may have dropped the pages and report
  * success the next time.
  */
-@ConfinedTo("the append loop, but for the pass itself")
+@ConfinedTo("the append loop, except for the pass itself")
 final class FlushStage {
 
   private static final Logger LOG = LoggerFactory.getLogger(FlushStage.class);
@@ -85,7 +85,7 @@ final class FlushStage {
     dirty.add(log);
   }
 
-  /** Begins a pass over all that gathered, unless one is under way: its end begins the next. */
+  /** Starts a pass over all pending logs. If one is running, the next starts when it ends. */
   void start() {
     if (running || stopped) {
       return;
@@ -152,17 +152,17 @@ final class FlushStage {
     start();
   }
 
-  /** No pass begins any more. */
+  /** Prevents further passes. */
   void stop() {
     stopped = true;
   }
 
-  /** Whether no flush loop is at work on a pass any more. Any thread. */
+  /** Whether no flush loop is still running a pass. Any thread. */
   boolean isQuiet() {
     return !passUnderWay;
   }
 
-  /** Deals the flushes of a pass out to the loops; the one that ends last reports. */
+  /** Distributes the flushes of a pass among the loops; the last to finish reports the result. */
   private void deal(List<Part> pass, List<DiskWork> flushes) {
     int shares = Math.min(flushLoops.size(), flushes.size());
     Pass shared = new Pass(pass, flushes, flushLoops.subList(0, shares));
@@ -217,7 +217,7 @@ final class FlushStage {
       }
     }
 
-    /** The last loop that ends: makes new logs' names durable, and reports. */
+    /** Runs on the last loop to finish: syncs the directory entries of new logs, and reports. */
     private void end(int last) {
       IOException failure = null;
       if (!broken && hasNewLog()) {

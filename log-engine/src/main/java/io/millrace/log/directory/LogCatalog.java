@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The logs of a directory in service by the name of theirs: makes, adopts, sets aside and deletes
- * them, and never removes what is not ours.
+ * The logs of an online directory, by directory name. Creates, adopts, sets aside and deletes them,
+ * and never removes foreign files.
  *
  * <p>Looked up by any thread. Changed by the opener before the service begins, then only under the
  * lock of the {@link DirectoryLogManager}.
@@ -96,7 +96,7 @@ final class LogCatalog {
     return copy != null && copy.id().equals(id) ? copy : null;
   }
 
-  /** Whether nothing has the name of a log's directory. */
+  /** Whether nothing exists at the path of a log's directory. */
   boolean isMissing(TopicPartitionId id) {
     try {
       return !storage.exists(id.directoryName());
@@ -117,10 +117,10 @@ final class LogCatalog {
   }
 
   /**
-   * Makes an empty log, in place of what a log of that name left behind. Its directory and files
+   * Creates an empty log, replacing any leftovers of a log with that name. Its directory and files
    * become durable with its first flush.
    *
-   * @throws LogStorageException when the disk fails, or the name is taken: by files that are no
+   * @throws LogStorageException when the disk fails, or the name is taken: by files that are not a
    *     log, which are kept, or by this log, which could not be read at start
    */
   SegmentedLog create(TopicPartitionId id, LogConfig logConfig) {
@@ -183,18 +183,18 @@ final class LogCatalog {
       return new SegmentedLog(state, appendLoop, host);
     } catch (IOException e) {
       disk.failed(e);
-      throw new LogStorageException("cannot make log " + path(name) + ": " + e.getMessage(), e);
+      throw new LogStorageException("cannot create log " + path(name) + ": " + e.getMessage(), e);
     }
   }
 
-  /** Makes the first write. The directory may exist, be empty and not be writable. */
+  /** Performs the first write. The directory may exist, be empty and not be writable. */
   private void mark(TopicPartitionId id, Occupant occupant) throws IOException {
     try {
       PartitionMetadata.write(storage, id);
     } catch (IOException e) {
       if (occupant == Occupant.EMPTY && !(e instanceof DiskFullException)) {
         throw new LogStorageException(
-            "cannot make log in the empty directory that is there already: " + e.getMessage(), e);
+            "cannot create log in the existing empty directory: " + e.getMessage(), e);
       }
       throw e;
     }
@@ -203,9 +203,9 @@ final class LogCatalog {
   private void moveAway(String name, TopicPartitionId inTheWayOf) {
     try {
       setAside(name, inTheWayOf);
-    } catch (IOException e) { // says nothing about the disk: it may be mounted there
+    } catch (IOException e) { // not a disk failure: the path may be a mount point
       throw new LogStorageException(
-          "cannot make log " + path(name) + ": what is there already cannot be set aside: " + e, e);
+          "cannot create log " + path(name) + ": the existing files cannot be set aside: " + e, e);
     }
   }
 
@@ -222,24 +222,24 @@ final class LogCatalog {
       }
     } catch (IOException e) { // Not a disk failure: permission may be missing.
       throw new LogStorageException(
-          "cannot make log " + path(name) + ": what is there already cannot be read: " + e, e);
+          "cannot create log " + path(name) + ": the existing files cannot be read: " + e, e);
     }
     throw new LogStorageException(
-        "cannot make log "
+        "cannot create log "
             + path(name)
-            + ": something that is no log is there already; move it away and start the node again");
+            + ": the path holds files that are not a log; move them away and restart the node");
   }
 
   /**
    * Rebuilds a damaged log from the segments before the damage, which look good. Without any it
-   * begins empty: a follower then starts at its leader's log start. What is left of a compacted log
-   * might have keys whose tombstones are gone everywhere else, so it always begins empty. The other
-   * segments become {@link FormerSegments}.
+   * begins empty: a follower then starts at its leader's log start. The remainder of a compacted
+   * log might have keys whose tombstones are gone everywhere else, so it always begins empty. The
+   * other segments become {@link FormerSegments}.
    *
    * <p>After a crash in between, the checkpoint still has the former recovery point, so the log is
    * found damaged again.
    *
-   * @param known what the checkpoint says of the log, or null
+   * @param known the log's checkpoint entry, or null
    */
   SegmentedLog rebuild(
       TopicPartitionId id,
@@ -280,8 +280,7 @@ final class LogCatalog {
   }
 
   /**
-   * Takes a log back into service that was taken out of it, damaged as it is: recovers it from
-   * disk, as after a kill.
+   * Returns a damaged log to service without repairing it: recovers it from disk, as after a kill.
    *
    * @return null when its end is missing
    */
@@ -297,7 +296,7 @@ final class LogCatalog {
       letGo(old);
       return log;
     } catch (DamagedSegmentException e) {
-      LOG.debug("cannot go on with a damaged log partition={}", id, e);
+      LOG.debug("cannot resume a damaged log partition={}", id, e);
       return null;
     } catch (IOException e) {
       disk.failed(e);
@@ -305,7 +304,9 @@ final class LogCatalog {
     }
   }
 
-  /** Keeps the entries of an earlier log out of the one that gets its name. */
+  /**
+   * Keeps the journal entries of an earlier log from being replayed into a new log of that name.
+   */
   private void releaseJournal(String name) {
     try {
       host.journal().release(name);
@@ -315,11 +316,11 @@ final class LogCatalog {
     }
   }
 
-  /** Ends a log whose name another one has now. */
+  /** Retires a log that was replaced by another with the same name. */
   private void letGo(SegmentedLog old) {
     old.retire("log " + old.id() + " was opened again", true);
     appendLoop.execute(old::dropTail);
-    // Readers may be at work in the files.
+    // Readers may still be using the files.
     disk.runLater(old::closeFiles, old.config().fileDeleteDelayMs());
   }
 
@@ -388,7 +389,7 @@ final class LogCatalog {
       }
       return null;
     } catch (DamagedSegmentException e) {
-      LOG.debug("keeping nothing of a damaged log partition={}", former.id(), e);
+      LOG.debug("cannot keep any segment of a damaged log partition={}", former.id(), e);
       return null;
     }
   }
@@ -405,7 +406,9 @@ final class LogCatalog {
         .recover();
   }
 
-  /** Where the last segment ends that another follows at or before an offset, -1 without any. */
+  /**
+   * The largest base offset at or below an offset, ignoring the first segment; -1 if there is none.
+   */
   private long wholeSegmentsBefore(long offset, String directory) throws IOException {
     long end = -1;
     boolean first = true;
@@ -420,8 +423,8 @@ final class LogCatalog {
   }
 
   /**
-   * Takes what a log has from an offset on out of it, and keeps the segments. Newest first, each
-   * name durable before the next: after a crash there is no gap, only a longer log.
+   * Moves the segments from an offset on out of the log, and keeps them. Newest first, each rename
+   * durable before the next: a crash leaves a longer log, never a gap.
    */
   private void takeOutFrom(long offset, String directory) throws IOException {
     String former = null;
@@ -448,7 +451,7 @@ final class LogCatalog {
     storage.syncDirectory(directory);
   }
 
-  /** Takes a log that must not be used out of the way, and keeps it; before the service begins. */
+  /** Renames a log that must not be used, and keeps its files; before the service begins. */
   void setAside(SegmentedLog log) throws IOException {
     logs.remove(log.directory(), log);
     log.closeFiles();
@@ -466,7 +469,9 @@ final class LogCatalog {
     storage.rename(name, aside);
   }
 
-  /** Takes a log out of service and its name off the disk; its bytes go after the delay. */
+  /**
+   * Takes a log out of service and renames its directory; the files are deleted after the delay.
+   */
   CompletableFuture<Void> delete(SegmentedLog log) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     logs.remove(log.directory(), log);
@@ -508,7 +513,7 @@ final class LogCatalog {
         storage.delete(DirectoryOpener.deletedName(id));
         storage.rename(name, DirectoryOpener.deletedName(id));
       }
-    } catch (IOException e) { // says nothing about the disk: it could not be read before
+    } catch (IOException e) { // not a disk failure: the log was already unreadable
       done.completeExceptionally(
           new LogStorageException("cannot delete log " + path(name) + ": " + e.getMessage(), e));
       return done;

@@ -16,7 +16,8 @@ import java.util.function.Supplier;
 
 /**
  * Compacts the logs of one directory: a worker on each cleaner loop looks for the dirtiest log,
- * cleans it, and looks again. The append loop is asked for what belongs to it and never waits.
+ * cleans it, and looks again. Work on the log's state is handed to the append loop, which never
+ * blocks for the cleaner.
  */
 final class LogCleaner {
 
@@ -58,12 +59,14 @@ final class LogCleaner {
     return stopped;
   }
 
-  /** No step begins any more. */
+  /** Prevents further steps. */
   void stop() {
     stopped = true;
   }
 
-  /** Stops, and runs a task on the append loop once no cleaner loop is at work here. */
+  /**
+   * Stops, and runs a task on the append loop once no cleaner loop is working on this directory.
+   */
   void stopThen(Runnable task) {
     stop();
     AtomicInteger left = new AtomicInteger(workers.size());
@@ -82,7 +85,7 @@ final class LogCleaner {
     }
   }
 
-  /** Hands a task to the append loop, a little later when that is full. */
+  /** Hands a task to the append loop, retrying later if its queue is full. */
   void onAppendLoop(EventLoop from, Runnable task) {
     execute(
         from,

@@ -23,10 +23,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads all logs of a directory, round after round, and checks every batch, so that damage is found
- * while other replicas can still repair it. The log checks what it finds again.
+ * while other replicas can still repair it. The log verifies each finding.
  *
- * <p>Reads a small piece, then rests as long as the limit asks for. Each round has another order,
- * so that a node that restarts often gets to every log as well.
+ * <p>Reads a small piece, then pauses as long as the rate limit requires. Each round uses a
+ * different order, so that a node that restarts often gets to every log as well.
  */
 @ConfinedTo("the scrub loop; the statistics from any thread")
 public final class LogScrubber {
@@ -53,7 +53,7 @@ public final class LogScrubber {
   private final String path;
   private final Supplier<Collection<SegmentedLog>> logs;
   private final ArrayDeque<Piece> left = new ArrayDeque<>();
-  private Segment.@Nullable Checked checked; // of the first piece left
+  private Segment.@Nullable Checked checked; // progress in the first remaining piece
   private long roundBytes;
   private long roundRead;
   private long roundStart;
@@ -90,7 +90,7 @@ public final class LogScrubber {
     after(START_NANOS, this::beginRound);
   }
 
-  /** No step begins any more. Any thread. */
+  /** Prevents further steps. Any thread. */
   void stop() {
     stopped = true;
   }
@@ -166,11 +166,11 @@ public final class LogScrubber {
       long offset = checked == null ? segment.baseOffset() : checked.nextOffset();
       return !log.isRecent(segment, offset, STEP_BYTES);
     } catch (IOException e) {
-      return true; // the check finds out why
+      return true; // the check will report the cause
     }
   }
 
-  /** Checks some batches; null at the end of the segment, and where it cannot go on. */
+  /** Checks some batches; null at the end of the segment, or if the check cannot continue. */
   private Segment.@Nullable Checked check(SegmentedLog log, Segment segment) {
     try {
       Segment.Checked from = checked == null ? segment.start() : checked;

@@ -93,7 +93,8 @@ public record LeaderEpochs(List<Start> starts) {
   }
 
   /**
-   * The largest epoch not above the asked one, with its end offset; null when this log cannot tell.
+   * The largest epoch not above the requested one, with its end offset; null when this log cannot
+   * tell.
    */
   public @Nullable Start endOf(int epoch, long logEnd) {
     if (epoch < 0 || epoch > latest()) {
@@ -140,14 +141,14 @@ public record LeaderEpochs(List<Start> starts) {
     int last = lines.size() - 2;
     if (last < 1 || !lines.get(0).equals(HEADER) || !lines.get(last + 1).isEmpty()) {
       throw new IllegalArgumentException(
-          "leader epoch file of " + bytes.length + " bytes has no header or is cut short");
+          "leader epoch file of " + bytes.length + " bytes has no header or is truncated");
     }
     String body = String.join("\n", lines.subList(0, last)) + "\n";
     if (!lines.get(last).equals(checksum(body))) {
       throw new IllegalArgumentException(
           "leader epoch file has checksum "
               + lines.get(last)
-              + ", its bytes have "
+              + ", but the computed one is "
               + checksum(body));
     }
     List<Start> starts = new ArrayList<>();

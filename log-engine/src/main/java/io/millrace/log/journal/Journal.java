@@ -330,7 +330,7 @@ public final class Journal implements Closeable {
     lock.lock();
     try {
       if (failure != null) {
-        throw failure; // the same one, so that a full disk is known as such
+        throw failure; // rethrown as is, so that a full disk is still recognized
       }
       if (stopped) {
         throw new IOException("the journal of " + storage.describe() + " is closed");

@@ -9,8 +9,8 @@ import java.security.SecureRandom;
 import java.util.zip.CRC32C;
 
 /**
- * One of the two files of a {@link Journal}. It is overwritten again and again, so a flush rarely
- * has to change its size.
+ * One of the two files of a {@link Journal}. It is overwritten repeatedly, so a flush rarely has to
+ * change its size.
  *
  * <pre>
  *   frame:        crc32c:4 | length:4 | stamp:8 | content | padding to the end of a block

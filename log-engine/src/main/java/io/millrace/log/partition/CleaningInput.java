@@ -13,12 +13,12 @@ import java.util.List;
 /**
  * A log that may need cleaning, as its append loop saw it. Read on a cleaner loop.
  *
- * @param segments those that are sealed, whole on disk, and below what is replicated and decided
+ * @param segments those that are sealed, fully flushed, and below the last stable offset
  * @param firstDirty below it everything was cleaned
- * @param nextHorizonMs when the next tombstone may go, as the last cleaning saw it
- * @param horizonDelayMs how much later than their horizon tombstones go; {@link Long#MAX_VALUE}
- *     while they must stay
- * @param generation of the log's truncations; another one makes this worthless
+ * @param nextHorizonMs when the next tombstone may be removed, as the last cleaning saw it
+ * @param horizonDelayMs how much later than their horizon tombstones are removed; {@link
+ *     Long#MAX_VALUE} while they must stay
+ * @param generation the log's truncation count; a further truncation invalidates this input
  */
 public record CleaningInput(
     SegmentedLog log,
@@ -65,7 +65,7 @@ public record CleaningInput(
     return new Choice(this, segments.subList(0, count), dirt.ratio(), dirt.dirtyBytes(), due);
   }
 
-  /** Tombstones with a horizon up to this time may go. */
+  /** Tombstones with a horizon up to this time may be removed. */
   public long expiredMs(long nowMs) {
     return horizonDelayMs == Long.MAX_VALUE ? Long.MIN_VALUE : nowMs - horizonDelayMs;
   }

@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 final class CleaningState {
 
   /**
-   * Everything below was cleaned: each key has at most one record there. Never above what a
-   * checkpoint calls flushed; lowered by a truncation before anything new is written.
+   * Everything below was cleaned: each key has at most one record there. Never above the
+   * checkpointed recovery point; lowered by a truncation before anything new is written.
    */
   long cleanedTo;
 
-  /** When the next tombstone may go, as the last cleaning saw it. */
+  /** When the next tombstone may be removed, as the last cleaning saw it. */
   long nextHorizonMs = Long.MAX_VALUE;
 
   /**
@@ -24,7 +24,7 @@ final class CleaningState {
 
   /**
    * Whether every replica has all that is replicated. If not, tombstones stay: a replica that was
-   * away would keep the deleted records for good.
+   * away would keep the deleted records forever.
    */
   boolean allReplicasInSync;
 
@@ -44,7 +44,7 @@ final class CleaningState {
     this.cleanedTo = cleanedTo;
   }
 
-  /** The log ends at an offset now. */
+  /** Called after the log was truncated to an offset. */
   void cutTo(long end) {
     cleanedTo = Math.min(cleanedTo, end);
   }

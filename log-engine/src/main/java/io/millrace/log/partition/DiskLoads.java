@@ -45,7 +45,7 @@ final class DiskLoads {
   private final Loader loader;
   private final ConcurrentHashMap<Long, Load> byOffset = new ConcurrentHashMap<>();
 
-  /** Grows with the fresh loads, so that a fast reader does not search them for each new one. */
+  /** Grows with the number of recent loads, so that not every new load triggers a sweep. */
   private volatile int sweepAbove = SWEEP_ABOVE;
 
   DiskLoads(Executor readers, Clock clock, Loader loader) {

@@ -90,14 +90,14 @@ public final class FlushUnit {
     return segments.isEmpty() && !namesChanged;
   }
 
-  /** Fixes up to where the log is durable once this was run. */
+  /** Sets the offset up to which the log is durable after this flush. */
   FlushUnit upTo(long logEnd) {
     end = logEnd;
     underWay = true;
     return this;
   }
 
-  /** Append loop: whether it was handed over and did not come back. */
+  /** Append loop: whether it was handed to the flush loop and has not completed. */
   boolean isUnderWay() {
     return underWay;
   }
@@ -115,16 +115,16 @@ public final class FlushUnit {
     return end;
   }
 
-  /** Append loop: whether the log was cut since it was handed over. */
+  /** Append loop: whether the log was truncated since it was handed over. */
   boolean isOvertaken() {
     return overtaken;
   }
 
   /**
-   * Flush loop: bytes first, then what describes them, then the names.
+   * Flush loop: flushes the data, then the indexes and snapshots, then the directory.
    *
-   * @param deleted whether the log is gone: its directory's name may be another log's by now, in
-   *     which nothing of this one may be written
+   * @param deleted whether the log was deleted; its directory name may now belong to another log,
+   *     so nothing may be written there
    */
   public void run(LogStorage storage, BooleanSupplier deleted) throws IOException {
     if (deleted.getAsBoolean()) {
@@ -150,13 +150,13 @@ public final class FlushUnit {
         segment.file().force();
       }
     } catch (IOException e) {
-      if (!segment.isDeleted()) { // else it was closed meanwhile, and nobody waits for it
+      if (!segment.isDeleted()) { // a deleted segment may be closed and needs no flush
         throw e;
       }
     }
   }
 
-  /** Writes what describes the bytes: aborted transactions, indexes, producers, epochs. */
+  /** Writes the metadata files: aborted transactions, indexes, producer snapshots and epochs. */
   private void describe(LogStorage storage) throws IOException {
     boolean changed = false;
     for (IndexToStore index : indexes) {
@@ -182,14 +182,14 @@ public final class FlushUnit {
     }
   }
 
-  /** Append loop: the log was cut while this waits or runs; what it describes is no more. */
+  /** Append loop: the log was truncated meanwhile, so the indexes and snapshots are out of date. */
   void overtake() {
     overtaken = true;
   }
 
   /**
-   * Append loop, after the run of an overtaken unit: takes back what it may have written meanwhile
-   * and what would be taken for a later segment's.
+   * Append loop, after an overtaken unit has run: deletes stale files that it may have written,
+   * which could be mistaken for those of a later segment.
    */
   void takeBack(LogStorage storage) throws IOException {
     for (IndexToStore index : indexes) {

@@ -18,7 +18,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks and stages batches, and writes what is staged. Staging gives offsets out and copies the
+ * Checks and stages batches, and writes what is staged. Staging assigns offsets and copies the
  * bytes into the tail; writing appends everything staged to the segment and only then publishes the
  * log end.
  */
@@ -69,10 +69,7 @@ final class LogAppender {
         state.offsets.logStartAcquire());
   }
 
-  /**
-   * Why the batches cannot be appended, or the answer that the log has them already; null when they
-   * can.
-   */
+  /** The rejection or duplicate result for these batches; null if they can be appended. */
   private @Nullable AppendResult check(MemoryRecords records) {
     int count = 0;
     boolean anyProducer = false;
@@ -109,7 +106,7 @@ final class LogAppender {
     return null;
   }
 
-  /** Appends what ends a transaction, unless the log has it already. */
+  /** Appends a transaction marker, unless the log already has it. */
   AppendResult appendMarker(TransactionMarker marker, int leaderEpoch) throws IOException {
     SequenceVerdict verdict = state.producers.check(marker);
     if (verdict instanceof SequenceVerdict.Refused refused) {
@@ -117,7 +114,7 @@ final class LogAppender {
           refused.code(), refused.reason() + ", partition=" + state.id);
     }
     if (verdict instanceof SequenceVerdict.Repeated) {
-      // Where the first marker is, is not known. It is safe when all that is here is.
+      // The original marker's offset is unknown, so wait for the whole log to be committed.
       long last = state.nextOffset - 1;
       return new AppendResult.Duplicate(last, last, -1, state.offsets.logStartAcquire());
     }
@@ -184,9 +181,9 @@ final class LogAppender {
     ByteBuffer source = records.nioBuffer();
     for (RecordBatch batch : records.batches()) {
       if (batch.lastOffset() < state.nextOffset) {
-        continue; // a fetch may begin in the middle of what is here already
+        continue; // a fetch may return batches that the log already has
       }
-      // Above it is where the leader's compaction left a gap.
+      // A higher base offset is a gap left by the leader's compaction.
       if (batch.baseOffset() < state.nextOffset) {
         return new AppendResult.Rejected(
             ErrorCode.CORRUPT_MESSAGE,

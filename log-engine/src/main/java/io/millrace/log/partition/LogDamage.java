@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Flushed data of a log that is damaged on disk. A file in the log's directory remembers it over
+ * Flushed data of a log that is damaged on disk. A file in the log's directory records it across
  * restarts, until the damaged part is removed.
  *
  * @param offset where the damage begins; everything in earlier segments looked good
@@ -27,7 +27,7 @@ public record LogDamage(long offset, String what) {
     storage.delete(AtomicFile.join(directory, FILE));
   }
 
-  /** What was remembered; null when nothing was. */
+  /** Reads the recorded damage; null if there is none. */
   static @Nullable LogDamage recall(LogStorage storage, String directory) throws IOException {
     byte[] bytes = AtomicFile.read(storage, AtomicFile.join(directory, FILE));
     if (bytes == null) {

@@ -27,7 +27,7 @@ public interface LogHost {
   /** Writes the checkpoint without waiting for the disk, then runs a task on the append loop. */
   void checkpointSoon(Runnable then);
 
-  /** Deletes a renamed segment once its readers had their time. */
+  /** Deletes a renamed segment after a delay for reads in progress. */
   void removeLater(Segment segment, long delayMs);
 
   /**

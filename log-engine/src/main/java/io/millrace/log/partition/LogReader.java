@@ -44,7 +44,7 @@ final class LogReader {
 
   boolean needsDisk(long fromOffset, int maxBytes, boolean committed) {
     return !state.isOffline()
-        && fromOffset < state.offsets.logEndAcquire() // first: it was in memory by then
+        && fromOffset < state.offsets.logEndAcquire() // first: these records were cached
         && fromOffset >= state.offsets.logStartAcquire()
         && (recordsNeedDisk(fromOffset, maxBytes)
             || (committed && abortedNeedDisk(fromOffset, maxBytes)));
@@ -64,7 +64,7 @@ final class LogReader {
     try {
       return state.isInMemory(fromOffset, maxBytes);
     } catch (IOException e) {
-      return false; // a reader of the directory finds out why
+      return false; // the disk read will report the cause
     }
   }
 
@@ -77,7 +77,7 @@ final class LogReader {
     if (state.isOffline()) {
       return new LogRead.Failed(ErrorCode.KAFKA_STORAGE_ERROR, state.offlineReason);
     }
-    long end = state.offsets.logEndAcquire(); // first: the start only moves towards it
+    long end = state.offsets.logEndAcquire(); // read first: the start only moves forward
     long start = state.offsets.logStartAcquire();
     if (fromOffset < start || fromOffset > end) {
       return new LogRead.OutOfRange(start, end);
@@ -91,7 +91,7 @@ final class LogReader {
       return new LogRead.Data(tail.records(), tail.nextOffset());
     }
     if (state.tail.holds(fromOffset)) {
-      return new LogRead.Data(MemoryRecords.EMPTY, fromOffset); // its batch may not be returned
+      return new LogRead.Data(MemoryRecords.EMPTY, fromOffset); // its batch exceeds the read limits
     }
     LogRead.Failed failure = loads.failure(fromOffset);
     if (failure != null) {
@@ -105,10 +105,10 @@ final class LogReader {
   }
 
   /**
-   * Reads records together with the transactions that were aborted. Once more if the segments have
-   * changed: compaction removes aborted records and what is known of them.
+   * Reads records together with their aborted transactions. Retries if the segments have changed,
+   * because compaction removes aborted records and their index entries.
    */
-  @SuppressWarnings("ReferenceEquality") // a version is its own identity
+  @SuppressWarnings("ReferenceEquality") // versions are compared by identity
   LogRead readCommitted(
       long fromOffset, int maxBytes, long upToOffset, boolean minOneBatch, boolean sequential) {
     while (true) {
@@ -157,7 +157,7 @@ final class LogReader {
       return new LogRead.Failed(ErrorCode.KAFKA_STORAGE_ERROR, state.offlineReason);
     }
     suspects.accept(e instanceof DamagedSegmentException damaged ? damaged.offset() : fromOffset);
-    if (state.damage == null) { // else it is known
+    if (state.damage == null) { // known damage was already logged
       LOG.error(
           "read failed partition={} offset={} reason={}", state.id, fromOffset, e.getMessage());
     }
@@ -186,8 +186,8 @@ final class LogReader {
     T run() throws IOException;
   }
 
-  /** Once more when compaction or retention took the segments away under this reader. */
-  @SuppressWarnings("ReferenceEquality") // a version is its own identity
+  /** Retries if compaction or retention removed the segments during the read. */
+  @SuppressWarnings("ReferenceEquality") // versions are compared by identity
   private <T> T onFiles(FileRead<T> read) throws IOException {
     Object version = state.segments.version();
     while (true) {
@@ -218,7 +218,7 @@ final class LogReader {
         return new LogRead.Data(segment.slice(run), run.nextOffset());
       }
       if (fromOffset < segment.nextOffset()) {
-        // Here it is, but it may not be returned; unless a damaged batch only seems to end beyond.
+        // The batch exceeds the read limits, or is damaged and only appears to.
         segment.verifyAt(fromOffset, state.epochs::epochAt);
         break;
       }

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * walked, their new batches' checksums computed, and an incomplete write at the end removed.
  *
  * <p>A log whose end is missing is not opened ({@link DamagedSegmentException}), because it would
- * give out the same offsets again. Any other damage is noted in {@link RecoveredLog#damage}.
+ * assign the same offsets again. Any other damage is noted in {@link RecoveredLog#damage}.
  *
  * <p>Confined to the thread that opens the logs.
  */
@@ -214,9 +214,9 @@ public final class LogRecovery {
   }
 
   /**
-   * Puts an empty segment in the place of the first ones, which are lost: retention stores the log
-   * start before it removes a segment. If the log began later instead, it would tell the other
-   * replicas to delete their copies when it leads.
+   * Replaces lost leading segments with an empty one. They cannot have expired, because retention
+   * stores the log start before it removes a segment. If the log began later instead, it would tell
+   * the other replicas to delete their copies when it leads.
    */
   private void replaceLostStart(List<Long> bases) throws IOException {
     note(missing(checkpoint.logStart(), bases.get(0)));
@@ -225,9 +225,9 @@ public final class LogRecovery {
   }
 
   /**
-   * Compares the log with what the checkpoint says of it.
+   * Compares the log with its checkpoint entry.
    *
-   * @throws DamagedSegmentException when its end is missing: its offsets would be given out again
+   * @throws DamagedSegmentException when its end is missing: its offsets would be assigned again
    */
   private void checkSizes(long logEnd) throws IOException {
     long bytes = segments.stream().mapToLong(Segment::endPosition).sum();
@@ -269,7 +269,7 @@ public final class LogRecovery {
     }
   }
 
-  /** Takes the first of the damage found now and before. */
+  /** Keeps the earlier of the newly found and the recorded damage. */
   private void recallDamage(long logEnd) throws IOException {
     LogDamage known = LogDamage.recall(storage, directory);
     if (known != null && known.offset() >= logEnd) { // it was removed, or the log was rebuilt
@@ -330,7 +330,7 @@ public final class LogRecovery {
         }
       }
     }
-    // This one may have been written for a segment that was replaced before it got its index.
+    // A transaction index may belong to a segment that was replaced before it got its index.
     for (long base : bases(names, SegmentFiles.ABORTED)) {
       if (!bases.contains(base) || !names.contains(SegmentFiles.name(base, SegmentFiles.INDEX))) {
         storage.delete(AtomicFile.join(directory, SegmentFiles.name(base, SegmentFiles.ABORTED)));
@@ -378,11 +378,11 @@ public final class LogRecovery {
     return base < checkpoint.recoveryPoint() && SegmentLoader.isEmpty(storage, directory, base);
   }
 
-  /** Opens a segment; false when it was cut, so that what follows it is no continuation. */
+  /** Opens a segment; false if it was truncated, so that later segments no longer continue it. */
   private boolean open(long base, long nextBase) throws IOException {
     boolean last = nextBase == Long.MAX_VALUE;
     if (!last && (clean || isFlushedWhole(base, nextBase) || isLost(base))) {
-      if (!clean) { // else all sizes are compared at once
+      if (!clean) { // after a clean stop, the total size is checked instead
         checkSealed(base, nextBase);
       }
       keep(

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * {@code segments}, {@code tail} and {@code epochs} publish themselves to readers, {@code config}
  * and {@code offlineReason} are volatile because they change rarely.
  */
-@ConfinedTo("the append loop, but for what publishes itself")
+@ConfinedTo("the append loop, except for the fields published to readers")
 public final class LogState {
 
   final TopicPartitionId id;
@@ -56,7 +56,7 @@ public final class LogState {
   private final String directory;
 
   /**
-   * One past the last offset given out; ahead of the published log end while batches wait to be
+   * One past the last offset assigned; ahead of the published log end while batches wait to be
    * written.
    */
   long nextOffset;
@@ -73,13 +73,13 @@ public final class LogState {
   /** The largest recovery point that a checkpoint may hold by now. */
   long checkpointedEnd;
 
-  /** What compaction knows of the log. */
+  /** The log's compaction state. */
   final CleaningState cleaning;
 
-  /** Gathers for the next flush. */
+  /** Collects the work for the next flush. */
   FlushUnit unit;
 
-  /** The last one handed to the flush loop; perhaps still there. */
+  /** The last unit handed to the flush loop; it may still be running. */
   private FlushUnit handedOver;
 
   public LogState(
@@ -202,7 +202,7 @@ public final class LogState {
     return taken;
   }
 
-  /** Whether a segment is whole on disk with all that describes it, and no flush touches it. */
+  /** Whether a segment and its index files are fully on disk, and no flush is using it. */
   boolean isSettled(Segment segment) {
     return segment.nextOffset() <= flushedEnd
         && !unit.touches(segment)
@@ -217,7 +217,7 @@ public final class LogState {
     }
   }
 
-  /** The log was cut: the flush that is under way does not make its end durable. */
+  /** The log was truncated, so the flush in progress must not advance the durable end. */
   void overtakeFlush() {
     generation++;
     handedOver.overtake();

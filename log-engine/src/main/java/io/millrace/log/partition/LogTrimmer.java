@@ -50,8 +50,8 @@ final class LogTrimmer {
 
   void truncateTo(long offset) throws IOException {
     if (offset >= state.nextOffset) {
-      // An epoch that was led here without a record: a leader elsewhere may send older ones at the
-      // same offset.
+      // Forget an epoch that this replica led without appending: another leader may send records of
+      // an older epoch at the same offset.
       state.changeEpochs(state.epochs.truncatedTo(state.nextOffset));
       return;
     }
@@ -74,8 +74,8 @@ final class LogTrimmer {
     state.flushedEnd =
         Math.min(state.flushedEnd, kept.get(kept.size() - 1).endWhenTruncatedTo(offset));
     forgetRecoveryPoint(state.flushedEnd);
-    // Newest first, each name durable before the next, and all before the segment that is cut:
-    // after a crash there is no gap, only a longer log.
+    // Newest first, each rename durable before the next, and all before the remaining segment is
+    // truncated: a crash leaves a longer log, never a gap.
     state.segments.replace(kept);
     for (int i = removed.size() - 1; i >= 0; i--) {
       remove(removed.get(i));
@@ -90,8 +90,8 @@ final class LogTrimmer {
     lowerOffsets(Math.min(state.offsets.logStartAcquire(), end), end);
     state.changeEpochs(state.epochs.truncatedTo(end));
     boolean cutsSnapshot = removeSnapshots(end + 1, Long.MAX_VALUE);
-    // Before anything new can be written: a snapshot of what was cut must not come back and be
-    // taken for the new records'.
+    // Sync before any new write, or a snapshot of truncated records could reappear after a crash
+    // and be applied to the new ones.
     state.storage.syncDirectory(state.directory());
     // Transactions that ended before the high watermark or a loaded snapshot are not in memory.
     if (cutsCommitted
@@ -118,8 +118,8 @@ final class LogTrimmer {
     state.settleSwap();
     log.releaseJournal();
     state.overtakeFlush();
-    // Names that go together may leave a gap after a crash. With nothing called flushed, recovery
-    // walks every segment and sees it.
+    // Removing several segments at once may leave a gap after a crash. With the recovery point
+    // lowered, recovery scans every segment and finds it.
     state.flushedEnd =
         Math.min(state.flushedEnd, Math.min(offset, state.segments.first().baseOffset()));
     forgetRecoveryPoint(state.flushedEnd);
@@ -232,7 +232,7 @@ final class LogTrimmer {
       log.suspect(e.offset());
       return false;
     } catch (TooManyOpenFilesException e) {
-      return false; // the next check will tell
+      return false; // the next retention check retries
     }
   }
 
@@ -245,7 +245,7 @@ final class LogTrimmer {
     }
   }
 
-  /** Removes the next segment that may go, once the removal of the last one is on disk. */
+  /** Removes the next segment that has expired, once the removal of the last one is on disk. */
   void flushed(FlushUnit unit) throws IOException {
     if (unit.equals(removal)) {
       removalIsDurable();
@@ -261,7 +261,7 @@ final class LogTrimmer {
     List<Segment> segments = state.segments.snapshot();
     if (removal != null
         || storingStart
-        || state.cleaning.swap != null // the next check comes after it
+        || state.cleaning.swap != null // retried after the swap
         || segments.size() == 1) {
       return;
     }
@@ -291,7 +291,7 @@ final class LogTrimmer {
         });
   }
 
-  /** How many of the oldest segments may go. The active one never does. */
+  /** How many of the oldest segments may be removed. The active one never is. */
   private int countExpired(List<Segment> segments, long nowMs) throws IOException {
     long bytes = state.segments.sizeInBytes();
     int expired = 0;
@@ -300,7 +300,7 @@ final class LogTrimmer {
       bytes -= segment.endPosition();
       if (mayGo(segment, bytes, nowMs)) {
         expired = i + 1;
-      } else if (segment.endPosition() > 0) { // an empty one has no time, and goes with the next
+      } else if (segment.endPosition() > 0) { // an empty one is removed with the next
         break;
       }
     }

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  * its high watermark. A line per log, and a checksum. Without the file, the check of each log
  * starts at its last indexed segment.
  *
- * <p>Thread-safe: the flush loop writes on schedule, the append loop after a truncation; the
- * later-gathered one wins.
+ * <p>Thread-safe: the flush loop writes on schedule, the append loop after a truncation; the one
+ * with the higher sequence wins.
  */
 public final class OffsetsCheckpoint {
 
@@ -50,18 +50,18 @@ public final class OffsetsCheckpoint {
       long cleanedTo,
       long sizeInBytes) {
 
-    /** Of a log about which nothing is known. */
+    /** The entry of a log about which nothing is known. */
     public static Entry unknown(TopicPartitionId id) {
       return new Entry(id, 0, 0, 0, 0, -1);
     }
 
-    /** Of the same log, when it is known to be flushed at least up to an offset. */
+    /** A copy whose recovery point is at least the given offset. */
     public Entry flushedTo(long end) {
       return new Entry(
           id, Math.max(recoveryPoint, end), highWatermark, logStart, cleanedTo, sizeInBytes);
     }
 
-    /** Of the same log cut at an offset, all of it flushed. */
+    /** A copy for the log after it was truncated to an offset and flushed. */
     public Entry upTo(long end) {
       return new Entry(id, end, Math.min(highWatermark, end), logStart, 0, -1);
     }
@@ -74,7 +74,7 @@ public final class OffsetsCheckpoint {
     this.storage = storage;
   }
 
-  /** Writes the file, unless one that was gathered later is there already. Blocking. */
+  /** Writes the file, unless a newer checkpoint was already written. Blocking. */
   public synchronized void write(long sequence, Collection<Entry> entries) throws IOException {
     if (sequence > written) {
       AtomicFile.write(storage, "", FILE, encode(entries));

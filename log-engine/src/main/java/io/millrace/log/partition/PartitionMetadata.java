@@ -49,9 +49,9 @@ public final class PartitionMetadata {
   }
 
   /**
-   * Whose log a directory holds.
+   * Reads which partition a directory belongs to.
    *
-   * @return null when the name is none of a partition, or the file is missing or incomplete: such a
+   * @return null when the name is not a partition's, or the file is missing or incomplete: such a
    *     log was never durable
    */
   public static @Nullable TopicPartitionId read(LogStorage storage, String directory)

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds the producer table again: from the newest good snapshot, then from the headers of the
- * batches behind it. Finds the aborted transactions of a segment on the way, if they are lost.
+ * Rebuilds the producer table from the newest valid snapshot and the headers of the batches after
+ * it. Finds the aborted transactions of a segment on the way, if they are lost.
  */
 final class ProducerReplay {
 
@@ -31,8 +31,8 @@ final class ProducerReplay {
    * @param snapshots offsets of the snapshots on disk, ascending, none above the log end
    * @param segments all of the log
    * @param cleanedTo everything below was compacted
-   * @param nowMs when the producers found are taken to have been active last: later than the truth,
-   *     so none is forgotten early
+   * @param nowMs used as the last activity of the producers found; later than the real time, so
+   *     none expires early
    */
   static void rebuild(
       LogStorage storage,
@@ -55,7 +55,7 @@ final class ProducerReplay {
   /**
    * Fills the table.
    *
-   * @return the transactions aborted by markers in the last segment that lie behind the snapshot
+   * @return the transactions aborted by markers in the last segment that come after the snapshot
    */
   static AbortedIndex replay(
       LogStorage storage,
@@ -158,7 +158,7 @@ final class ProducerReplay {
         batch.producerId(),
         batch.producerEpoch(),
         batch.baseSequence(),
-        (int) (batch.lastOffset() - batch.baseOffset() + 1), // as it was sent
+        (int) (batch.lastOffset() - batch.baseOffset() + 1), // the count before compaction
         batch.baseOffset(),
         batch.lastOffset(),
         batch.isTransactional() && batch.recordCount() > 0,

@@ -5,9 +5,9 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * The offsets of a log that other threads see. The append loop stores each with release after what
- * it promises is true; readers load with acquire. The offsets are independent: two loads may see
- * different states.
+ * The offsets of a log that other threads see. The append loop stores each with release semantics,
+ * after the changes that it covers; readers load with acquire semantics. The offsets are
+ * independent: two loads may see different states.
  */
 @SuppressWarnings("UnusedVariable") // the fields are read through their handles
 @SingleWriter

@@ -53,8 +53,8 @@ public final class SegmentSwap {
   }
 
   /**
-   * Begins. The cleaned segment's bytes are on disk, its sources pinned, sealed and still in the
-   * list.
+   * Starts a swap. The cleaned segment must be on disk, and its sources pinned, sealed and still in
+   * the list.
    */
   static SegmentSwap begin(
       LogState state, LogHost host, SegmentedLog log, List<Segment> sources, Segment cleaned) {
@@ -86,7 +86,7 @@ public final class SegmentSwap {
   }
 
   /**
-   * The intention is on disk: readers change over.
+   * Switches readers to the cleaned segment, once the intention is on disk.
    *
    * @return false when the segments were changed meanwhile and nothing was done
    */
@@ -112,7 +112,7 @@ public final class SegmentSwap {
     return true;
   }
 
-  /** The new segment has its name, durably: the other sources lose theirs. */
+  /** Marks the other sources as deleted, once the new segment's rename is durable. */
   public void retire() throws IOException {
     if (step != Step.INSTALLED) {
       return;
@@ -126,7 +126,7 @@ public final class SegmentSwap {
     }
   }
 
-  /** No source has its name any more, durably. */
+  /** Finishes the swap, once the renames of all sources are durable. */
   public void end() throws IOException {
     if (step != Step.RETIRED) {
       return;
@@ -147,7 +147,7 @@ public final class SegmentSwap {
     }
   }
 
-  /** Calls it off when nothing was renamed yet, else does what is left and waits for the disk. */
+  /** Cancels the swap if nothing was renamed yet; otherwise completes it, blocking on the disk. */
   void settleNow() throws IOException {
     if (step == Step.BEGUN) {
       step = Step.CANCELLED;

@@ -90,7 +90,7 @@ public final class SegmentedLog implements PartitionLog {
     }
   }
 
-  /** Runs work that nobody waits for, unless the log is out of service by now. */
+  /** Runs background work, unless the log is out of service by now. */
   void whileServing(DiskWork work) {
     try {
       if (isServing()) {
@@ -163,8 +163,8 @@ public final class SegmentedLog implements PartitionLog {
   }
 
   /**
-   * Records may have been deleted up to an offset within a batch. There, an empty log begins. The
-   * log needs the whole batch, so it then begins with it.
+   * Moves the start of an empty log back to the first batch's base offset. DeleteRecords may have
+   * set the log start inside a batch, but the log needs the whole batch.
    */
   private void startAtBatch(MemoryRecords batches) throws IOException {
     Iterator<RecordBatch> all = batches.batches().iterator();
@@ -246,8 +246,8 @@ public final class SegmentedLog implements PartitionLog {
   }
 
   /**
-   * Takes back what was flushed. If the log was cut meanwhile, the flush proves nothing, and the
-   * next one covers what is left.
+   * Handles a completed flush. If the log was truncated meanwhile, the flush is ignored, and the
+   * next one covers the remaining records.
    */
   public void flushed(FlushUnit unit) {
     unit.cameBack();
@@ -308,7 +308,7 @@ public final class SegmentedLog implements PartitionLog {
         "start of a leader epoch",
         () -> {
           writeStaged();
-          appendRefused(); // perhaps by this replica, before it was the leader
+          appendRefused(); // this replica may have refused some before it was leader
           state.changeEpochs(state.epochs.with(leaderEpoch, state.nextOffset));
         });
   }
@@ -343,7 +343,7 @@ public final class SegmentedLog implements PartitionLog {
           ? new FormerSegments(state.storage, state.directory())
               .read(offset, FORMER_READ_BYTES, state.config.compaction().enabled())
           : null;
-    } catch (IOException e) { // the same as damage: there is no good copy
+    } catch (IOException e) { // treated like damage: there is no good copy
       LOG.warn("cannot read former segments partition={} offset={}", state.id, offset, e);
       return null;
     }
@@ -453,13 +453,13 @@ public final class SegmentedLog implements PartitionLog {
     return state.producers.rememberedBelow(segments.get(segments.size() - 1).nextOffset());
   }
 
-  /** Whether nothing was cut or removed since. */
+  /** Whether nothing was truncated or removed since. */
   public boolean isUnchanged(CleaningInput input) {
     return state.generation == input.generation()
         && SegmentSwap.areCurrent(state, input.segments());
   }
 
-  /** Begins to put a cleaned segment in the place of others; null when they changed. */
+  /** Starts replacing segments with a cleaned one; null if they have changed. */
   public @Nullable SegmentSwap beginSwap(int generation, Compaction.Rewritten rewritten) {
     boolean current =
         isServing()
@@ -500,7 +500,7 @@ public final class SegmentedLog implements PartitionLog {
     state.cleaning.busy = false;
   }
 
-  /** Remembers why the log is not cleaned; true when that is news. */
+  /** Records why the log cannot be cleaned; true if the reason is new. */
   public boolean markUncleanable(String reason, long untilMs) {
     boolean news = !reason.equals(state.cleaning.uncleanableReason);
     state.cleaning.uncleanableReason = reason;
@@ -615,7 +615,7 @@ public final class SegmentedLog implements PartitionLog {
     }
   }
 
-  /** Notes damage, unless the segment was cut, replaced or removed during the check. */
+  /** Notes damage, unless the segment was truncated, replaced or removed during the check. */
   private void confirm(Segment segment, LogDamage damage) {
     if (state.damage == null
         && isServing()
@@ -719,9 +719,7 @@ public final class SegmentedLog implements PartitionLog {
     return lastCheckpointEntry();
   }
 
-  /**
-   * As {@link #checkpointEntry}, of a log that is offline: nothing changes any more. Any thread.
-   */
+  /** As {@link #checkpointEntry}, for an offline log, which no longer changes. Any thread. */
   public OffsetsCheckpoint.Entry lastCheckpointEntry() {
     return new OffsetsCheckpoint.Entry(
         state.id,
@@ -733,8 +731,8 @@ public final class SegmentedLog implements PartitionLog {
   }
 
   /**
-   * Gathers what makes the next start quick: the active segment's index and the producers, as they
-   * end.
+   * Prepares the files that speed up the next start: the active segment's index and the final
+   * producer snapshot.
    */
   public void prepareClose() throws IOException {
     state.settleSwap();

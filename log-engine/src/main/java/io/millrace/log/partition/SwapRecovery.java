@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Completes or undoes a {@link SegmentSwap} after a crash. Its intention names a segment and an
- * offset: if the segment reaches there it is the cleaned one, and what is left of the others goes;
- * if not, the swap did not happen, and the intention is dropped.
+ * offset: if the segment reaches there it is the cleaned one, and the remaining sources are
+ * deleted; if not, the swap did not happen, and the intention is dropped.
  */
 final class SwapRecovery {
 
@@ -58,7 +58,7 @@ final class SwapRecovery {
         storage.delete(AtomicFile.join(directory, name));
       }
     }
-    storage.syncDirectory(directory); // before the intention goes
+    storage.syncDirectory(directory); // before the intention is deleted
     LOG.info(
         "completed the swap of a cleaned segment path={}/{} segment={} end={}",
         storage.describe(),

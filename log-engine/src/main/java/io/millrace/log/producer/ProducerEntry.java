@@ -3,7 +3,7 @@ package io.millrace.log.producer;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/** One producer's recent past in one log: its epoch and its last five batches. */
+/** One producer's state in one log: its epoch and its last five batches. */
 final class ProducerEntry {
 
   /**
@@ -72,7 +72,7 @@ final class ProducerEntry {
     return last == null ? -1 : last.lastSequence();
   }
 
-  /** Whether it is known how the entry looked before the log had anything from an offset on. */
+  /** Whether the entry's state before an offset is known. */
   boolean isKnownBefore(long offset) {
     Sent first = batches.peekFirst();
     if (first != null && first.lastOffset() < offset) {
@@ -93,7 +93,7 @@ final class ProducerEntry {
       epochStart = offset;
       epochRaised = true;
       batches.clear();
-      hasAllSequences = true; // none so far
+      hasAllSequences = true; // no batch in this epoch yet
     }
   }
 

@@ -69,13 +69,13 @@ record ProducerSnapshot(Collection<ProducerEntry> entries, Collection<Decided> d
   static ProducerSnapshot decode(byte[] bytes) {
     if (bytes.length < HEADER_BYTES) {
       throw new IllegalArgumentException(
-          "producer snapshot has " + bytes.length + " bytes, its header alone " + HEADER_BYTES);
+          "producer snapshot has " + bytes.length + " bytes, expected at least " + HEADER_BYTES);
     }
     ByteBuffer in = ByteBuffer.wrap(bytes);
     int crc = in.getInt();
     if (crc != checksum(bytes)) {
       throw new IllegalArgumentException(
-          "producer snapshot names checksum " + crc + ", its bytes have " + checksum(bytes));
+          "producer snapshot has checksum " + crc + ", computed " + checksum(bytes));
     }
     short version = in.getShort();
     if (version < WITHOUT_TRANSACTIONS || version > VERSION) {
@@ -96,7 +96,7 @@ record ProducerSnapshot(Collection<ProducerEntry> entries, Collection<Decided> d
       return new ProducerSnapshot(entries, decided);
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException(
-          "producer snapshot of " + bytes.length + " bytes is cut short", e);
+          "producer snapshot of " + bytes.length + " bytes is truncated", e);
     }
   }
 

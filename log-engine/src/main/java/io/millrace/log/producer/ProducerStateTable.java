@@ -245,8 +245,8 @@ public final class ProducerStateTable {
   }
 
   /**
-   * Says that markers below an offset are replicated, so that they need not be kept. Before batches
-   * are noted that were appended long ago.
+   * Notes that markers below an offset are replicated and need not be kept. Call before replaying
+   * old batches.
    */
   public void replicatedTo(long offset) {
     replicatedTo = offset;
@@ -319,7 +319,7 @@ public final class ProducerStateTable {
         .toList();
   }
 
-  /** Takes all transactions for decided, because their markers may be missing. */
+  /** Treats all transactions as decided, because their markers may be missing. */
   public void endTransactions() {
     entries.values().forEach(entry -> entry.transactionStart = -1);
     openTransactions.clear();

@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
  * first one is refused, the next one must be refused too. Otherwise the log takes it for the
  * beginning, and the first one is out of order when it is sent again.
  *
- * <p>Some refusals are noted with their producer. Others happen before anybody looks into the batch
- * ({@link #refusedUnseen}), and may concern any producer. After one of these, the first batch of
- * each producer is refused as well. Clients send batches again in their order, so the producer may
- * begin when the same batch comes again.
+ * <p>Some refusals are noted with their producer. Others happen before the batch is parsed ({@link
+ * #refusedUnseen}), and may concern any producer. After one of these, the first batch of each
+ * producer is refused as well. Clients send batches again in their order, so the producer may begin
+ * when the same batch comes again.
  */
 @ConfinedTo("the append loop; refusedUnseen from any thread")
 public final class RefusedBatches {
 
-  /** How long a batch may be under way that was sent before its client knew of a refusal. */
+  /** How long a batch that was sent before its client learned of a refusal may stay in flight. */
   private static final long PIPELINE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final int MAX_PRODUCERS = 1_000;

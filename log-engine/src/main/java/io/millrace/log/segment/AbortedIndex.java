@@ -22,7 +22,7 @@ import java.util.zip.CRC32C;
 @SingleWriter
 public final class AbortedIndex {
 
-  /** Of a segment without aborted transactions. Never added to. */
+  /** The index of a segment without aborted transactions. Never modified. */
   static final AbortedIndex NONE = new AbortedIndex();
 
   private static final short VERSION = 0;
@@ -30,14 +30,14 @@ public final class AbortedIndex {
   private static final int CHECKSUM_BYTES = Integer.BYTES;
 
   /**
-   * Replaced as a whole by each addition to a full array, before the count grows: whoever reads the
-   * count first finds that many entries.
+   * Replaced as a whole by each addition to a full array, before the count grows: a thread that
+   * reads the count first finds that many entries.
    */
   private volatile AbortedTransaction[] entries = new AbortedTransaction[0];
 
   private volatile int count;
 
-  /** Adds the next. Append loop, or whoever builds the index before it is shared. */
+  /** Adds an entry. On the append loop, or before the index is shared. */
   public void add(AbortedTransaction transaction) {
     int n = count;
     AbortedTransaction[] into = entries;
@@ -60,7 +60,7 @@ public final class AbortedIndex {
   }
 
   /**
-   * Adds the transactions to a list that may have records in a range of offsets.
+   * Adds to a list the transactions that may have records in a range of offsets.
    *
    * @return whether later segments have none of these
    */
@@ -129,7 +129,11 @@ public final class AbortedIndex {
     int n = (bytes.length - CHECKSUM_BYTES) / ENTRY_BYTES;
     if (bytes.length != n * ENTRY_BYTES + CHECKSUM_BYTES) {
       throw new IllegalArgumentException(
-          "it has " + bytes.length + " bytes, no multiple of " + ENTRY_BYTES + " and a checksum");
+          "it has "
+              + bytes.length
+              + " bytes, not a multiple of "
+              + ENTRY_BYTES
+              + " plus a checksum");
     }
     ByteBuffer in = ByteBuffer.wrap(bytes);
     if (in.getInt(n * ENTRY_BYTES) != checksum(bytes)) {

@@ -59,13 +59,13 @@ public final class AbortedTransactions {
     live = found;
   }
 
-  /** Keeps what was found in the batches as long as there is memory. */
+  /** Caches the result of a scan of the batches while memory allows. */
   public void cache(AbortedIndex found) {
     cached = new SoftReference<>(found);
   }
 
   /**
-   * Says that there may be some.
+   * Notes that the segment may have aborted transactions.
    *
    * @param inFile whether there is a file that names them
    */
@@ -111,7 +111,8 @@ public final class AbortedTransactions {
   }
 
   /**
-   * Removes the file; of a segment that leaves the log only when its other files are gone for good.
+   * Deletes the file. For a segment that leaves the log, call this only after its other files are
+   * durably removed.
    *
    * @return whether there was one
    */
@@ -129,7 +130,7 @@ public final class AbortedTransactions {
     storage.delete(path());
   }
 
-  /** The segment is sealed and its files are written, so the memory may be used for others. */
+  /** The segment is sealed and its files are written, so the index may be garbage collected. */
   void stored() {
     AbortedIndex index = live;
     if (index != null && hasFile) {
@@ -138,7 +139,9 @@ public final class AbortedTransactions {
     }
   }
 
-  /** A cleaned segment takes the place of another, whose file stays until it is replaced. */
+  /**
+   * Takes over the file of the segment that this cleaned one replaces, until its own is written.
+   */
   void takeFileOf(AbortedTransactions replaced) {
     hasFile = replaced.hasFile;
   }

@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Walks the batches of a file by their headers, without reading what lies between. Stops where no
- * plausible batch begins: recovery cuts there.
+ * Scans the batch headers of a file without reading the records. Stops where no plausible batch
+ * begins; recovery truncates there.
  *
  * <p>Confined to its user.
  */
@@ -35,7 +35,7 @@ public final class BatchScanner {
     this.limit = limit;
   }
 
-  /** Moves to the next batch; false at the limit and where the bytes are no batch. */
+  /** Moves to the next batch; false at the limit and where the bytes are not a batch. */
   public boolean next() throws IOException {
     position += size;
     size = 0;
@@ -65,7 +65,7 @@ public final class BatchScanner {
     return true;
   }
 
-  /** Where the batch begins; after {@link #next} said false, where the valid batches end. */
+  /** Where the batch begins; after {@link #next} returned false, where the valid batches end. */
   public long position() {
     return position;
   }

@@ -59,7 +59,7 @@ final class BatchVerifier {
     return nextOffset;
   }
 
-  /** Checks the next batch and moves behind it; returns what is wrong with it, or null. */
+  /** Checks the next batch and moves past it; returns what is wrong with it, or null. */
   @Nullable String next() throws IOException {
     if (limit - position < RecordBatch.HEADER_SIZE || !fill(position, RecordBatch.HEADER_SIZE)) {
       return "the file ends within a batch";
@@ -124,7 +124,7 @@ final class BatchVerifier {
     return (int) crc.getValue();
   }
 
-  /** Has the buffer hold at least so many bytes from a position on; false when the file ends. */
+  /** Buffers at least the given number of bytes from a position; false if the file ends first. */
   private boolean fill(long from, int bytes) throws IOException {
     if (from >= bufferPosition && from + bytes <= bufferPosition + buffer.limit()) {
       return true;

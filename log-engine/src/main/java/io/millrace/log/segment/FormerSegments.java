@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each rebuild moves its segments, with their indexes, to a new directory {@code former.N} in
  * the log's directory.
  */
-@ConfinedTo("the append loop, or whoever opens the log")
+@ConfinedTo("the append loop, or the thread that opens the log")
 public final class FormerSegments {
 
   private static final String PREFIX = "former.";
@@ -68,7 +68,7 @@ public final class FormerSegments {
    *
    * @param offset the first batch returned holds it, or comes after a gap that compaction left
    *     there
-   * @param maxBytes not one more batch is read once there are so many bytes
+   * @param maxBytes no further batch is read once this size is reached
    * @param compacted whether the log may have gaps
    * @return null when no good copy is here
    */

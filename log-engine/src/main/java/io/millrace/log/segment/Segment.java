@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A file of batches and its index. The last segment of a log is active: the append loop writes to
- * it. The others are sealed and do not change but by truncation, which makes one active again.
+ * it. The others are sealed and change only by truncation, which makes one active again.
  *
  * <p>Readers on any thread see bytes up to {@link #endPosition()}, released after the bytes were
  * appended. The file is opened when first touched; a sealed segment's index is read when first
@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class Segment {
 
   /**
-   * A batch's place.
+   * A batch's location.
    *
-   * @param minOffset what its offset is at least, by the batch before it or by the index
+   * @param minOffset a lower bound for its offset, from the previous batch or the index
    */
   public record Place(long position, long offset, int leaderEpoch, long minOffset) {}
 
@@ -197,8 +197,8 @@ public final class Segment {
   }
 
   /**
-   * Reads index and largest timestamp. When the segment was pinned meanwhile, what was read may be
-   * its successor's, and what was pinned counts.
+   * Loads the index and the largest timestamp. If the segment was pinned meanwhile, the files may
+   * belong to its replacement, so the pinned values are used.
    */
   private SparseIndex load() throws IOException {
     SparseIndex.Stored stored;
@@ -223,8 +223,8 @@ public final class Segment {
   }
 
   /**
-   * Opens the file and reads into memory for good what readers need of other files, because another
-   * segment is about to take their names. Cleaner loop, before {@link #markDeleted}.
+   * Opens the file and keeps the indexes in memory, because another segment is about to replace the
+   * files. Cleaner loop, before {@link #markDeleted}.
    */
   public void pin() throws IOException {
     file();
@@ -261,7 +261,7 @@ public final class Segment {
     return new Checked(0, baseOffset);
   }
 
-  /** An indexed place with at most so many bytes behind it, or little more. */
+  /** An indexed position about the given number of bytes before the end. */
   public Checked startOfLast(long bytes) throws IOException {
     long position = endPosition() - bytes;
     return position <= 0 ? start() : index().placeAtOrBefore((int) position, baseOffset);
@@ -286,7 +286,7 @@ public final class Segment {
     return new BatchScanner(file(), index().positionAtOrBefore(relative(offset)), endPosition());
   }
 
-  /** Takes batches one after another. */
+  /** Receives batches in order. */
   public interface BatchVisitor {
     void visit(BatchScanner batch) throws IOException;
   }
@@ -323,7 +323,7 @@ public final class Segment {
   /**
    * The whole batches from the one that holds an offset on, as many as fit.
    *
-   * @return null when the offset lies behind this segment's last batch, or nothing may be returned
+   * @return null when the offset lies after this segment's last batch, or nothing may be returned
    * @throws IOException also when the batch should be here. An empty result would make the reader
    *     retry forever
    */
@@ -344,8 +344,8 @@ public final class Segment {
       wanted = Math.min(wanted, written); // the next read gets the rest from memory
     }
     SparseIndex index = index();
-    // Batches between the first and both of these indexed places are wanted for certain, so the
-    // walk begins behind them.
+    // All batches before the lower of these two indexed positions are selected anyway, so the scan
+    // starts there.
     long jump =
         Math.min(
             index.positionAtOrBeforePosition((int) wanted - 1),
@@ -390,7 +390,7 @@ public final class Segment {
     return stop == first.position() ? null : new Run(first, (int) (stop - first.position()), next);
   }
 
-  /** Moves to the next batch. A read error may only end the run, as after some were selected. */
+  /** Moves to the next batch. If some were already selected, a read error just ends the run. */
   private static boolean hasNext(BatchScanner batches, boolean mayEnd) throws IOException {
     try {
       return batches.next();
@@ -436,7 +436,7 @@ public final class Segment {
     }
   }
 
-  /** An indexed place before the batch that holds an offset. */
+  /** An indexed position before the batch that holds an offset. */
   private Checked startBefore(long offset) throws IOException {
     return new Checked(positionBefore(offset - 1), indexedOffsetBefore(offset - 1));
   }
@@ -526,7 +526,7 @@ public final class Segment {
   }
 
   /**
-   * Counts a batch in that {@link #write} will bring to the file, and indexes it when it is time.
+   * Accounts for a batch that {@link #write} will append, and adds an index entry if one is due.
    */
   public void stage(
       long batchBaseOffset, int size, long batchMaxTimestamp, int indexInterval, long nowMs) {
@@ -567,7 +567,7 @@ public final class Segment {
     return true;
   }
 
-  /** Writes staged bytes behind what is there, then shows them to readers. */
+  /** Appends staged bytes to the file, then publishes them to readers. */
   public void write(ByteBuffer bytes, long newNextOffset) throws IOException {
     long position = (long) END.get(this);
     long end = position + bytes.remaining();
@@ -596,9 +596,7 @@ public final class Segment {
    */
   public record IndexBytes(byte[] offsets, byte[] times, byte @Nullable [] aborted) {}
 
-  /**
-   * Ends the active role; readers keep the index in memory until it was stored and is not needed.
-   */
+  /** Seals the segment. The index stays in memory until it is stored and no longer needed. */
   public @Nullable IndexBytes seal() {
     SparseIndex index = liveIndex;
     if (index == null) {
@@ -631,8 +629,8 @@ public final class Segment {
 
   private Rest before(long offset) throws IOException {
     SparseIndex index = index();
-    // From the last but one of the indexed batches before the offset: the last may be followed by
-    // nothing that stays, and then only the batch before it tells where the rest ends.
+    // Start at the second-to-last indexed batch before the offset: the last one may itself be
+    // truncated, and then the batch before it determines the new end.
     int last = index.entryAtOrBefore(relative(offset - 1)).relativeOffset();
     SparseIndex.Entry start = index.entryAtOrBefore(last - 1);
     long next = baseOffset + start.relativeOffset();
@@ -651,8 +649,8 @@ public final class Segment {
   }
 
   /**
-   * This segment cut at a batch boundary, active again. If a batch right before the offset is
-   * damaged, it goes as well. Readers of the old segment read what is left of the file.
+   * This segment truncated at a batch boundary, active again. A damaged batch right before the
+   * offset is removed too. Readers of the old segment read what is left of the file.
    */
   public Segment truncatedTo(long offset) throws IOException {
     Rest rest = before(offset);
@@ -675,7 +673,7 @@ public final class Segment {
             index,
             firstAppendMs);
     active.file = file;
-    markReplaced(); // a flush that is under way must not describe what was cut
+    markReplaced(); // a flush in progress must not index truncated batches
     active.aborted.keep(before == null ? null : before.truncatedTo(rest.nextOffset()));
     return active;
   }
@@ -726,7 +724,7 @@ public final class Segment {
     storage.delete(path(SegmentFiles.LOG + SegmentFiles.CLEANED));
   }
 
-  /** Whether it left the log; nothing of it need be flushed any more. */
+  /** Whether it was removed from the log, and so needs no flush. */
   public boolean isDeleted() {
     return deleted;
   }

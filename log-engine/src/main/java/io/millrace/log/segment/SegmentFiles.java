@@ -40,7 +40,7 @@ public final class SegmentFiles {
     try {
       return Long.parseLong(name.substring(0, DIGITS));
     } catch (NumberFormatException e) {
-      return -1; // 20 digits beyond a long
+      return -1; // too large for a long
     }
   }
 }

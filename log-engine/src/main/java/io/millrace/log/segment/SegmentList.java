@@ -60,7 +60,7 @@ public final class SegmentList {
     return List.of(acquire());
   }
 
-  /** The same object as long as no segment came or went. Any thread. */
+  /** The same object as long as no segment was added or removed. Any thread. */
   public Object version() {
     return acquire();
   }
@@ -103,7 +103,7 @@ public final class SegmentList {
     return low;
   }
 
-  /** The segment behind another, or null. Any thread. */
+  /** The segment after another, or null. Any thread. */
   public @Nullable Segment after(Segment segment) {
     for (Segment each : acquire()) {
       if (each.baseOffset() > segment.baseOffset()) {

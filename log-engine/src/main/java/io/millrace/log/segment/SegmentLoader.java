@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings segments back from their files: quickly after a clean stop, by checking every batch after
- * a crash.
+ * Loads segments from their files: quickly after a clean stop, by checking every batch after a
+ * crash.
  */
 public final class SegmentLoader {
 
@@ -22,7 +22,7 @@ public final class SegmentLoader {
   private SegmentLoader() {}
 
   /**
-   * What recovery made of a segment.
+   * The result of recovering a segment.
    *
    * @param cutReason why bytes were cut off the end, or null when none were
    * @param gapBeforeLast the first offset that is missing right before the last batch, or -1.
@@ -31,7 +31,7 @@ public final class SegmentLoader {
   public record Recovered(
       Segment segment, @Nullable String cutReason, long cutBytes, long gapBeforeLast) {}
 
-  /** Takes the batches of a walk. */
+  /** Receives the batches of a scan. */
   @FunctionalInterface
   public interface BatchVisitor {
 
@@ -120,7 +120,7 @@ public final class SegmentLoader {
       while (batches.next()) {
         end = batches.lastOffset() + 1;
       }
-    } catch (IOException e) { // the walk over the whole segment tells where
+    } catch (IOException e) { // a full scan will locate the damage
       return -1;
     }
     return batches.position() == size ? end : -1;
@@ -181,14 +181,14 @@ public final class SegmentLoader {
   }
 
   /**
-   * Walks a segment after a crash, rebuilds its index and cuts what is torn. Batches that end at or
-   * beyond the recovery point are read and their checksum is computed; those before it were flushed
-   * whole.
+   * Scans a segment after a crash, rebuilds its index and truncates a torn write. Batches that end
+   * at or beyond the recovery point are read and their checksum is computed; those before it were
+   * flushed whole.
    *
    * @param nextBase where the next segment begins; the largest number for the last one
    * @param visitor called with each batch that looks good; a batch that it refuses is damaged
    * @throws DamagedSegmentException when a batch below the recovery point is damaged: that is not
-   *     an incomplete write, and cutting would lose what was acknowledged
+   *     an incomplete write, and truncating would lose acknowledged records
    */
   public static Recovered recover(
       LogStorage storage,

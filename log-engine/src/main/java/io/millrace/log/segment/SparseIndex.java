@@ -182,7 +182,7 @@ final class SparseIndex {
     return sealed(out.putLong(maxTimestamp).putInt(relativeEnd));
   }
 
-  @SuppressWarnings("ByteBufferBackingArray") // allocated by our callers, whole
+  @SuppressWarnings("ByteBufferBackingArray") // callers pass whole heap buffers
   private static byte[] sealed(ByteBuffer out) {
     return out.putInt(checksum(out.array())).array();
   }
@@ -209,7 +209,7 @@ final class SparseIndex {
               + offsetBytes.length
               + " and "
               + timeBytes.length
-              + " bytes do not fit together");
+              + " bytes do not match");
     }
     ByteBuffer places = ByteBuffer.wrap(offsetBytes);
     ByteBuffer times = ByteBuffer.wrap(timeBytes);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AtomicFile {
 
-  /** The suffix of a replacement that is being written; a leftover means nothing. */
+  /** The suffix of a replacement that is being written; leftovers are ignored. */
   public static final String TEMPORARY_SUFFIX = ".tmp";
 
   private static final int MAX_BYTES = 256 << 20;

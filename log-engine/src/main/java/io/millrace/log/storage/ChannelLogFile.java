@@ -23,7 +23,7 @@ final class ChannelLogFile implements LogFile {
   private @Nullable IOException failedFlush;
 
   /**
-   * @param root asked for the room that is left when a write fails
+   * @param root queried for free space when a write fails
    */
   ChannelLogFile(Path path, FileChannel channel, Path root) {
     this.path = path;

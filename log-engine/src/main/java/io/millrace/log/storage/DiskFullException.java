@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write found no room. What was flushed before is as safe as ever: unlike after other failures,
- * and after a failed flush, the directory may be opened again once there is room.
+ * A write failed because the disk is full. Flushed data is still safe, so the directory may be
+ * reopened once there is space, unlike after a failed flush or any other failure.
  */
 public final class DiskFullException extends IOException {
 
@@ -19,8 +19,8 @@ public final class DiskFullException extends IOException {
   }
 
   /**
-   * The failure under a message of ours, as a full disk if it is one. The system names it in the
-   * language of its settings, so the room that is left is asked for as well.
+   * Wraps a failure, as this exception if the disk is full. The system's error message is
+   * localized, so the free space is checked as well.
    *
    * @param usableBytes what is left, negative when not known
    */

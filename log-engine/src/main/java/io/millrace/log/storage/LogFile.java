@@ -5,7 +5,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** One open file. Reads at a position may run on any thread beside one writer. */
+/** One open file. Reads at a position may run on any thread concurrently with one writer. */
 public interface LogFile extends Closeable {
 
   long size() throws IOException;
@@ -20,7 +20,7 @@ public interface LogFile extends Closeable {
 
   /**
    * Fills the buffer like {@link #read(ByteBuffer, long)}, but an error after the bytes that are
-   * needed only ends the read. So reading ahead does not fail because of a bad sector behind them.
+   * needed only ends the read. So reading ahead does not fail because of a bad sector after them.
    *
    * @param needed how many bytes must be read, unless the file ends before
    */

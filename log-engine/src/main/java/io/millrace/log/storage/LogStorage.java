@@ -14,11 +14,11 @@ import java.util.List;
  */
 public interface LogStorage {
 
-  /** The root as an operator knows it, for messages. */
+  /** The root as shown to operators, for messages. */
   String describe();
 
   /**
-   * Takes the directory for this process; released by closing.
+   * Locks the directory for this process; released by closing.
    *
    * @throws IOException naming the directory, when another process has it
    */
@@ -29,7 +29,9 @@ public interface LogStorage {
 
   boolean isDirectory(String path);
 
-  /** Throws when it cannot be told: what cannot be looked at is not taken for missing. */
+  /**
+   * Whether a path exists. Throws if that cannot be determined, instead of reporting it as missing.
+   */
   boolean exists(String path) throws IOException;
 
   void createDirectory(String directory) throws IOException;

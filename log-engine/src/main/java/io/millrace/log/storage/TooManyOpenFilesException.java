@@ -24,7 +24,7 @@ public final class TooManyOpenFilesException extends IOException {
         cause);
   }
 
-  /** The failure of an attempt to open a file, as this exception if it is one. */
+  /** Converts a failure to open a file to this exception, if the limit was the cause. */
   static IOException of(String path, IOException cause) {
     return String.valueOf(cause.getMessage()).contains(SIGN)
         ? new TooManyOpenFilesException(path, cause)

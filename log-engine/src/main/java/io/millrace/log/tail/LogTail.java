@@ -10,8 +10,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One log's chunks, oldest first, replaced as a whole when one comes or goes. Changed on the append
- * loop.
+ * One log's chunks, oldest first, replaced as a whole when one is added or removed. Changed on the
+ * append loop.
  */
 @SingleWriter
 public final class LogTail {
@@ -77,7 +77,7 @@ public final class LogTail {
     }
   }
 
-  /** Drops everything: the log was cut. */
+  /** Drops all chunks after a truncation. */
   public void clear() {
     if (current != null) {
       current.discardPending();
@@ -182,7 +182,7 @@ public final class LogTail {
     return -1;
   }
 
-  /** Reads from memory; null when the offset is older, or was cut away meanwhile. Any thread. */
+  /** Reads from memory; null when the offset is older, or was truncated meanwhile. Any thread. */
   public TailChunk.@Nullable Run read(
       long fromOffset, int maxBytes, long upToOffset, boolean minOneBatch) {
     TailChunk[] now = (TailChunk[]) CHUNKS.getAcquire(this);

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 
 /**
- * The memory that all logs of one directory have for their tails. At the limit the oldest chunk is
- * let go, whichever log has it; a chunk with staged batches is passed over.
+ * The memory for the tails of all logs in a directory. At the limit, the oldest chunk of any log is
+ * evicted; chunks with staged batches are skipped.
  */
 @ConfinedTo("the append loop")
 public final class TailCache {
@@ -26,7 +26,7 @@ public final class TailCache {
     bytes += chunk.capacity();
   }
 
-  /** Lets chunks go until the limit holds. Called when nothing is staged. */
+  /** Evicts chunks until the cache is within its limit. Called when nothing is staged. */
   public void trim() throws IOException {
     for (int looked = oldestFirst.size(); looked > 0 && bytes > maxBytes; looked--) {
       Held held = oldestFirst.removeFirst();

@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  *   | readable  |   staged    |   free   |
  * </pre>
  *
- * <p>The append loop stages batches, appends them to a {@link WriteBehindFile} and shows them.
- * Readers see batches up to a count that is released last. A reader takes a reference of the chunk,
- * and fails to when it was let go meanwhile: it then reads the file.
+ * <p>The append loop stages batches, appends them to a {@link WriteBehindFile} and publishes them.
+ * Readers see batches up to a count that is released last. A reader retains the chunk; if it was
+ * evicted meanwhile, that fails and the reader reads the file.
  */
 @SingleWriter
 public final class TailChunk {
 
-  /** Batches, and the offset behind them. */
+  /** Batches, and the offset that follows them. */
   public record Run(MemoryRecords records, long nextOffset) {
 
     /** Copies this run and the next into one. Releases both. */
@@ -128,13 +128,13 @@ public final class TailChunk {
     return shownEnd;
   }
 
-  /** Copies a batch behind the last one and returns the copy, to be stamped. */
+  /** Copies a batch after the last one and returns the copy, to be stamped. */
   public RecordBatch copy(ByteBuffer source, int position, int size) {
     bytes.put(staged, source, position, size);
     return new RecordBatch(bytes, staged);
   }
 
-  /** Counts the batch in that {@link #copy} brought. */
+  /** Accounts for the batch that {@link #copy} added. */
   public void stage(int size, long nextOffset) {
     Batches into = batches;
     if (count == into.ends.length) {
@@ -184,7 +184,7 @@ public final class TailChunk {
   /**
    * Whole batches from the one that holds an offset on. Any thread.
    *
-   * @return null when the chunk does not hold the offset, was let go, or has nothing that may be
+   * @return null when the chunk does not hold the offset, was evicted, or has nothing that may be
    *     returned
    */
   public @Nullable Run read(long fromOffset, int maxBytes, long upToOffset, boolean minOneBatch) {
@@ -252,7 +252,7 @@ public final class TailChunk {
 
   void release() {
     if ((int) REFERENCES.getAndAddRelease(this, -1) == 1) {
-      VarHandle.acquireFence(); // what readers did with the buffer happens before it is given back
+      VarHandle.acquireFence(); // readers' accesses happen before the buffer is released
       buffer.release();
     }
   }

@@ -112,7 +112,7 @@ public final class WriteBehindFile implements LogFile {
   @Override
   public int read(ByteBuffer into, long position, int needed) throws IOException {
     Appended now = appended;
-    long from = Math.max(position, written); // second, so that it is not before the chunk
+    long from = Math.max(position, written); // read second: not older than the chunk
     long to = now == null ? from : Math.min(now.end(), position + into.remaining());
     // After a truncation, an old chunk can begin after the position.
     if (now == null || from >= to || from < now.start() || !now.chunk().retain()) {

@@ -44,7 +44,7 @@ final class DiskLoadsTest {
   }
 
   @Test
-  void loadedRecords_countForAMoment() {
+  void loadedRecords_countAsInMemoryOnlyBriefly() {
     loads.load(7, 100);
     ManualLoop.runAll(readers);
 

@@ -21,7 +21,7 @@ final class ProducerStateTableTest {
   }
 
   @Test
-  void truncatedTable_answersLikeOneThatNeverSawWhatWasCut() {
+  void truncatedTable_behavesLikeOneThatNeverSawTheRemovedBatches() {
     int truncated = 0;
     for (long seed = 0; seed < HISTORIES; seed++) {
       SplittableRandom random = new SplittableRandom(seed);

@@ -8,11 +8,11 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Readers beside a log that rolls and forgets: each sees segments as they were at one moment. */
+/** Readers run while a log adds and removes segments: each sees a consistent snapshot. */
 final class SegmentListConcurrencyTest {
 
   @Test
-  void readers_whileSegmentsComeAndGo_seeOneMoment() throws IOException {
+  void readers_whileSegmentsAreAddedAndRemoved_seeAConsistentSnapshot() throws IOException {
     SimulatedStorage disk = new SimulatedStorage("disk");
     disk.createDirectory("t-0");
     Segment zero = Segment.create(disk, "t-0", 0);
@@ -37,7 +37,8 @@ final class SegmentListConcurrencyTest {
                 List<Segment> now = list.snapshot();
                 check(now.contains(ten), "10 was always there");
                 check(
-                    !now.contains(twenty) || list.floor(25) == twenty, "25 was in 20, and is not");
+                    !now.contains(twenty) || list.floor(25) == twenty,
+                    "25 is no longer found in segment 20");
               });
         });
   }

@@ -6,7 +6,7 @@ import io.millrace.concurrent.Interleavings;
 import io.millrace.concurrent.Race;
 import org.junit.jupiter.api.Test;
 
-/** Look-ups beside the append loop, over the growth of the columns. */
+/** Lookups that run concurrently with the append loop while the columns grow. */
 final class SparseIndexConcurrencyTest {
 
   /** Entry i: offset 10 i, position 100 i, timestamp 1000 i. */
@@ -32,7 +32,7 @@ final class SparseIndexConcurrencyTest {
                 int byOffset = index.positionAtOrBefore(160);
                 check(byOffset >= 1400 && byOffset <= 1600, "by offset: " + byOffset);
                 int byPosition = index.positionAtOrBeforePosition(1600);
-                check(byPosition >= byOffset, "it went back: " + byPosition);
+                check(byPosition >= byOffset, "the position decreased: " + byPosition);
               },
               () -> {
                 int byTime = index.positionForTimestamp(15_500);
@@ -43,11 +43,11 @@ final class SparseIndexConcurrencyTest {
   }
 
   @Test
-  void lookUp_whileEntriesAreAdded_isNotMisledByTheProcessor() {
+  void lookUp_whileEntriesAreAdded_isSafeUnderMemoryReordering() {
     Race.inVmOfItsOwn(Growing.class);
   }
 
-  /** Ten entries more, over a growth, and a look at the last one that is there. */
+  /** Adds ten entries, which grows the columns, while a reader looks up the last one. */
   static final class Growing {
     private final SparseIndex index = new SparseIndex();
     private int found;
@@ -77,7 +77,7 @@ final class SparseIndexConcurrencyTest {
           Growing::new,
           Growing::grow,
           Growing::look,
-          met -> check(met.found >= 900, "an entry is counted and not there: " + met.found));
+          met -> check(met.found >= 900, "an entry is counted but not visible: " + met.found));
     }
   }
 }

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Makes and takes apart batches. */
+/** Builds and parses batches. */
 public final class Batches {
 
   private Batches() {}

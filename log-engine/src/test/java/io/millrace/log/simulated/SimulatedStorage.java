@@ -42,7 +42,7 @@ public final class SimulatedStorage implements LogStorage {
     final List<Change> unforced = new ArrayList<>();
   }
 
-  /** The process is dead: whatever it was doing does not go on. */
+  /** Thrown when the simulated process has died, to abort its current operation. */
   public static final class Dead extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -122,21 +122,20 @@ public final class SimulatedStorage implements LogStorage {
     }
   }
 
-  /** The disk is full once its files have so many bytes. */
+  /** The disk is full once its files have this many bytes. */
   public void limitBytes(long bytes) {
     limit = bytes;
   }
 
   /**
-   * The process dies before the change that follows so many others; every one from there on throws
-   * {@link Dead}, until {@link #crash} or {@link #kill}. A change is whatever a disk is asked for
-   * but to read.
+   * The process dies after this many changes; every later one throws {@link Dead}, until {@link
+   * #crash} or {@link #kill}. A change is any disk operation other than a read.
    */
   public void dieAfter(long changes) {
     changesLeft = changes;
   }
 
-  /** Whether the process died as {@link #dieAfter} said, whatever became of the exception. */
+  /** Whether the process died as set by {@link #dieAfter}, even if the exception was swallowed. */
   public boolean hasDied() {
     return died;
   }
@@ -157,7 +156,7 @@ public final class SimulatedStorage implements LogStorage {
     return forces;
   }
 
-  /** How many files were opened and not closed, in all lives of the process. */
+  /** How many files were opened and not closed, across all restarts. */
   public int openFiles() {
     return openFiles;
   }
@@ -169,7 +168,7 @@ public final class SimulatedStorage implements LogStorage {
 
   /**
    * Loses power. In half of the cases everything that was not forced is gone, names and bytes; in
-   * the others chance keeps some of it. With chance alone a whole new log would hardly ever
+   * the others a random part survives. With random loss alone, a whole new log would hardly ever
    * disappear, because each of its names may survive.
    */
   public void crash(SplittableRandom random) {
@@ -422,7 +421,7 @@ public final class SimulatedStorage implements LogStorage {
     return size;
   }
 
-  /** An open file; of no use once it was closed, or after a crash. */
+  /** An open file; unusable once it was closed, or after a crash. */
   private final class Handle implements LogFile {
     private final String path;
     private final Content content;

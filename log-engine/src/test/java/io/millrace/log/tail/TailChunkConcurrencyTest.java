@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
-/** Readers beside the append loop, which shows batches and lets the chunk go. */
+/** Readers run while the append loop publishes batches and releases the chunk. */
 final class TailChunkConcurrencyTest {
 
   private static final int SIZE = RecordBatch.HEADER_SIZE;
@@ -29,7 +29,7 @@ final class TailChunkConcurrencyTest {
   private static void read(TailChunk chunk, int from, int least) {
     TailChunk.Run run = chunk.read(from, Integer.MAX_VALUE, Long.MAX_VALUE, true);
     if (run == null) {
-      return; // let go, or nothing there yet
+      return; // released, or still empty
     }
     ByteBuffer bytes = run.records().nioBuffer();
     check(run.nextOffset() >= least, "ends at " + run.nextOffset() + ", " + least + " was shown");
@@ -43,7 +43,7 @@ final class TailChunkConcurrencyTest {
   }
 
   @Test
-  void read_whileBatchesAreShown_findsWholeBatches() {
+  void read_whileBatchesArePublished_findsWholeBatches() {
     Interleavings.explore(
         150,
         () -> {
@@ -69,7 +69,7 @@ final class TailChunkConcurrencyTest {
   }
 
   @Test
-  void read_whileTheChunkIsLetGo_readsOrGivesUp() {
+  void read_whileTheChunkIsReleased_succeedsOrReturnsNull() {
     Interleavings.explore(
         150,
         () -> {
@@ -80,17 +80,16 @@ final class TailChunkConcurrencyTest {
           Interleavings.inParallel(
               chunk::release, () -> read(chunk, 0, 1), () -> read(chunk, 0, 1));
           check(buffer.refCnt() == 0, "references left: " + buffer.refCnt());
-          check(
-              chunk.read(0, Integer.MAX_VALUE, 1, true) == null, "a chunk that was let go is read");
+          check(chunk.read(0, Integer.MAX_VALUE, 1, true) == null, "a released chunk was read");
         });
   }
 
   @Test
-  void read_whileBatchesAreShown_isNotMisledByTheProcessor() {
+  void read_whileBatchesArePublished_isSafeUnderMemoryReordering() {
     Race.inVmOfItsOwn(Filling.class);
   }
 
-  /** Batch after batch is shown, and a reader follows. */
+  /** Batches are published one by one while a reader follows. */
   static final class Filling {
     private static final int BATCHES = 18;
     private final TailChunk chunk = new TailChunk(0, Unpooled.buffer(CAPACITY, CAPACITY));
