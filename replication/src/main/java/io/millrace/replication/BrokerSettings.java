@@ -27,7 +27,7 @@ public final class BrokerSettings {
     this.file = Map.copyOf(file);
   }
 
-  /** The value in force now. */
+  /** The current effective value. */
   public <T> T get(ConfigKey<T> key) {
     String set = find(image.get(), nodeId, key);
     return value(key, set != null ? set : file.get(key.name()));

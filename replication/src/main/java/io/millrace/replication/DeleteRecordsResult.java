@@ -3,7 +3,7 @@ package io.millrace.replication;
 import io.millrace.protocol.ErrorCode;
 
 /**
- * The answer to one partition of DeleteRecords.
+ * The DeleteRecords result for one partition.
  *
  * @param logStartOffset the first offset that is left; -1 on an error
  */

@@ -34,10 +34,10 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>While it copies, the replica keeps its role. Only committed records are copied, because the
- * others can be cut. For the end, the role stops for a moment, so that nothing changes the log any
+ * others can be truncated. To finish, the role stops briefly, so that nothing changes the log any
  * more. Then the replica takes the same role again, in the same leader epoch. So a leader must not
  * have proposed other in-sync replicas when it stops: the next role would not know of them. Clients
- * repeat what they sent in between.
+ * retry what they sent in between.
  *
  * <p>A move is forgotten when the broker stops. The next start deletes the copy.
  */
@@ -107,8 +107,8 @@ final class DirectoryMoves {
   }
 
   /**
-   * Starts a move, which replaces an unfinished one of the same replica. A move to the directory in
-   * which the replica is only ends the earlier one.
+   * Starts a move, which replaces an unfinished one of the same replica. A move to the replica's
+   * current directory only cancels the earlier one.
    */
   ErrorCode begin(ReplicatedPartition replica, String directory) {
     assert loop.owns("begin");
@@ -193,10 +193,10 @@ final class DirectoryMoves {
     }
   }
 
-  /** Runs a step, and gives the move up if it fails. */
+  /** Runs a step, and aborts the move if it fails. */
   private void run(Move move, Runnable step) {
     if (active != move) {
-      return; // given up
+      return; // the move was aborted
     }
     if (!replicas.has(move.replica) || move.from.isOffline() || move.to.isOffline()) {
       giveUp(move, "the replica or a log directory is gone");
@@ -359,7 +359,7 @@ final class DirectoryMoves {
   }
 
   /**
-   * The rest after a copy, so that others can use the disks. There is none as long as producers are
+   * The pause after each copy step, so that others can use the disks. Zero while producers are
    * faster than the copy.
    */
   private long restNanos(Move move, long bytes, long missing, long beganNanos) {
@@ -392,7 +392,7 @@ final class DirectoryMoves {
         });
   }
 
-  /** An unclean election can cut records that were committed, and copied. */
+  /** An unclean election can truncate records that were already committed and copied. */
   private static boolean isPartOfLog(Move move) {
     int epoch = move.to.latestEpoch();
     EpochEnd end = move.from.endOffsetForEpoch(epoch);

@@ -3,5 +3,5 @@ package io.millrace.replication;
 import io.millrace.log.EpochEnd;
 import io.millrace.protocol.ErrorCode;
 
-/** The answer to one partition of OffsetForLeaderEpoch. */
+/** The OffsetForLeaderEpoch result for one partition. */
 public record EpochLookup(ErrorCode error, EpochEnd end) {}

@@ -9,6 +9,8 @@ public interface FetcherSource {
   /** The loop for the fetcher of one source broker. */
   EventLoop loopFor(int leaderId);
 
-  /** A way to a broker; it looks up the broker's address in the image each time it connects. */
+  /**
+   * A connection to a broker; it looks up the broker's address in the image each time it connects.
+   */
   LeaderEndpoint connect(int leaderId);
 }

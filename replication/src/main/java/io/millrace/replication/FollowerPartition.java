@@ -45,10 +45,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   /** Whether this replica can be elected although it is not in sync (KIP-966). */
   private boolean eligible;
 
-  /**
-   * Where the log ends once all handed over is written; the log's own end is published a little
-   * later.
-   */
+  /** The log end including pending writes; the log publishes its own end a little later. */
   private long appendedEnd;
 
   private long leadersHighWatermark;
@@ -63,7 +60,8 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   private volatile boolean closed;
 
   /**
-   * A replica that is far behind until the first fetch shows otherwise, unless it is in sync.
+   * Creates the role. The replica counts as far behind until the first fetch shows otherwise,
+   * unless it is in sync.
    *
    * @param nodeId this broker
    * @param onPurpose called when it must be fetched for another purpose; {@link #withPurpose} then
@@ -121,7 +119,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
         RoleSnapshot.Role.FOLLOWER, state.leader(), state.leaderEpoch(), state.isr());
   }
 
-  /** Takes a newer state of the same leader epoch. */
+  /** Applies a newer state of the same leader epoch. */
   void onState(PartitionImage state) {
     snapshot = snapshotOf(state);
     eligible = state.eligible().contains(nodeId);
@@ -216,7 +214,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
       if (next == purpose) {
         tellWhenDurable();
       } else {
-        onPurpose.accept(this, next); // the next target tells where to read on
+        onPurpose.accept(this, next); // the next target reports the fetch position
       }
     } catch (RuntimeException | Error e) {
       // A lack of memory can be temporary. Without an answer, the partition would never be fetched
@@ -280,7 +278,12 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
       MemoryRecords own = log.readFormer(from);
       if (own == null) {
         lacksOwnCopy = true;
-        refuse("leader " + leaderId + " cannot read offset " + from + ", and no good copy is here");
+        refuse(
+            "leader "
+                + leaderId
+                + " cannot read offset "
+                + from
+                + ", and this replica has no intact copy");
       } else if (append(own)) {
         LOG.info(
             "restored records from former segments, because the leader cannot read them"
@@ -311,9 +314,8 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
             log.logStartOffset(),
             appendedEnd);
     if (to >= appendedEnd) {
-      // The leader sees a divergence where this log has none: it answered for another position. Ask
-      // again, later.
-      refuse("told to diverge at " + leaders + " but the log ends at " + appendedEnd);
+      // The logs do not diverge here, so the response was for another position. Retry later.
+      refuse("leader reported divergence at " + leaders + " but the log ends at " + appendedEnd);
       return;
     }
     if (to < log.highWatermark()) {
@@ -373,7 +375,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     }
   }
 
-  /** The log's disk has caught up to an offset. */
+  /** Called when the log's durable end has advanced. */
   void onDurable() {
     tellWhenDurable();
   }

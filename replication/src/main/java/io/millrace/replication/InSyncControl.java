@@ -76,7 +76,7 @@ final class InSyncControl {
     return isr.accepted();
   }
 
-  /** The newest partition epoch that is known; -1 while a proposal is out. */
+  /** The newest partition epoch that is known; -1 while a proposal is in flight. */
   int settledEpoch() {
     return isr.isProposed() || isr.isSettling() ? -1 : isr.partitionEpoch();
   }
@@ -85,7 +85,7 @@ final class InSyncControl {
     return isr.isInMaximalSet(replicaId);
   }
 
-  /** Takes a state that the controller wrote. */
+  /** Applies a state that the controller wrote. */
   void accept(List<Integer> newIsr, List<Integer> eligible, int partitionEpoch) {
     List<Integer> before = isr.accepted();
     if (!isr.accept(newIsr, eligible, partitionEpoch)) {
@@ -167,7 +167,7 @@ final class InSyncControl {
     propose(wanted, "caught up " + replica.replicaId());
   }
 
-  /** The controller would reject others. */
+  /** Whether the controller would accept this replica as a member. */
   private boolean isEligible(ReplicaProgress replica) {
     BrokerImage broker = context.image().get().cluster().broker(replica.replicaId());
     return broker != null
@@ -226,7 +226,7 @@ final class InSyncControl {
       if (answer.leaderEpoch() == leader.leaderEpoch()) {
         accept(answer.isr(), answer.eligible(), answer.partitionEpoch());
       }
-      return; // of another leader epoch: the image will end this role
+      return; // if the leader epoch differs, the image will end this role
     }
     if (answer != null && refusesMembers(answer.error()) && !isr.isSettling()) {
       settle();
@@ -251,8 +251,8 @@ final class InSyncControl {
   }
 
   /**
-   * Any other error leaves it open whether this or an earlier sending was accepted: it is sent
-   * again.
+   * Whether the error is a definite rejection. After any other, this or an earlier attempt may have
+   * been accepted, so the proposal is resent.
    */
   private static boolean refusesMembers(ErrorCode error) {
     return error == ErrorCode.INELIGIBLE_REPLICA || error == ErrorCode.INVALID_REQUEST;

@@ -99,7 +99,7 @@ final class LeaderPartition implements PartitionRole {
    */
   void start() {
     inSync.start();
-    if (leaderEpoch > 0) { // an earlier leader may have taken batches
+    if (leaderEpoch > 0) { // an earlier leader may have accepted batches
       rejections.doubt(context.clock().monotonicNanos());
     }
     advanceHighWatermark();
@@ -183,7 +183,7 @@ final class LeaderPartition implements PartitionRole {
     return silent;
   }
 
-  /** For a client that was refused although this broker has the leader's role. */
+  /** The error message for a client that is refused although this broker has the leader role. */
   String whyUnconfirmed() {
     String leading =
         "broker " + context.nodeId() + " leads " + log.id() + " in leader epoch " + leaderEpoch;
@@ -277,7 +277,7 @@ final class LeaderPartition implements PartitionRole {
         done);
   }
 
-  /** Answers what the log has said to a batch. */
+  /** Completes a produce according to the log's append result. */
   void answer(
       AppendResult result,
       MemoryRecords records,
@@ -388,7 +388,7 @@ final class LeaderPartition implements PartitionRole {
     return true;
   }
 
-  /** Makes what the producer has sent behind the batch wait for it. */
+  /** Makes the producer's later batches wait for this one. */
   void noteRefused(@Nullable BatchId batch) {
     if (batch != null) {
       log.appendRefused(batch.producerId(), batch.producerEpoch(), batch.baseSequence());
@@ -451,7 +451,7 @@ final class LeaderPartition implements PartitionRole {
   }
 
   /**
-   * One timer for all that wait: it is armed for the earliest deadline and looks again when it
+   * One timer for all waiting requests: it is set to the earliest deadline and rearmed when it
    * fires.
    */
   private void armDeadline(long deadlineNanos) {
@@ -508,14 +508,14 @@ final class LeaderPartition implements PartitionRole {
 
   // ---- progress
 
-  /** The leader's own disk has caught up to an offset. */
+  /** Called when the leader's own durable end has advanced. */
   void onDurable(long durableEnd) {
     awaitingDisk.reached(durableEnd);
     advanceHighWatermark();
   }
 
   /**
-   * Takes in a follower's fetch that did not diverge. Any thread.
+   * Records a follower's fetch that did not diverge. Any thread.
    *
    * @param leaderLogEnd the log end when the fetch arrived
    */
@@ -541,7 +541,7 @@ final class LeaderPartition implements PartitionRole {
     if (closed
         || brokerEpoch < replica.brokerEpoch()
         || progress.get(replica.replicaId()) != replica) {
-      return; // of an earlier epoch, or of an earlier life of the follower
+      return; // from an earlier epoch, or from before the follower restarted
     }
     replica.onFetch(brokerEpoch, fetchOffset, now, leaderLogEnd);
     advanceHighWatermark();
@@ -572,7 +572,7 @@ final class LeaderPartition implements PartitionRole {
 
   // ---- metadata
 
-  /** Takes a newer state of the same leader epoch. */
+  /** Applies a newer state of the same leader epoch. */
   void onState(PartitionImage state) {
     trackReplicas(state);
     inSync.accept(state.isr(), state.eligible(), state.partitionEpoch());
@@ -611,7 +611,7 @@ final class LeaderPartition implements PartitionRole {
     followerEnds = new long[next.size()];
   }
 
-  /** The newest partition epoch that is known; -1 while a proposal is out. */
+  /** The newest partition epoch that is known; -1 while a proposal is in flight. */
   int settledEpoch() {
     return inSync.settledEpoch();
   }

@@ -22,9 +22,7 @@ final class LeaderReads {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeaderReads.class);
 
-  /**
-   * ListOffsets' question for the start of what is on this disk; here the same as the log start.
-   */
+  /** The ListOffsets timestamp for the local log start, which here equals the log start. */
   private static final long EARLIEST_LOCAL_TIMESTAMP = -4;
 
   private final PartitionLog log;
@@ -86,7 +84,7 @@ final class LeaderReads {
         data != null && data.records().sizeInBytes() > 0 && data.nextOffset() < readableEnd);
   }
 
-  /** Whether there is a record at or behind an offset for a reader of that isolation. */
+  /** Whether there is a record at or after an offset for a reader of that isolation. */
   boolean isReadable(long offset, ReadIsolation isolation) {
     return offset < endFor(isolation);
   }
@@ -102,8 +100,8 @@ final class LeaderReads {
   /** Finds an offset by time, or one of the ends that ListOffsets names by a negative time. */
   OffsetLookup lookupOffset(LeaderPartition leader, long timestamp, ReadIsolation isolation) {
     long end = endFor(isolation);
-    // Until the new leader has confirmed all from before its epoch, an end could lie below what
-    // clients have seen.
+    // Until the high watermark reaches the start of this epoch, the end offset could be lower than
+    // one that clients have already seen.
     boolean endIsSettled = log.highWatermark() >= leader.epochStartOffset();
     if (timestamp == PartitionLog.LATEST_TIMESTAMP) {
       return endIsSettled

@@ -39,7 +39,7 @@ public interface LeadershipListener {
    * This broker leads the partition from now on. Called for every leader epoch, also if this broker
    * led the previous one.
    *
-   * @param epochStart where the log ended when the epoch began; what lies below may not be
+   * @param epochStart where the log ended when the epoch began; records below it may not be
    *     committed yet
    */
   void onLeader(ReplicatedPartition partition, int leaderEpoch, long epochStart);

@@ -8,10 +8,10 @@ import java.util.function.IntSupplier;
 
 /**
  * The pace at which moved partitions are copied from one leader. After each fetch, the fetcher
- * rests for a multiple of the time that the fetch and its flush took. So most of the time of the
+ * pauses for a multiple of the time that the fetch and its flush took. So most of the time of the
  * disks and processors involved is left to producers, and a busy machine is copied from more
- * slowly. The rests grow with the number of leaders that this broker copies from, because one
- * fetcher works while another rests. A limit that an operator has set applies as well.
+ * slowly. The pauses grow with the number of leaders that this broker copies from, because one
+ * fetcher works while another pauses. A limit that an operator has set applies as well.
  */
 @ConfinedTo("the fetcher's loop")
 final class MovePace implements CopyLimit {

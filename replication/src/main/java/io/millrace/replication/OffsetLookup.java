@@ -3,7 +3,7 @@ package io.millrace.replication;
 import io.millrace.protocol.ErrorCode;
 
 /**
- * The answer to one partition of ListOffsets.
+ * The ListOffsets result for one partition.
  *
  * @param timestamp of the record found, -1 when an end was asked for or nothing was found
  * @param offset -1 when nothing was found

@@ -34,13 +34,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replicas of this broker: makes, changes and removes them as the metadata says, and has those
- * that follow fetched for.
+ * The replicas of this broker. Creates, updates and removes them according to the metadata, and
+ * assigns followers to fetchers.
  *
  * <p>Images are applied in order on the registry's loop, which may wait for the disk. Nothing is
- * applied before an image shows this broker's present registration. An older image may name it
- * leader in an epoch of its former life, in which it appended records that a crash took away;
- * registering ends every such epoch.
+ * applied before an image shows this broker's current registration. An older image may name it
+ * leader in an epoch from before its restart, whose records a crash may have lost; registering ends
+ * every such epoch.
  *
  * <p>Lookups from any thread, wait-free.
  */
@@ -58,7 +58,7 @@ public final class PartitionRegistry implements ImageListener {
    */
   private record MovedLog(TopicPartitionId id, CompletableFuture<Void> stopped) {}
 
-  /** Since when the metadata show a leader, as far as this broker has looked. */
+  /** When this broker first saw a leader epoch in the metadata. */
   private record Leading(int leaderEpoch, long sinceNanos) {}
 
   private final ReplicaContext context;
@@ -130,7 +130,7 @@ public final class PartitionRegistry implements ImageListener {
             });
   }
 
-  /** Sets who hears of leaderships. Before the first image. */
+  /** Sets the leadership listener. Call before the first image. */
   public void onLeadership(LeadershipListener listener) {
     leadership = listener;
   }
@@ -153,10 +153,7 @@ public final class PartitionRegistry implements ImageListener {
     return broken.contains(new Key(topicId, partition));
   }
 
-  /**
-   * The replicas of this broker that its disks keep from service, by topic id, as far as it was
-   * told of them.
-   */
+  /** The replicas known to this broker that are offline because of a disk problem, by topic id. */
   public Map<Uuid, List<Integer>> offlineReplicas() {
     Map<Uuid, List<Integer>> offline = new HashMap<>();
     broken.forEach(
@@ -171,8 +168,8 @@ public final class PartitionRegistry implements ImageListener {
   }
 
   /**
-   * Takes replicas into service again whose directory was opened again. The metadata must show by
-   * now that they were offline, which ended the epochs in which they led.
+   * Returns replicas to service after their directory was reopened. The metadata must show by now
+   * that they were offline, which ended the epochs in which they led.
    */
   public CompletableFuture<Void> reopen() {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -198,7 +195,7 @@ public final class PartitionRegistry implements ImageListener {
    * were moved away. Any thread.
    */
   void repair() {
-    boolean unused = // the next look tries again
+    boolean unused = // the next check retries
         loop.tryExecute(
             () -> {
               if (!closed && started) {
@@ -238,8 +235,8 @@ public final class PartitionRegistry implements ImageListener {
   }
 
   /**
-   * Completes when the replicas of every image told of so far are there: tasks that are handed to
-   * them later run after their roles have begun.
+   * Completes when the replicas of all images received so far exist. Tasks submitted to them
+   * afterwards run after their roles have started.
    */
   public CompletableFuture<Void> settled() {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -356,7 +353,7 @@ public final class PartitionRegistry implements ImageListener {
     moved.remove(key); // if it is back before its log was deleted, it continues with the log
     ReplicatedPartition partition = known == null ? open(id, key, isNew, -1) : known;
     if (partition != null && known == null && !state.isr().equals(List.of(context.nodeId()))) {
-      // Before its first role: others have all that it once had.
+      // Before its first role: other replicas have all its records.
       String damage = partition.log().damage();
       if (damage != null) {
         partition.takeOutOfService("its data is damaged: " + damage);
@@ -370,8 +367,8 @@ public final class PartitionRegistry implements ImageListener {
   /**
    * Whether the log here must not be continued. The partition may have been moved away from this
    * broker and back, and compaction may have removed tombstones from the other replicas in between.
-   * The log would bring the deleted keys back. A log that a move has begun to copy cannot be told
-   * from such a one after a restart, and is copied again.
+   * The log would bring the deleted keys back. A log that a move has begun to copy cannot be
+   * distinguished from such a log after a restart, and is copied again.
    */
   private boolean mustStartEmpty(TopicPartitionId id, PartitionImage state) {
     PartitionLog log = logs.log(id.topic(), id.partition());
@@ -481,7 +478,7 @@ public final class PartitionRegistry implements ImageListener {
         damage);
   }
 
-  /** Puts a replica on a new log in the place of one whose log is out of service. */
+  /** Replaces a replica whose log is out of service with one on a new log. */
   private void replace(
       @Nullable ReplicatedPartition known, ReplicatedPartition fresh, PartitionImage state) {
     if (known != null) {
@@ -559,8 +556,8 @@ public final class PartitionRegistry implements ImageListener {
 
   /**
    * The metadata remove a replica only when others have all its records. If those were lost right
-   * after that, this log would be the only copy, so it stays until another broker leads without
-   * doubt. A replica that came back in the meantime then starts with an empty log.
+   * after that, this log would be the only copy, so it stays until another broker is certain to be
+   * the leader. A replica that came back in the meantime then starts with an empty log.
    */
   private void deleteMovedLogs() {
     for (Map.Entry<Key, MovedLog> entry : List.copyOf(moved.entrySet())) {
@@ -596,7 +593,7 @@ public final class PartitionRegistry implements ImageListener {
     try {
       loop.execute(() -> follow(partition, target));
     } catch (RejectedExecutionException stopping) {
-      LOG.debug("the node stops, and its fetchers with it partition={}", partition.id(), stopping);
+      LOG.debug("ignoring a role change during shutdown partition={}", partition.id(), stopping);
     }
   }
 

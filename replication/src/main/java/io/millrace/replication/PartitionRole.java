@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The role of a replica in one leader epoch. Created when the epoch begins and closed when the next
- * one begins. Epoch and leader are fixed, so any thread may read them of the role it holds.
+ * one begins. Epoch and leader are fixed, so any thread may read them.
  */
 sealed interface PartitionRole permits LeaderPartition, FollowerPartition, IdlePartition {
 

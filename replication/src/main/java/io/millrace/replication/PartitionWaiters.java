@@ -23,8 +23,8 @@ final class PartitionWaiters {
   private long unannouncedBytes;
   private boolean announcing;
 
-  // Offsets and bytes between high watermark and log end, to turn a move of the former into bytes:
-  // an estimate is enough.
+  // The offsets and bytes between high watermark and log end, used to estimate how many bytes an
+  // advance of the high watermark commits.
   private long announcedEnd;
   private long announcedHighWatermark;
   private long announcedLastStable;
@@ -60,7 +60,7 @@ final class PartitionWaiters {
       try {
         loop.execute(this::announceAppends);
       } catch (RejectedExecutionException e) {
-        announcing = false; // the loop is ending; waiters end by their own time
+        announcing = false; // the loop is closing; the waiters will time out
       }
     }
   }
@@ -109,7 +109,7 @@ final class PartitionWaiters {
     onLastStable.grew(log.lastStableOffset(), Integer.MAX_VALUE);
   }
 
-  /** The log starts later. Followers must hear of it, although there is nothing to read. */
+  /** The log start has advanced. Followers must be told even if there is nothing to read. */
   void logStartMoved() {
     onLogEnd.wakeAll();
   }

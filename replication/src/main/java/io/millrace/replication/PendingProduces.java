@@ -10,14 +10,14 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Produces that wait for an offset to be reached: the high watermark for {@code acks=all}, the
  * leader's durable end for {@code acks=1}. They were appended in order, so those reached are a
- * prefix; a retry of an earlier batch may stand behind later ones, and is then answered with them.
- * Rejected produces wait here too, for the end of what was appended before them.
+ * prefix; a retry of an earlier batch may be queued behind later ones, and is then answered with
+ * them. Rejected produces wait here too, for the end of what was appended before them.
  */
 @ConfinedTo("the append loop of the partition's log")
 final class PendingProduces {
 
   /**
-   * @param requiredEnd answered when the end that is waited for is at least this
+   * @param requiredEnd the request completes when the awaited offset reaches this
    * @param result the answer then: success, or why the records were rejected
    */
   record Pending(
@@ -36,7 +36,7 @@ final class PendingProduces {
     return queue.isEmpty();
   }
 
-  /** Answers those that the end has reached. */
+  /** Completes the requests whose required offset has been reached. */
   void reached(long end) {
     Pending head;
     while ((head = queue.peekFirst()) != null && head.requiredEnd() <= end) {
@@ -55,7 +55,7 @@ final class PendingProduces {
   }
 
   /**
-   * Answers those whose time is over. Deadlines need not be in order.
+   * Fails the requests that have timed out. Deadlines need not be in order.
    *
    * @return whether there were any
    */

@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
  * The result of a produce request for one partition.
  *
  * @param baseOffset the offset of the first record, -1 on an error
- * @param logAppendTimeMs the stamp given by the broker, -1 when the topic keeps its clients'
+ * @param logAppendTimeMs the timestamp assigned by the broker, -1 when the topic keeps its clients'
  *     timestamps
  * @param logStartOffset where the log starts, -1 when not known
- * @param reason for people, on an error
- * @param badRecords those that alone are to blame for it, by their index in the batch
+ * @param reason a human-readable message, on an error
+ * @param badRecords the records that caused the error, by their index in the batch
  */
 public record ProduceResult(
     ErrorCode error,
@@ -39,7 +39,7 @@ public record ProduceResult(
     return new ProduceResult(error, -1, -1, -1, reason);
   }
 
-  /** A refusal for the sake of some records. */
+  /** A rejection caused by specific records. */
   public static ProduceResult failed(ErrorCode error, String reason, List<Integer> badRecords) {
     return new ProduceResult(error, -1, -1, -1, reason, badRecords);
   }

@@ -7,9 +7,9 @@ package io.millrace.replication;
  * @param replicaEpoch the registration of the follower's broker, -1 when not known
  * @param sentAfterNanos a time before which the follower cannot have sent this; {@link
  *     #SENT_UNKNOWN} when there is none
- * @param currentLeaderEpoch the epoch that the reader believes in, -1 when it does not say
+ * @param currentLeaderEpoch the leader epoch known to the reader, -1 if not given
  * @param fetchOffset where to read; from a follower also: all below it is on its disk
- * @param lastFetchedEpoch the epoch of the last record the reader has, -1 when it does not say
+ * @param lastFetchedEpoch the epoch of the last record the reader has, -1 if not given
  * @param logStartOffset where the follower's log starts, -1 from a consumer
  * @param maxBytes how much at most
  * @param minOneBatch whether a first batch larger than that is returned nevertheless

@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to one partition of a fetch. The receiver must release the records.
+ * The fetch result for one partition. The receiver must release the records.
  *
  * @param records whole batches; the first may begin below the asked offset
  * @param readableEnd the end that the reader's isolation allowed when this was read; hand it to
@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param highWatermark -1 on an error
  * @param lastStableOffset -1 on an error
  * @param logStartOffset -1 on an error, except {@code OFFSET_OUT_OF_RANGE}
- * @param diverging where the reader's history leaves the leader's, null when it does not
- * @param leaderId as known here, -1 for none; worth sending with errors of leadership
+ * @param diverging where the reader's log diverges from the leader's, null when it does not
+ * @param leaderId as known here, -1 for none; worth sending with leadership errors
  * @param leaderEpoch as known here, -1 for none
  * @param aborted the transactions among the records that were aborted, by their first offset; empty
  *     unless only committed records were asked for

@@ -13,11 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The deletions of records that clients have asked a leader for. The leader's log starts later at
- * once. The followers learn it from their fetches, and the client gets its answer when all in-sync
- * replicas have followed and the new start is on the leader's disk.
+ * The pending DeleteRecords requests of a leader. The leader advances its log start immediately,
+ * and followers learn it from their fetches. A request completes when all in-sync replicas have
+ * advanced theirs and the new start is on the leader's disk.
  */
-@ConfinedTo("the append loop of the partition's log, but isEmpty()")
+@ConfinedTo("the append loop of the partition's log, except isEmpty()")
 final class RecordDeletions {
 
   private static final Logger LOG = LoggerFactory.getLogger(RecordDeletions.class);
@@ -90,7 +90,7 @@ final class RecordDeletions {
     }
   }
 
-  /** A follower's log starts later, or the in-sync set has changed. */
+  /** Called when a follower's log start has advanced, or the in-sync set has changed. */
   void onProgress() {
     if (empty) {
       return;

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when an idempotent producer may be told for good that a batch is invalid.
+ * Decides when an idempotent producer may get a non-retriable error for an invalid batch.
  *
  * <p>A producer that is told so takes a new epoch, and sends all batches again that it believes are
  * not in the log. The log cannot recognize them under the new epoch. So a batch that is in the log,
@@ -31,11 +31,11 @@ final class Rejections {
   private boolean inDoubt;
   private long doubtUntilNanos;
 
-  /** From now on there may be batches in the log whose producers do not know it. */
+  /** Notes that the log may now hold batches that their producers consider unwritten. */
   void doubt(long nowNanos) {
     inDoubt = true;
     doubtUntilNanos = nowNanos + DOUBT_NANOS;
-    deferred.clear(); // a batch that was sent again with these counts as new
+    deferred.clear(); // the next retry of each counts as a first attempt
   }
 
   /**
@@ -57,6 +57,7 @@ final class Rejections {
     deferred.add(batch);
     return ProduceResult.failed(
         ErrorCode.NOT_LEADER_OR_FOLLOWER,
-        "to be sent again after all earlier batches of the producer, then: " + rejection.reason());
+        "retry after all earlier batches of the producer; this batch is invalid: "
+            + rejection.reason());
   }
 }

@@ -30,9 +30,9 @@ final class RepairRule {
   }
 
   /**
-   * Whether other in-sync replicas can take over. Otherwise this one goes on: all but the damaged
-   * range can be read, and it may be the only copy. Without a controller no replica can take over,
-   * and the leader needs the fetches of this replica to go on.
+   * Whether other in-sync replicas can take over. Otherwise this one stays in service: all but the
+   * damaged range can be read, and it may be the only copy. Without a controller no replica can
+   * take over, and the leader needs the fetches of this replica to keep leading.
    */
   static boolean canLeaveService(
       MetadataImage image,

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The role that a replica has, and how one takes the place of another: the log stores the epoch
- * first, then the role is published, then requests that waited for the old role end.
+ * The current role of a replica, and the transitions between roles. The log stores the epoch first,
+ * then the new role is published, then requests that waited on the old role are completed.
  *
  * <pre>
  *   (none) --image--> LEADER | FOLLOWER | NONE --newer leader epoch--> LEADER | FOLLOWER | NONE
@@ -79,7 +79,7 @@ final class ReplicaRole {
 
   /**
    * {@code NONE} when this replica may act as leader for a client that names the epoch: it has the
-   * role, and no other broker can have taken it over long ago.
+   * role, and its leadership was confirmed recently.
    */
   ErrorCode refusalToLead(PartitionRole held, int currentLeaderEpoch) {
     ErrorCode refusal = refusalToBeFollowed(held, currentLeaderEpoch);
@@ -131,7 +131,7 @@ final class ReplicaRole {
   }
 
   /**
-   * Takes a state from the image, unless it is older than what is known.
+   * Applies a state from the image, unless it is older than what is known.
    *
    * @param onNewRole told of the role under a new leader epoch, when a follower catches up or falls
    *     far behind, and when the log goes offline: a target to fetch for, or null when this replica
@@ -157,7 +157,7 @@ final class ReplicaRole {
     }
   }
 
-  /** The newest partition epoch that is known; -1 while a proposal of this leader is out. */
+  /** The newest partition epoch that is known; -1 while a proposal of this leader is in flight. */
   int settledEpoch() {
     return role instanceof LeaderPartition leader ? leader.settledEpoch() : partitionEpoch;
   }
@@ -168,7 +168,7 @@ final class ReplicaRole {
         && state.isr().contains(context.nodeId());
   }
 
-  /** Another fetcher is responsible from now on. What the former one still brings is ignored. */
+  /** Switches to another fetcher. Data that still arrives from the previous one is ignored. */
   private void followAgain(FollowerPartition before, Purpose purpose) {
     FollowerPartition next = before.withPurpose(purpose);
     role = next;
@@ -187,8 +187,8 @@ final class ReplicaRole {
     LeaderPartition leader = null;
     PartitionRole next;
     if (state.leader() == context.nodeId()) {
-      // Before anybody can ask this leader. In-sync followers may have everything that was appended
-      // here and know of every epoch, so the log must show both.
+      // Must precede any request to this leader. In-sync followers may have everything that was
+      // appended here and know of every epoch, so the log must show both.
       log.startEpoch(state.leaderEpoch());
       lastLedEpoch = state.leaderEpoch();
       next = leader = new LeaderPartition(log, context, waiters, state, logEnd);
@@ -236,7 +236,7 @@ final class ReplicaRole {
     return follower;
   }
 
-  /** Ends every role for good. */
+  /** Ends the current role permanently. */
   void stop(String reason) {
     stopped = true;
     end(RoleSnapshot.Role.NONE, reason);

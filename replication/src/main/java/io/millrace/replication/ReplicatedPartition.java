@@ -42,8 +42,8 @@ public final class ReplicatedPartition {
   /**
    * A replica on a log that was opened again.
    *
-   * @param endedEpoch takes roles of later leader epochs only: in this one the log's former life
-   *     led, and may have shown records that it could not keep
+   * @param endedEpoch only roles of later leader epochs are accepted: the replica led in this one
+   *     before the log was reopened, and may have exposed records that it then lost
    */
   ReplicatedPartition(PartitionLog log, ReplicaContext context, int endedEpoch) {
     this.id = log.id();
@@ -76,7 +76,7 @@ public final class ReplicatedPartition {
 
   /**
    * Whether this broker may act as leader in the epoch: it has the role, and the controller or the
-   * followers have confirmed it lately. Wait-free.
+   * followers have confirmed it recently. Wait-free.
    */
   public boolean leads(int leaderEpoch) {
     PartitionRole held = role.now();
@@ -84,7 +84,7 @@ public final class ReplicatedPartition {
         && role.refusalToLead(held, leaderEpoch) == ErrorCode.NONE;
   }
 
-  /** The log, for its published offsets and its size; who writes to it is decided here. */
+  /** The log, for its published offsets and its size; writes must go through this class. */
   public PartitionLog log() {
     return log;
   }
@@ -101,11 +101,11 @@ public final class ReplicatedPartition {
    *
    * <p>With {@code acks} -1 the future succeeds when every in-sync replica has the records on disk,
    * with 1 when this broker has, with 0 when they are appended. When the broker is overloaded it
-   * fails with {@code REQUEST_TIMED_OUT}, nothing appended: clients try that again, and know how to
-   * meet duplicates.
+   * fails with {@code REQUEST_TIMED_OUT}, nothing appended: clients retry this error and can handle
+   * duplicates.
    *
    * @param acks -1, 0 or 1
-   * @param expectedLeaderEpoch refuses when the leadership is another one; -1 takes any
+   * @param expectedLeaderEpoch the append is refused in any other leader epoch; -1 accepts any
    */
   public CompletableFuture<ProduceResult> append(
       MemoryRecords records, short acks, int timeoutMs, int expectedLeaderEpoch) {
@@ -166,7 +166,7 @@ public final class ReplicatedPartition {
   public @Nullable ProduceResult refusalToAppend() {
     PartitionRole now = role.now();
     ErrorCode refusal = role.refusalToLead(now, -1);
-    // A replica without a role yet has its first one on the way, in front of any append.
+    // If the replica has no role yet, its first one is already queued ahead of any append.
     if (refusal == ErrorCode.NONE || now == IdlePartition.UNBORN) {
       return null;
     }
@@ -175,9 +175,9 @@ public final class ReplicatedPartition {
   }
 
   /**
-   * Answers a produce whose records are invalid, in its turn: the rejection is given only if this
-   * broker still leads when everything appended before it is as safe as {@code acks} asks. Else the
-   * client is told to try again. {@link Rejections} says why.
+   * Answers a produce whose records are invalid, in request order: the rejection is given only if
+   * this broker still leads when everything appended before it is as durable as {@code acks}
+   * requires. Otherwise the client is told to try again. {@link Rejections} says why.
    *
    * @param batch null when the producer is not idempotent
    */
@@ -223,7 +223,8 @@ public final class ReplicatedPartition {
   }
 
   /**
-   * Runs a produce on the append loop, if this broker leads now and then.
+   * Runs a produce on the append loop, if this broker is the leader both now and when the task
+   * runs.
    *
    * @param after runs once, whatever happens
    */
@@ -232,7 +233,7 @@ public final class ReplicatedPartition {
     CompletableFuture<ProduceResult> done = new CompletableFuture<>();
     PartitionRole now = role.now();
     ErrorCode refusal = role.refusalToLead(now, expectedLeaderEpoch);
-    // A replica without a role yet has its first one on the way, in front of this task.
+    // If the replica has no role yet, its first one is already queued ahead of this task.
     if (refusal != ErrorCode.NONE && now != IdlePartition.UNBORN) {
       log.appendRefused();
       after.run();
@@ -301,7 +302,7 @@ public final class ReplicatedPartition {
   // ---- read
 
   /**
-   * Reads for a consumer or a follower; a follower's read tells the leader how far it is. May touch
+   * Reads for a consumer or a follower; a follower's read tells the leader its position. May touch
    * files.
    */
   public ReadResult read(ReadRequest request) {
@@ -317,7 +318,7 @@ public final class ReplicatedPartition {
     ReplicaProgress replica = null;
     if (request.isFollower()) {
       replica = leader.progressOf(request.replicaId());
-      if (replica == null) { // not yet in this broker's image: its own image is newer
+      if (replica == null) { // the follower's image is newer than this broker's
         return ReadResult.failed(
             ErrorCode.UNKNOWN_LEADER_EPOCH, held.leaderId(), held.leaderEpoch());
       }
@@ -333,7 +334,7 @@ public final class ReplicatedPartition {
     if (throttled) {
       context.leaderThrottle().copied(result.records().sizeInBytes());
     }
-    if (role.now() != held) { // what was read may have been cut meanwhile
+    if (role.now() != held) { // the records may have been truncated meanwhile
       result.records().release();
       return ReadResult.failed(
           ErrorCode.NOT_LEADER_OR_FOLLOWER, role.now().leaderId(), role.now().leaderEpoch());
@@ -374,7 +375,7 @@ public final class ReplicatedPartition {
       return ReadResult.failed(refusal, held.leaderId(), held.leaderEpoch());
     }
     ReadResult result = reads.read(held, request);
-    if (role.now() != held) { // what was read may have been cut meanwhile
+    if (role.now() != held) { // the records may have been truncated meanwhile
       result.records().release();
       return ReadResult.failed(
           ErrorCode.NOT_LEADER_OR_FOLLOWER, role.now().leaderId(), role.now().leaderEpoch());
@@ -400,8 +401,8 @@ public final class ReplicatedPartition {
   }
 
   /**
-   * Whether a read may wait for the disk now, or sending what it returns. Who must not wait calls
-   * {@link #load} first. Wait-free.
+   * Whether a read, or sending its result, may block on the disk now. Callers that must not block
+   * call {@link #load} first. Wait-free.
    */
   public boolean needsDisk(long fetchOffset, int maxBytes, ReadIsolation isolation) {
     return (role.now().asLeader() != null || servesNearby())
@@ -410,8 +411,8 @@ public final class ReplicatedPartition {
   }
 
   /**
-   * Brings records from disk into memory; see {@link PartitionLog#load}. Any thread, which does not
-   * wait.
+   * Brings records from disk into memory; see {@link PartitionLog#load}. Any thread; does not
+   * block.
    */
   public CompletableFuture<Void> load(long fetchOffset, int maxBytes) {
     return log.load(fetchOffset, maxBytes);
@@ -458,7 +459,7 @@ public final class ReplicatedPartition {
   // ---- metadata
 
   /**
-   * Takes a state from the image. States older than what is known are passed over.
+   * Applies a state from the image. Stale states are ignored.
    *
    * @param onRole told of the role under a new leader epoch, on the append loop: a target to fetch
    *     for, or null when this replica follows no leader
@@ -477,7 +478,7 @@ public final class ReplicatedPartition {
         });
   }
 
-  /** Takes the topic's settings. */
+  /** Applies the topic's settings. */
   void reconfigure() {
     loop.execute(
         () -> {
@@ -487,7 +488,10 @@ public final class ReplicatedPartition {
         });
   }
 
-  /** Ends every role for good; the future completes when nothing will touch the log any more. */
+  /**
+   * Ends the current role permanently; the future completes when nothing will touch the log any
+   * more.
+   */
   CompletableFuture<Void> stop(String reason) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     try {
@@ -503,8 +507,8 @@ public final class ReplicatedPartition {
   }
 
   /**
-   * Ends every role for good, unless the leader waits for the answer to a proposal. When the future
-   * completes, nothing will touch the log any more, and all its records can be read.
+   * Ends the current role permanently, unless the leader waits for the answer to a proposal. When
+   * the future completes, nothing will touch the log any more, and all its records can be read.
    *
    * @return the newest partition epoch that the role knew; -1 if it did not end
    */

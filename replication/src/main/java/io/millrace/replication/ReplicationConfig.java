@@ -40,7 +40,7 @@ public record ReplicationConfig(
         || replicaFetchMaxBytes < 1
         || replicaFetchResponseMaxBytes < 1
         || replicaFetchBackoffMs < 1) {
-      throw new IllegalArgumentException("a limit of replication is out of range");
+      throw new IllegalArgumentException("a replication setting is out of range");
     }
   }
 }

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * epochs in which they led, so nothing that the failed log had shown to others can be contradicted
  * under the same epoch.
  */
-@ConfinedTo("the loop handed in")
+@ConfinedTo("the loop passed to the constructor")
 public final class StorageKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(StorageKeeper.class);
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -39,8 +39,8 @@ public final class StorageKeeper {
   public interface Reporter {
 
     /**
-     * Tells how the disks are, under a broker epoch. The future ends when there is an answer or
-     * none will come, exceptionally unless the controller took it.
+     * Reports the state of the disks under a broker epoch. The future completes normally if the
+     * controller accepted the report, and exceptionally if it refused or will not answer.
      */
     CompletableFuture<Void> report(long brokerEpoch, BrokerStorage storage);
   }
@@ -72,13 +72,13 @@ public final class StorageKeeper {
     this.loop = loop;
   }
 
-  /** Begins. Any thread. */
+  /** Starts the periodic checks. Any thread. */
   public void start() {
     logs.onDirectoryOffline((path, reason) -> onLoop(this::look));
     lookAgain();
   }
 
-  /** Ends; a report or an opening that is under way goes on. Any thread. */
+  /** Stops the checks; a report or reopening in progress continues. Any thread. */
   public void close() {
     onLoop(() -> closed = true);
   }
@@ -87,7 +87,7 @@ public final class StorageKeeper {
     try {
       loop.execute(task);
     } catch (RejectedExecutionException full) {
-      loop.schedule(task, 0); // takes no place in the queue
+      loop.schedule(task, 0); // bypasses the bounded queue
     }
   }
 

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings in force for each topic: its own configs, then those of this broker, then the
+ * The effective settings of each topic: its own configs, then those of this broker, then the
  * default of all brokers, then the node's file, then the defaults of the keys. Cached per image, so
  * that a produce request costs one look-up. Any thread.
  */

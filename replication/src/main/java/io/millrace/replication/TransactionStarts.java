@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  * begin a transaction that never ends, and readers would wait forever.
  *
  * <p>Until the answer, further batches of the producer wait behind the first one. A marker that
- * arrives meanwhile makes the answer worthless: it may be about the transaction that has ended.
+ * arrives meanwhile invalidates the answer: it may be about the transaction that has ended.
  */
 @ConfinedTo("the append loop of the partition's log")
 final class TransactionStarts {
@@ -32,7 +32,7 @@ final class TransactionStarts {
       long deadlineNanos,
       CompletableFuture<ProduceResult> done) {}
 
-  /** A question to the coordinator, and the batches that wait for its answer. */
+  /** A request to the coordinator, and the batches that wait for its answer. */
   private static final class Question {
     final short producerEpoch;
     final Queue<Waiting> waiting = new ArrayDeque<>();
@@ -46,7 +46,7 @@ final class TransactionStarts {
   private final LeaderPartition leader;
   private final PartitionLog log;
 
-  /** The newest question by producer id. */
+  /** The newest request by producer id. */
   private final Map<Long, Question> questions = new HashMap<>();
 
   private final List<Question> unanswered = new ArrayList<>();
@@ -149,7 +149,7 @@ final class TransactionStarts {
     }
   }
 
-  /** Answers everybody who waits. */
+  /** Fails all waiting batches. */
   void close(String reason) {
     questions.clear();
     for (Question question : unanswered) {

@@ -113,7 +113,7 @@ class FollowerPartitionTest {
   }
 
   @Test
-  void logGoesOffline_isNotFetchedForAnyMore() {
+  void offlineLog_isNoLongerFetched() {
     follow(2, 3, 0);
 
     node.append.execute(() -> node.log.takeOutOfService("damaged"));
@@ -167,7 +167,7 @@ class FollowerPartitionTest {
   }
 
   @Test
-  void outOfRange_startsAnewAtTheLeadersLogStart() {
+  void outOfRange_restartsAtTheLeadersLogStart() {
     FetchTarget target = follow(2, 3, 0);
 
     target.take(new FetchedData(last(), MemoryRecords.EMPTY, -1, 700, null, true), listener);

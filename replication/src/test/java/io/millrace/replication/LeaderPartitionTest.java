@@ -118,7 +118,7 @@ class LeaderPartitionTest {
   }
 
   @Test
-  void produceBehindTheFirstRole_isAppended() {
+  void produceQueuedAfterTheFirstRole_isAppended() {
     // given: the role is on its way to the append loop
     node.partition.apply(
         new PartitionImage(0, List.of(1, 2, 3), List.of(1, 2), 1, 0, 0), target -> {});
@@ -132,7 +132,7 @@ class LeaderPartitionTest {
   }
 
   @Test
-  void shorterTimeoutBehindALongerOne_endsInItsOwnTime() {
+  void shorterTimeoutBehindALongerOne_expiresOnTime() {
     node.state(1, 0, 0, 1, 2, 3);
     CompletableFuture<ProduceResult> patient =
         node.partition.append(Batches.of(1, "a"), (short) -1, 30_000, -1);
@@ -162,7 +162,7 @@ class LeaderPartitionTest {
   }
 
   @Test
-  void minInSyncAboveTheNumberOfReplicas_asksForAllOfThem() {
+  void minInSyncAboveTheNumberOfReplicas_requiresAllOfThem() {
     node.minInSync = 5;
     node.state(1, 0, 0, 1, 2, 3);
     CompletableFuture<ProduceResult> all = node.produce(-1, "a");
@@ -179,7 +179,7 @@ class LeaderPartitionTest {
   }
 
   @Test
-  void acksAll_setShrinksAfterTheAppend_isAnsweredSo() {
+  void acksAll_isrShrinksAfterTheAppend_reportsNotEnoughReplicas() {
     node.state(1, 0, 0, 1, 2);
     CompletableFuture<ProduceResult> produced = node.produce(-1, "a");
     node.runAll();
@@ -225,7 +225,7 @@ class LeaderPartitionTest {
   }
 
   @Test
-  void lostLeadership_failsEverythingThatWaits() {
+  void lostLeadership_failsAllWaitingRequests() {
     node.state(1, 0, 0, 1, 2, 3);
     CompletableFuture<ProduceResult> produced = node.produce(-1, "a");
     node.runAll();
@@ -411,7 +411,7 @@ class LeaderPartitionTest {
   }
 
   @Test
-  void controllerSilent_fetchThatWasUnderWayForLong_confirmsNothing() {
+  void controllerSilent_longDelayedFetch_doesNotConfirmLeadership() {
     node.state(1, 0, 0, 1, 2);
     node.standing = BrokerStanding.UNCONFIRMED;
     long sent = node.clock.monotonicNanos();
@@ -473,7 +473,7 @@ class LeaderPartitionTest {
   }
 
   @Test
-  void controllerSilent_partitionWithoutOtherReplicas_goesOn() {
+  void controllerSilent_partitionWithoutOtherReplicas_keepsItsLeader() {
     node.partition.apply(new PartitionImage(0, List.of(1), List.of(1), 1, 0, 0), target -> {});
     node.runAppends();
     node.standing = BrokerStanding.UNCONFIRMED;
@@ -526,7 +526,7 @@ class LeaderPartitionTest {
   }
 
   @Test
-  void divergentFollower_isToldWhereItsEpochEnds_andCountsForNothing() {
+  void divergentFollower_isToldWhereItsEpochEnds_andItsProgressIsIgnored() {
     node.state(1, 0, 0, 1, 2, 3);
     node.produce(1, "a", "b");
     node.runAll();
@@ -562,7 +562,7 @@ class LeaderPartitionTest {
 
     assertThat(node.log.highWatermark()).isEqualTo(1);
     assertThat(produced.join().error())
-        .as("its time was over before")
+        .as("it had already timed out")
         .isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
   }
 
@@ -657,7 +657,7 @@ class LeaderPartitionTest {
   }
 
   @Test
-  void latestOffset_newLeaderHasNotConfirmedItsPast_isNotAvailable() {
+  void latestOffset_beforeTheHighWatermarkReachesTheEpochStart_isNotAvailable() {
     node.state(1, 0, 0, 1, 2, 3);
     node.produce(1, "a");
     node.runAll();

@@ -47,7 +47,7 @@ class PartitionRegistryTest {
   private final ManualLoop fetcher = new ManualLoop("fetcher", clock);
   private int resumed;
 
-  /** Logs of which the only one has lost its end. */
+  /** A log manager whose only log has lost its end. */
   private LogManager damagedLogs() {
     return (LogManager)
         Proxy.newProxyInstance(

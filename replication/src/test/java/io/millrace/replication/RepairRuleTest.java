@@ -39,7 +39,7 @@ class RepairRuleTest {
   }
 
   @Test
-  void lastInSyncReplica_goesOnWithWhatItHas() {
+  void lastInSyncReplica_resumesWithItsRemainingData() {
     PartitionImage last = state(PartitionImage.NO_LEADER, SELF);
 
     assertThat(RepairRule.repair(last, SELF, false)).isEqualTo(Repair.RESUME);

@@ -79,7 +79,7 @@ class TransactionStartsTest {
   }
 
   @Test
-  void markerDuringTheQuestion_makesTheAnswerWorthless() {
+  void markerDuringVerification_invalidatesTheAnswer() {
     CompletableFuture<ProduceResult> late = produce(0, 0);
     assertThat(end(0, false)).isEqualTo(ErrorCode.NONE);
 
@@ -137,7 +137,7 @@ class TransactionStartsTest {
   }
 
   @Test
-  void lostLeadership_answersThoseWhoWaitForTheCoordinator() {
+  void lostLeadership_failsBatchesThatWaitForTheCoordinator() {
     CompletableFuture<ProduceResult> produced = produce(0, 0);
 
     node.state(2, 1, 1, 1, 2);

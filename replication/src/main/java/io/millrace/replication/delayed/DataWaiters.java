@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * waiters out, so registering costs one compare-and-set, and growth without waiters costs a fence
  * and one read.
  *
- * <p>Fetches that ended otherwise (their time, another partition) stay until the next growth or
- * sweep. A sweep follows after as many registrations as were alive after the last one, so that a
- * partition where nothing happens holds at most about twice as many waiters as are alive.
+ * <p>Fetches that ended for another reason (a timeout, another partition) stay until the next
+ * growth or sweep. A sweep follows after as many registrations as were alive after the last one, so
+ * that a partition where nothing happens holds at most about twice as many waiters as are alive.
  */
 public final class DataWaiters {
 
@@ -61,7 +61,7 @@ public final class DataWaiters {
     }
     if (registeredSinceSweep.incrementAndGet() == sweepAfter
         && !appendLoop.tryExecute(this::sweep)) {
-      registeredSinceSweep.set(0); // the loop is full: sweep after as many more
+      registeredSinceSweep.set(0); // the loop is full: retry at the next threshold
     }
   }
 

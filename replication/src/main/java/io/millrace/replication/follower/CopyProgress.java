@@ -14,11 +14,14 @@ import io.millrace.replication.follower.FetchTarget.Purpose;
 @ConfinedTo("the append loop of the partition's log")
 public final class CopyProgress {
 
-  /** A replica that was close may miss this many fetches, so that a short delay changes nothing. */
+  /**
+   * A replica that was close may fall this many fetches behind, so that a short delay changes
+   * nothing.
+   */
   private static final int FETCHES_UNTIL_FAR = 4;
 
   /**
-   * Producers outrun a move when fetches that leave more to copy than the one before outnumber the
+   * A move cannot keep up with producers once the fetches after which the lag grew outnumber the
    * others by this many.
    */
   private static final int LOST_UNTIL_OUTRUN = 10;
@@ -28,14 +31,14 @@ public final class CopyProgress {
   private int lost;
 
   /**
-   * @param bytesPerFetch a replica that misses no more than one fetch is close to its leader
+   * @param bytesPerFetch a replica that is at most one fetch behind is close to its leader
    */
   public CopyProgress(long bytesPerFetch) {
     this.bytesPerFetch = bytesPerFetch;
   }
 
   /**
-   * Takes in a fetch. Estimates the missing bytes from what it brought.
+   * Records a fetch, and estimates the lag in bytes from the data it returned.
    *
    * @param now what the fetch was for
    * @param fetchedOffsets how many offsets it covered

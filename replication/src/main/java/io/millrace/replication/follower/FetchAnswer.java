@@ -25,7 +25,7 @@ final class FetchAnswer {
   /**
    * The usable data; null for an error or invalid data.
    *
-   * @param asked where the follower was when it asked
+   * @param asked the follower's position in the request
    */
   static @Nullable FetchedData read(
       int leaderId, TopicPartitionId id, FetchPosition asked, PartitionData data) {
@@ -37,7 +37,7 @@ final class FetchAnswer {
     if (error == ErrorCode.OFFSET_OUT_OF_RANGE && data.logStartOffset() >= 0) {
       return new FetchedData(asked, MemoryRecords.EMPTY, -1, data.logStartOffset(), null, true);
     }
-    // Errors of leadership end with the next image; the others may pass.
+    // Leadership errors end with the next image; the others may be transient.
     LOG.debug("refused by leader={} partition={} error={}", leaderId, id, error);
     return null;
   }

@@ -29,13 +29,13 @@ final class FetchLane {
   /** Changed by {@link FetchLanes}, which counts. */
   State state = State.BUSY;
 
-  /** Whether the fetcher still asks for this target. */
+  /** Whether the fetcher still fetches for this target. */
   boolean isHere;
 
   /** Whether anything has happened since the last check for idle lanes. */
   boolean hadNews = true;
 
-  /** How long it rested after the last error. */
+  /** The backoff after the last error. */
   long backoffNanos;
 
   FetchPosition position = new FetchPosition(0, -1, 0, 0);

@@ -11,9 +11,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partitions of a fetcher, in the order in which they are asked for: one that brought data goes
- * to the end, so that none starves. Counts the lanes that are ready and busy, so that they need not
- * be searched.
+ * The partitions of a fetcher, in fetch order: one that returned data moves to the end, so that
+ * none starves. Counts the lanes that are ready and busy, so that they need not be searched.
  */
 @ConfinedTo("the fetcher's loop")
 final class FetchLanes {
@@ -28,14 +27,14 @@ final class FetchLanes {
   private int ready;
   private int busy;
 
-  /** Takes a partition in, in place of an earlier target of it. */
+  /** Adds a partition, replacing any earlier target for it. */
   void add(FetchLane lane) {
     leave(lanes.put(Key.of(lane.target), lane));
     lane.isHere = true;
     count(lane.state, 1);
   }
 
-  /** Lets a partition go, if it still is this target's. */
+  /** Removes a partition if it still belongs to this target. */
   void remove(FetchTarget target) {
     FetchLane lane = lanes.get(Key.of(target));
     if (lane != null && lane.target == target) {
@@ -44,12 +43,12 @@ final class FetchLanes {
     }
   }
 
-  /** Lets a partition go, whatever its target. */
+  /** Removes a partition, whatever its target. */
   void remove(TopicPartitionId id) {
     leave(lanes.remove(new Key(id.topicId(), id.partition())));
   }
 
-  /** Moves the ready lanes that had no news since the last call; true if there were any. */
+  /** Moves the ready lanes that had no activity since the last call; true if there were any. */
   boolean moveSilentTo(FetchLanes others) {
     int before = size();
     for (FetchLane lane : List.copyOf(lanes.values())) {
@@ -99,7 +98,7 @@ final class FetchLanes {
     lane.state = next;
   }
 
-  /** The others are asked for before it from now on. */
+  /** Moves a lane to the end of the fetch order. */
   void moveToTheEnd(FetchLane lane) {
     lanes.remove(Key.of(lane.target));
     lanes.put(Key.of(lane.target), lane);
@@ -114,7 +113,7 @@ final class FetchLanes {
   }
 
   /**
-   * All that can be asked for, asked for from now on. A target whose role has ended is not.
+   * Marks the ready lanes as ASKED and returns them. Skips targets whose role has ended.
    *
    * @param mayAsk false for targets that remain ready and are asked for later
    */

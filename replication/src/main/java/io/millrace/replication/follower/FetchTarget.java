@@ -42,12 +42,12 @@ public interface FetchTarget {
   /** Where the log starts now, which retention moves. Any thread. */
   long logStartOffset();
 
-  /** Tells where to begin, once all that the log holds is on disk. */
+  /** Reports the initial fetch position, once the whole log is on disk. */
   void start(Listener listener);
 
   /**
-   * Appends or cuts what the leader's answer asks for, and tells the listener where to read on once
-   * that is on disk. The fetcher does not ask for the partition in between.
+   * Appends or truncates according to the leader's response, and reports the next fetch position
+   * once the change is on disk. The partition is not fetched in between.
    */
   void take(FetchedData data, Listener listener);
 
@@ -62,13 +62,13 @@ public interface FetchTarget {
   void takeOwnCopy(Listener listener);
 
   /**
-   * Hears from the append loop; each {@code start}, {@code take} and {@code takeOwnCopy} ends with
-   * one call, or none when the role has ended.
+   * Receives results from the append loop; each {@code start}, {@code take} and {@code takeOwnCopy}
+   * ends with one call, or none when the role has ended.
    */
   interface Listener {
     void onPosition(FetchPosition position);
 
-    /** The data could not be used. Worth another try later. */
+    /** The data could not be used; the fetch should be retried later. */
     void onRefused(String reason);
   }
 }

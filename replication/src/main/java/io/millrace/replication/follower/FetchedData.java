@@ -7,11 +7,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a leader answered for one partition, other than an error.
  *
- * @param position where the follower was when it asked
- * @param records validated batches that continue the follower's log; the taker releases them
- * @param diverging set when the follower's log leaves the leader's; then there are no records
- * @param outOfRange whether the leader no longer has the asked offset: the follower restarts at the
- *     leader's log start
+ * @param position the follower's position in the request
+ * @param records validated batches that continue the follower's log; the receiver releases them
+ * @param diverging set when the follower's log diverges from the leader's; then there are no
+ *     records
+ * @param outOfRange whether the leader no longer has the requested offset: the follower restarts at
+ *     the leader's log start
  */
 public record FetchedData(
     FetchPosition position,

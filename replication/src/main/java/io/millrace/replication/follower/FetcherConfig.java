@@ -3,7 +3,7 @@ package io.millrace.replication.follower;
 import java.util.function.LongSupplier;
 
 /**
- * What a fetcher says of itself and how much it asks for.
+ * A fetcher's identity and fetch limits.
  *
  * @param brokerEpoch the registration of this broker; any thread
  * @param maxWaitMs how long the leader holds a fetch that finds nothing

@@ -32,13 +32,13 @@ import org.slf4j.LoggerFactory;
  * on disk, and returns everything that has arrived since. Under load, fetches therefore get larger
  * and not more frequent.
  *
- * <p>A partition is not asked for while its data is being flushed. The others wait for it a moment,
- * to go together; a disk that takes longer holds up only its own partitions. If a partition becomes
- * ready while a fetch waits at the leader, that wait is ended.
+ * <p>A partition is not fetched while its data is being flushed. The others wait briefly so that
+ * they can share a fetch with it; a disk that takes longer holds up only its own partitions. If a
+ * partition becomes ready while a fetch waits at the leader, that wait is ended.
  *
- * <p>Partitions that had no news for a second or two are idle. They wait in a fetch of their own,
- * so a round costs the same however many of them there are. That fetch has a session, so the others
- * are not sent again when one of them wakes up.
+ * <p>Partitions that had no activity for a second or two are idle. They wait in a fetch of their
+ * own, so a round costs the same however many of them there are. That fetch has a session, so the
+ * others are not sent again when one of them wakes up.
  *
  * <p>Owned by its loop. {@link #add}, {@link #remove} and {@link #close} may be called from any
  * thread.
@@ -154,7 +154,7 @@ public final class ReplicaFetcher {
         });
   }
 
-  /** Ends fetching for a partition, if it still is for this target. Any thread. */
+  /** Stops fetching a partition if it still belongs to this target. Any thread. */
   public void remove(FetchTarget target) {
     inbox.offer(
         () -> {
@@ -179,7 +179,7 @@ public final class ReplicaFetcher {
     inbox.end();
   }
 
-  // ---- asking
+  // ---- requests
 
   private void sendIfWorthwhile() {
     if (closed || resting) {
@@ -331,9 +331,9 @@ public final class ReplicaFetcher {
     }
   }
 
-  // ---- answers
+  // ---- responses
 
-  /** What became of a fetch. */
+  /** The outcome of a fetch. */
   private final class FetchEnd implements Message {
     private final Group group;
     private final List<FetchLane> asked;
@@ -367,8 +367,8 @@ public final class ReplicaFetcher {
           onResponse(group, asked, response);
         }
       } catch (RuntimeException | Error e) {
-        restAll(
-            group, asked, e.toString()); // whatever it is: who is not asked for again stays behind
+        // after any failure: a partition that is not fetched again would fall behind
+        restAll(group, asked, e.toString());
         throw e;
       }
     }
@@ -406,7 +406,7 @@ public final class ReplicaFetcher {
         for (PartitionData data : topic.partitions()) {
           FetchLane lane = group.lanes.find(topic.topicId(), data.partitionIndex());
           if (lane == null || lane.state != State.ASKED) {
-            FetchAnswer.release(data.records()); // removed meanwhile, or not asked for
+            FetchAnswer.release(data.records()); // removed meanwhile, or not requested
           } else {
             onPartition(group, lane, data, work);
           }
@@ -415,7 +415,7 @@ public final class ReplicaFetcher {
     } finally {
       work.forEach((appendLoop, tasks) -> handOver(appendLoop, tasks));
     }
-    askAgain(group, asked); // the leader leaves out partitions without news
+    askAgain(group, asked); // the leader omits unchanged partitions
   }
 
   /** The tasks hold records and the lanes wait for their answers, so each of them must run. */
@@ -468,7 +468,7 @@ public final class ReplicaFetcher {
     }
   }
 
-  // ---- the append loops' answers, and rest after errors
+  // ---- results from the append loops, and backoff after errors
 
   private FetchTarget.Listener listenerFor(FetchLane lane) {
     return new FetchTarget.Listener() {
@@ -542,7 +542,7 @@ public final class ReplicaFetcher {
         backoffNanos());
   }
 
-  /** Makes the lanes ready that got no answer. */
+  /** Makes the lanes that got no response ready again. */
   private static void askAgain(Group group, List<FetchLane> asked) {
     for (FetchLane lane : asked) {
       if (lane.state == State.ASKED) {

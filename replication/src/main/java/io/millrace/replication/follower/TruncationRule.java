@@ -4,10 +4,10 @@ package io.millrace.replication.follower;
  * Determines where a follower truncates its log when it diverges from the leader's.
  *
  * <p>The leader answers with the largest epoch it has at or below the follower's last one, and
- * where that epoch ends in its log. If the follower has that epoch too, all after the smaller of
- * the two ends is not shared. If it has not, nothing of its epochs above the largest one it has
- * below the leader's can be shared either; it cuts there and asks again. Each round removes at
- * least one epoch or reaches the common point, so it ends.
+ * where that epoch ends in its log. If the follower has that epoch too, the logs diverge at the
+ * smaller of the two end offsets. If not, it truncates at least to the end of its largest epoch
+ * below the leader's, and fetches again. Each round removes at least one epoch or reaches the
+ * common point, so the process terminates.
  *
  * <p>Pure; any thread.
  */

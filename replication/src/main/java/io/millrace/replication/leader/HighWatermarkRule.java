@@ -12,8 +12,8 @@ package io.millrace.replication.leader;
 public final class HighWatermarkRule {
 
   /**
-   * The durable end of a member that has not fetched under the leader's epoch: nothing is known, so
-   * nothing moves.
+   * The durable end of a member that has not fetched under the leader's epoch: the high watermark
+   * cannot advance until it does.
    */
   public static final long UNKNOWN = -1;
 

@@ -12,13 +12,12 @@ import org.jspecify.annotations.Nullable;
  *   SETTLED --propose--> PROPOSED --accepted, refused, or a newer state in the image--> SETTLED
  * </pre>
  *
- * <p>A refusal is not the end of a proposal: an earlier sending of it may still be on its way and
- * find a controller that accepts it. The leader then proposes what is accepted already. That moves
- * the partition epoch on, after which the refused proposal can never be accepted; until then it
- * still counts.
+ * <p>A refusal is not the end of a proposal: an earlier attempt may still be in flight and be
+ * accepted. The leader therefore proposes the current set. That bumps the partition epoch, after
+ * which the refused proposal can never be accepted; until then it still counts.
  *
- * <p>While a proposal is out it may have been accepted already, so a replica that it adds counts
- * for the high watermark, and one that it removes still counts too.
+ * <p>While a proposal is in flight, it may have been accepted already, so a replica that it adds
+ * counts for the high watermark, and one that it removes still counts too.
  */
 @ConfinedTo("the append loop of the partition's log")
 public final class InSyncReplicas {
@@ -54,7 +53,7 @@ public final class InSyncReplicas {
   }
 
   /** Whether a proposal is still the one whose outcome is awaited. */
-  @SuppressWarnings("ReferenceEquality") // an equal one that was sent again is the same object
+  @SuppressWarnings("ReferenceEquality") // a resent proposal is the same object
   public boolean awaits(IsrProposal proposal) {
     return proposed == proposal;
   }
@@ -81,12 +80,12 @@ public final class InSyncReplicas {
     proposed = proposal;
   }
 
-  /** Whether the present proposal only makes sure that a refused one stays refused. */
+  /** Whether the current proposal only makes sure that a refused one stays refused. */
   public boolean isSettling() {
     return refused != null;
   }
 
-  /** Takes a refusal of the present proposal: another one, of what is accepted, takes its place. */
+  /** Replaces a refused proposal with one for the currently accepted set. */
   public void replaceRefused(IsrProposal settling) {
     IsrProposal before = proposed;
     proposed = null;
@@ -95,7 +94,7 @@ public final class InSyncReplicas {
   }
 
   /**
-   * Takes a state that the controller wrote, from its answer or from the image.
+   * Applies a state that the controller wrote, from its answer or from the image.
    *
    * @return false when it is not newer than what is known
    */
@@ -106,7 +105,7 @@ public final class InSyncReplicas {
     accepted = List.copyOf(isr);
     eligible = List.copyOf(newEligible);
     partitionEpoch = newPartitionEpoch;
-    // They started from an older state: accepted as this one or an earlier one, or never will be.
+    // Both were based on an older state, so they were either accepted already or never will be.
     proposed = null;
     refused = null;
     return true;

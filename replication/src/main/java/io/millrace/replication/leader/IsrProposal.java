@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The in-sync set that a leader wants.
  *
- * @param leaderEpoch of the leadership that asks
+ * @param leaderEpoch the epoch of the proposing leader
  * @param partitionEpoch the state that the change starts from
  * @param isr the whole set wanted, the leader included
  */

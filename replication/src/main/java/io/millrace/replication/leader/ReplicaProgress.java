@@ -8,9 +8,9 @@ import java.lang.invoke.VarHandle;
  * The progress of another replica in the leader's current epoch. Everything except the idle mark is
  * confined to the append loop.
  *
- * <p>A follower that has everything fetches again and again at the same offset. Such a fetch
- * changes nothing but the time, so the network thread that serves it leaves a mark here instead of
- * waking the append loop.
+ * <p>A follower that has everything fetches repeatedly at the same offset. Such a fetch changes
+ * nothing but the time, so the network thread that serves it leaves a mark here instead of waking
+ * the append loop.
  */
 @ConfinedTo("the append loop of the partition's log; idle marks from network threads")
 public final class ReplicaProgress {
@@ -52,7 +52,7 @@ public final class ReplicaProgress {
 
   /**
    * A replica that has not fetched yet. Its lag counts from now, so that an election does not make
-   * everybody lag at once.
+   * all replicas lag at once.
    */
   public ReplicaProgress(int replicaId, long nowNanos, long leaderLogEnd) {
     this.replicaId = replicaId;
@@ -86,7 +86,7 @@ public final class ReplicaProgress {
   }
 
   /**
-   * Takes in a fetch: everything below its offset is on the replica's disk.
+   * Records a fetch: everything below its offset is on the replica's disk.
    *
    * @param fetchNanos when the fetch arrived
    * @param leaderLogEnd the end of the leader's log when the fetch arrived
@@ -95,8 +95,8 @@ public final class ReplicaProgress {
     if (fetchOffset >= leaderLogEnd) {
       caughtUpNanos = later(caughtUpNanos, fetchNanos);
     } else if (durableEnd != HighWatermarkRule.UNKNOWN && fetchOffset >= leaderEndAtLastFetch) {
-      // It has reached by now what the leader had then: it was caught up as of then, even if the
-      // leader runs ahead all the time.
+      // It has reached the leader's log end of its previous fetch, so it was caught up as of that
+      // fetch, even if the leader is always ahead.
       caughtUpNanos = later(caughtUpNanos, lastFetchNanos);
     }
     this.brokerEpoch = brokerEpoch;
@@ -117,11 +117,12 @@ public final class ReplicaProgress {
   /**
    * Notes that at some time the replica still followed this leader in this epoch. Any thread.
    *
-   * @param atNanos not the time at which its fetch arrived, which may have been under way for long
+   * @param atNanos not the time at which its fetch arrived, which may have been in flight for a
+   *     long time
    */
   public void markFollowing(long atNanos) {
     long known = (long) FOLLOWED.getOpaque(this);
-    // Two network threads may race after a reconnection; the older time is only more careful.
+    // Two network threads may race after a reconnection; keeping the older time is safe.
     if (known == NEVER || atNanos - known > 0) {
       FOLLOWED.setOpaque(this, atNanos);
     }

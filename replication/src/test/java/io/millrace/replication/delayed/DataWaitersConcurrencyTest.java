@@ -10,7 +10,7 @@ import java.lang.invoke.VarHandle;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** A fetch that registers while the log grows, or its leader goes, is woken; and once only. */
+/** A fetch that registers while the log grows or the leader changes is woken exactly once. */
 class DataWaitersConcurrencyTest {
 
   /** One end as the log publishes it: stored with release. */
@@ -124,7 +124,7 @@ class DataWaitersConcurrencyTest {
   }
 
   @Test
-  void register_whileTheEndMoves_isNotMissedByTheProcessor() {
+  void register_whileTheEndMoves_isSafeUnderMemoryReordering() {
     Race.inVmOfItsOwn(Missed.class);
   }
 

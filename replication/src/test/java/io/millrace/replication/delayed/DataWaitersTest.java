@@ -67,7 +67,7 @@ class DataWaitersTest {
   }
 
   @Test
-  void wakeAll_wakesWhateverIsMissing() {
+  void wakeAll_wakesRegardlessOfMissingBytes() {
     waiters.register(fetch(1_000_000), 10);
 
     waiters.wakeAll();

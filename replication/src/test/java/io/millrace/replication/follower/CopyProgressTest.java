@@ -31,7 +31,7 @@ class CopyProgressTest {
   }
 
   @Test
-  void moveThatProducersOutrun_isCopiedWithoutRests() {
+  void moveThatCannotKeepUpWithProducers_isCopiedWithoutPauses() {
     long missing = 10_000;
     for (int burst = 0; burst < 20; burst++) { // now and then more arrives than is copied
       assertThat(next(Purpose.MOVE, missing += 10)).isEqualTo(Purpose.MOVE);

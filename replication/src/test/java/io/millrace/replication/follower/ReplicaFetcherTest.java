@@ -40,12 +40,12 @@ class ReplicaFetcherTest {
           new FetcherConfig(1, () -> 11, 500, 1, 1 << 20, 1 << 20, BACKOFF_MS),
           CopyLimit.NONE);
 
-  /** Takes questions; the test answers. */
+  /** Records requests; the test supplies the responses. */
   private static final class Leader implements LeaderEndpoint {
     final List<FetchRequest> asked = new ArrayList<>();
     final List<CompletableFuture<FetchResponse>> answers = new ArrayList<>();
 
-    /** To what was asked last. */
+    /** The response to the last request. */
     CompletableFuture<FetchResponse> answer = new CompletableFuture<>();
 
     boolean breaks;
@@ -80,7 +80,7 @@ class ReplicaFetcherTest {
     }
   }
 
-  /** A partition that follows and counts what it is brought. */
+  /** A follower partition that counts the data it receives. */
   private final class Target implements FetchTarget {
     final int partition;
     int starts;
@@ -89,7 +89,7 @@ class ReplicaFetcherTest {
     boolean breaks;
     boolean following = true;
 
-    /** Whether what it takes is not flushed before {@link #flush}. */
+    /** Whether received data stays unflushed until {@link #flush}. */
     boolean slow;
 
     private Runnable flushed = () -> {};
@@ -169,7 +169,7 @@ class ReplicaFetcherTest {
 
   private static final FetchResponse NO_NEWS = FetchResponse.builder().responses(List.of()).build();
 
-  /** News of one partition. */
+  /** A response with an update for one partition. */
   private static FetchResponse newsOf(int partition, long highWatermark) {
     PartitionData data =
         PartitionData.builder().partitionIndex(partition).highWatermark(highWatermark).build();
@@ -182,7 +182,7 @@ class ReplicaFetcherTest {
     return leader.asked.get(leader.asked.size() - 1).maxWaitMs();
   }
 
-  /** One topic whose partitions' high watermark moved, which is news without records. */
+  /** A response for one topic whose partitions have a new high watermark but no records. */
   private static FetchResponse news(int partitions, long highWatermark) {
     List<PartitionData> data = new ArrayList<>();
     for (int i = 0; i < partitions; i++) {
@@ -245,7 +245,7 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void partitionThatBreaks_keepsNoOtherFromItsDataAndIsAskedForAgain() {
+  void failingPartition_doesNotBlockOthers_andIsFetchedAgain() {
     Target broken = new Target(0);
     Target sound = new Target(1);
     fetcher.add(broken);
@@ -272,7 +272,7 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void partitionThatNoLongerFollows_isNotAskedForAnyMore() {
+  void partitionThatNoLongerFollows_isNotFetchedAgain() {
     Target former = new Target(0);
     Target follower = new Target(1);
     fetcher.add(former);
@@ -289,7 +289,7 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void appendLoopThatIsFull_isAskedAgainWhereToBegin() {
+  void fullAppendLoop_isAskedAgainForTheStartPosition() {
     Target target = new Target(0);
     append.room(0);
     fetcher.add(target);
@@ -310,7 +310,7 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void partitionsToldToALoopWithNextToNoRoom_areAllAskedFor() {
+  void partitionsAddedToANearlyFullLoop_areAllFetched() {
     loop.room(2);
     List<Target> targets = fifty();
     targets.subList(0, 10).forEach(fetcher::remove);
@@ -325,7 +325,7 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void positionsToldToALoopWithNextToNoRoom_areAskedFromAgain() {
+  void positionsReportedToANearlyFullLoop_areAllFetched() {
     List<Target> targets = fifty();
     ManualLoop.runAll(loop);
     loop.room(2);
@@ -344,7 +344,7 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void answerAfterTheEnd_isReleased() {
+  void responseAfterClose_isReleased() {
     for (boolean endIsKnown : List.of(true, false)) {
       ReplicaFetcher ending =
           new ReplicaFetcher(
@@ -369,10 +369,10 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void endOfAClosedLoop_closesTheEndpointAllTheSame() {
+  void closeWithAClosedLoop_stillClosesTheEndpoint() {
     fetcher.add(new Target(0));
     run();
-    loop.room(0); // as a closed one
+    loop.room(0); // behaves like a closed loop
     CountedRecords records = new CountedRecords();
     leader.answer.complete(responseOf(records));
 
@@ -383,7 +383,7 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void endpointThatThrows_isAskedAgain() {
+  void endpointThatThrows_isRetried() {
     leader.breaks = true;
     fetcher.add(new Target(0));
     run();
@@ -395,7 +395,10 @@ class ReplicaFetcherTest {
     assertThat(leader.lastAsked()).containsExactly(0);
   }
 
-  /** Partition 0, which takes its time to flush, and 1, both asked for and with no news yet. */
+  /**
+   * Partition 0, which flushes slowly, and partition 1, both with a fetch in flight and no data
+   * yet.
+   */
   private Target slowBesideAnother() {
     Target slow = new Target(0);
     slow.slow = true;
@@ -457,7 +460,7 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void answerThatBreaksInTheMiddle_bringsWhatWasBefore_andTheRestIsAskedForAgain() {
+  void responseThatFailsPartway_deliversEarlierPartitions_andTheRestIsFetchedAgain() {
     Target slow = slowBesideAnother();
     assertThat(leader.lastAsked()).containsExactlyInAnyOrder(0, 1);
     int asked = leader.asked.size();
@@ -486,7 +489,9 @@ class ReplicaFetcherTest {
     clock.advanceMillis(20);
     run();
     assertThat(leader.asked).hasSize(asked + 1);
-    assertThat(leader.lastAsked()).as("but for the one that is being flushed").containsExactly(1);
+    assertThat(leader.lastAsked())
+        .as("all except the one that is being flushed")
+        .containsExactly(1);
   }
 
   @Test
@@ -518,7 +523,7 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void idlePartitions_stayOutOfTheRounds_untilTheyHaveNews() {
+  void idlePartitions_stayOutOfTheRounds_untilTheyChange() {
     List<Target> targets = fifty();
     CompletableFuture<FetchResponse> idle = onlyFirstHasNews();
 

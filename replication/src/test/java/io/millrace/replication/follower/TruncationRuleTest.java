@@ -10,13 +10,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class TruncationRuleTest {
 
-  /** A log as the list of its records' epochs, which never fall. */
+  /** A log as the list of its records' epochs, which never decrease. */
   private record Model(List<Integer> epochs) {
     int last() {
       return epochs.isEmpty() ? -1 : epochs.get(epochs.size() - 1);
     }
 
-    /** The largest epoch not above the asked one, -1 for none. */
+    /** The largest epoch not above the requested one, -1 for none. */
     int floor(int asked) {
       int floor = -1;
       for (int epoch : epochs) {
@@ -39,7 +39,7 @@ class TruncationRuleTest {
   void truncateTo_endsAtTheCommonPointAndKeepsAllThatIsShared(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     for (int round = 0; round < 500; round++) {
-      // given: a shared beginning, then epochs of which each was led by one of the two alone
+      // given: a common prefix, then epochs that each exist in only one of the two logs
       List<Integer> leader = new ArrayList<>();
       List<Integer> follower = new ArrayList<>();
       int epoch = 0;
@@ -58,7 +58,7 @@ class TruncationRuleTest {
       }
       Model leaders = new Model(leader);
 
-      // when: the follower asks and cuts until the leader finds nothing to object to
+      // when: the follower fetches and truncates until the leader reports no divergence
       int rounds = 0;
       while (true) {
         Model own = new Model(follower);

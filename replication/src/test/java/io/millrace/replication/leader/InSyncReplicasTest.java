@@ -47,7 +47,7 @@ class InSyncReplicasTest {
     isr.propose(proposal(5, 1, 2));
 
     isr.replaceRefused(proposal(5, 1));
-    assertThat(isr.isInMaximalSet(2)).as("an earlier sending may still be accepted").isTrue();
+    assertThat(isr.isInMaximalSet(2)).as("an earlier attempt may still be accepted").isTrue();
 
     isr.accept(List.of(1), List.of(), 6);
     assertThat(isr.isInMaximalSet(2)).isFalse();

@@ -80,7 +80,7 @@ final class CompactedContent {
         if (offsets.put(value, record.offset()) != null) {
           throw Invariants.violated("eachRecordOnce", where(record.offset()) + "again " + value);
         }
-        // A producer that waits for no replica does not learn of late arrivals.
+        // A producer with acks=1 does not retry, so its batches may arrive late.
         boolean inOrder = !value.startsWith(SimulatedProducer.RISKY);
         Integer before = lastOfProducer.put(producer(value), number(value));
         if (inOrder && before != null && number(value) <= before) {
@@ -95,7 +95,11 @@ final class CompactedContent {
           if (offset > latestOfKey.getOrDefault(key(value), -1L)) {
             throw Invariants.violated(
                 "latestOfEachKeyStays",
-                where(offset) + value + " was read and node " + node + " has none as new");
+                where(offset)
+                    + value
+                    + " was read and node "
+                    + node
+                    + " has no record at least as new");
           }
         });
     for (Invariants.Acknowledged batch : acknowledged) {

@@ -137,7 +137,7 @@ final class Fate {
   }
 
   /**
-   * A move has begun, come closer to its end, or ended: one of those that take part dies, or the
+   * A move has begun, come closer to its end, or ended: one of the brokers involved dies, or the
    * controller is replaced.
    */
   private void lookForMoves(PartitionImage state) {
@@ -187,7 +187,7 @@ final class Fate {
   }
 
   private void damageAndStart(SimulatedNode node) {
-    if (othersAreInSync(node.id)) { // still: stopping takes a while
+    if (othersAreInSync(node.id)) { // check again: stopping takes a while
       cluster.note("damage on " + node.id + ": " + node.damageDisk(SimulatedCluster.TOPIC));
     } else {
       damaged = 0;
@@ -195,7 +195,7 @@ final class Fate {
     loop.schedule(() -> restartIfNeeded(node), 1 + random.nextLong(300 * MILLI));
   }
 
-  /** Whether each partition on a node has another in-sync replica on a node that runs. */
+  /** Whether each partition on a node has another in-sync replica on a running node. */
   private boolean othersAreInSync(int id) {
     TopicImage topic = cluster.currentTopic();
     return topic != null
@@ -256,7 +256,7 @@ final class Fate {
   }
 
   /**
-   * A replica has just been let into the in-sync set, and all the others of the set die. Whatever
+   * A replica has just been added to the in-sync set, and all the others of the set die. Whatever
    * was acknowledged without it is lost then.
    */
   private void lookForNewMembers(PartitionImage state) {
@@ -279,8 +279,8 @@ final class Fate {
 
   /**
    * A replica outside the in-sync set has what the in-sync followers know to be committed, but not
-   * all that is: the leader dies. Its successor's high watermark lies behind, so nothing but the
-   * start of its epoch tells it that the replica is not to be let in yet.
+   * all that is: the leader dies. Its successor's high watermark lags, so only the epoch start
+   * offset keeps the replica from joining too early.
    */
   private void lookForCloseFollowers(Uuid topicId, PartitionImage state) {
     PartitionLog leader = logOf(state.leader(), topicId, state.partition());
@@ -315,7 +315,7 @@ final class Fate {
     return replica == null || replica.log().isOffline() ? null : replica.log();
   }
 
-  /** A leader asks for a new member, which from then on hears nothing of it any more. */
+  /** When a leader proposes a new member, sometimes disconnects the two. */
   void onProposal(int leader, IsrProposal proposal) {
     for (IsrProposal.Member member : proposal.isr()) {
       if (!calm && damaged == 0 && member.brokerEpoch() >= 0 && random.nextInt(3) == 0) {
@@ -326,7 +326,7 @@ final class Fate {
     }
   }
 
-  // ---- chance
+  // ---- random faults
 
   private void crash(int id, boolean powerLoss) {
     SimulatedNode node = cluster.node(id);
@@ -340,7 +340,7 @@ final class Fate {
     loop.schedule(() -> restartIfNeeded(node), 1 + downtime);
   }
 
-  /** Starts what does not run, or has a disk that only a new start brings back. */
+  /** Restarts a node that is down, or whose disk needs a restart to come back online. */
   void restartIfNeeded(SimulatedNode node) {
     if (node.needsNewStart()) {
       cluster.note("kill of " + node.id + " for its disk");

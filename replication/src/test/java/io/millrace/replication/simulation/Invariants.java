@@ -46,7 +46,7 @@ final class Invariants {
 
   private record LifeKey(Life life, Place place, int leaderEpoch) {}
 
-  /** A log opened again is another one, though its process lives on. */
+  /** A reopened log counts as a different leader, even in the same process. */
   private record Leader(Life life, PartitionLog log) {}
 
   private final Map<EpochKey, Leader> leaders = new HashMap<>();
@@ -165,7 +165,7 @@ final class Invariants {
     }
   }
 
-  /** The lesser of how many batches were acknowledged and how many were read, of one partition. */
+  /** The number of acknowledged or of consumed batches of a partition, whichever is lower. */
   long progress(int partition) {
     long written =
         acknowledged.stream().filter(batch -> batch.place.partition() == partition).count();

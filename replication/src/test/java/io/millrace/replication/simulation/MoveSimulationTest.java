@@ -15,7 +15,7 @@ class MoveSimulationTest {
 
   private static final int SEEDS = 4;
 
-  /** How far a move is. */
+  /** The stage of a move. */
   enum Stage {
     BEGUN {
       @Override
@@ -39,7 +39,7 @@ class MoveSimulationTest {
     abstract boolean isReached(SimulatedCluster cluster, PartitionImage state);
   }
 
-  /** Who is killed or replaced, or what fails. */
+  /** The node that is killed or replaced, or the component that fails. */
   enum Victim {
     /** Leads the partition until the move ends. */
     SOURCE,
@@ -51,7 +51,7 @@ class MoveSimulationTest {
     CONTROLLER,
     /** Is full for some time. */
     TARGET_DISK,
-    /** Those of the source and the target jump by an hour, in opposite directions. */
+    /** The clocks of source and target jump by an hour, in opposite directions. */
     CLOCKS
   }
 

@@ -6,7 +6,7 @@ import io.millrace.log.LogStorageException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
 
-/** A loop of a node, which dies with it: what it had not run is never run. */
+/** An event loop of a node. When the node dies, its pending tasks are dropped. */
 final class NodeLoop implements EventLoop {
 
   private final EventLoop inner;
@@ -73,7 +73,7 @@ final class NodeLoop implements EventLoop {
         try {
           task.run();
         } catch (LogStorageException e) {
-          // A loop notes it and goes on: the log has gone offline, or is.
+          // A real loop logs this and continues: the log is offline.
         }
         afterEach.run();
       }

@@ -15,10 +15,10 @@ class ReplicationSimulationTest {
   private static final int DEFAULT_SEEDS = 240;
   private static final int SEEDS_WITHOUT_QUORUM = 10;
   private static final int SEEDS_WITH_DAMAGE = 6;
-  private static final int COMPACTED_SHARE = 4; // one seed of so many again, with a compacted topic
+  private static final int COMPACTED_SHARE = 4; // one seed in this many also runs with compaction
 
   @Test
-  void clusterUnderFaults_keepsItsPromises() {
+  void clusterUnderFaults_keepsItsInvariants() {
     Long only = Long.getLong("millrace.simulation.seed");
     if (only != null) {
       runSeed(only, false);
@@ -40,7 +40,7 @@ class ReplicationSimulationTest {
   }
 
   @Test
-  void metadataQuorumWithoutLeader_readsAndWritesGoOn() {
+  void metadataQuorumWithoutLeader_readsAndWritesContinue() {
     long first = new SplittableRandom().nextLong(1L << 40);
     for (long seed = first; seed < first + SEEDS_WITHOUT_QUORUM; seed++) {
       try (SimulatedCluster cluster = new SimulatedCluster(seed, false)) {

@@ -25,7 +25,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Brokers, controllers, clients and what goes wrong between them, from one seed. */
+/** Simulates brokers, controllers, clients and faults, all driven by one seed. */
 final class SimulatedCluster implements AutoCloseable {
 
   static final String TOPIC = "orders";
@@ -34,7 +34,7 @@ final class SimulatedCluster implements AutoCloseable {
   private static final long MILLI = 1_000_000L;
   private static final long SECOND = 1_000 * MILLI;
 
-  /** How long a replica may take to hold all there is once nothing fails and nobody writes. */
+  /** How long a replica may take to catch up once faults and writes have stopped. */
   private static final long CATCH_UP = 8 * SECOND;
 
   private final SplittableRandom random;
@@ -106,7 +106,10 @@ final class SimulatedCluster implements AutoCloseable {
     return history;
   }
 
-  /** Runs it all: load under faults for some seconds, then peace, then the final checks. */
+  /**
+   * Runs it all: load under faults for some seconds, then a period without faults, then the final
+   * checks.
+   */
   void run() {
     nodes.values().forEach(SimulatedNode::start);
     createTopic();
@@ -182,7 +185,7 @@ final class SimulatedCluster implements AutoCloseable {
     return true;
   }
 
-  /** Reads all there is, as often as damage is found: each time it must be repaired. */
+  /** Reads all logs repeatedly until no damage is found; each finding must be repaired. */
   private void findDamage() {
     for (int reads = 0; !allReadable(); reads++) {
       if (reads == 10 * partitions) {
@@ -365,7 +368,7 @@ final class SimulatedCluster implements AutoCloseable {
         60 * SECOND);
   }
 
-  /** Asks for the topic once; the question may get lost, or the answer. */
+  /** Requests the topic's creation once; the request or the response may be lost. */
   void askForTopic() {
     quorum.ask(
         ADMINISTRATOR,
@@ -412,7 +415,7 @@ final class SimulatedCluster implements AutoCloseable {
     producers.forEach(SimulatedProducer::stop);
   }
 
-  /** A deletion that was asked for before the peace may take effect in it. */
+  /** A deletion requested before the faults stopped may take effect afterwards. */
   private void keepATopic() {
     if (currentTopic() == null) {
       askForTopic();

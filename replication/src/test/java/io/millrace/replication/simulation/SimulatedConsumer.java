@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one partition from its start, again and again from the broker that it takes for the leader,
- * sometimes all over again.
+ * Reads one partition from its start, from the broker that it believes is the leader. Sometimes it
+ * starts over.
  */
 final class SimulatedConsumer {
 

@@ -13,7 +13,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A follower's way to a leader: real bytes over the simulated network. */
+/** A follower's connection to a leader: real bytes over the simulated network. */
 final class SimulatedEndpoint implements LeaderEndpoint {
 
   static final short VERSION = 17;

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * A broker's view of the metadata in one life: follows it with a delay, registers, sends
+ * A broker's view of the metadata during one run: follows it with a delay, registers, sends
  * heartbeats, proposes ISRs.
  */
 final class SimulatedMetadata implements IsrProposer, StorageKeeper.Reporter {

@@ -67,8 +67,7 @@ final class SimulatedNetwork {
   }
 
   /**
-   * Breaks every connection of a node. What it had sent may arrive; what was sent to it has nobody
-   * to arrive at.
+   * Breaks every connection of a node. Messages from it may still arrive; messages to it are lost.
    */
   void crash(int node) {
     for (Connection connection : List.copyOf(connections)) {

@@ -39,13 +39,13 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A broker: its disk, which outlives it, and what runs in its present life. */
+/** A broker: its disk, which survives restarts, and the components of its current run. */
 final class SimulatedNode {
 
   static final ReplicationConfig REPLICATION =
       new ReplicationConfig(1_500, 200, 1, 4_000, 12_000, 50);
 
-  /** As the configuration above has it. */
+  /** Matches the configuration above. */
   static final long FOLLOWER_CONFIRMATION_NANOS = 1_000_000_000L;
 
   private static final long SLOW = 250_000_000;
@@ -82,7 +82,7 @@ final class SimulatedNode {
   private long busyUntil;
   private @Nullable Running running;
 
-  /** What a crash takes away. */
+  /** The state that a crash loses. */
   private record Running(
       Life life, LogManager logs, SimulatedMetadata metadata, PartitionRegistry registry) {}
 
@@ -148,14 +148,14 @@ final class SimulatedNode {
     }
   }
 
-  /** The disk works again; what the broker took out of service may need a new start. */
+  /** The disk works again; what the broker took out of service may need a restart. */
   void repairDisk() {
     disk.failWrites(false);
     disk.failForces(false);
     disk.limitBytes(Long.MAX_VALUE);
   }
 
-  /** Whether the disk is out of service and only a new start brings it back. */
+  /** Whether the disk is out of service and only a restart brings it back. */
   boolean needsNewStart() {
     return running != null
         && running.logs.directories().stream().anyMatch(one -> !one.isOnline() && !one.full());
@@ -244,7 +244,7 @@ final class SimulatedNode {
   }
 
   /**
-   * Ends this life at once.
+   * Kills the process.
    *
    * @param powerLoss whether the disk forgets what was not flushed
    */
@@ -268,7 +268,7 @@ final class SimulatedNode {
     }
   }
 
-  /** Stops cleanly: everything is flushed, and the disk remembers how it was left. */
+  /** Stops cleanly: everything is flushed, and the clean shutdown marker is written. */
   void stop(Runnable stopped) {
     Running ended = Objects.requireNonNull(running);
     ended
@@ -326,7 +326,7 @@ final class SimulatedNode {
   }
 
   /**
-   * Flips a bit in the last batch of a segment. If that is no candidate, takes the next segment.
+   * Flips a bit in the last batch of a segment. If that is not a candidate, takes the next segment.
    *
    * @param segment counted from the oldest
    * @param candidates the last offsets of batches that may be damaged; the batch is removed

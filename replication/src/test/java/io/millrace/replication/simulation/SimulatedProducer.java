@@ -111,7 +111,7 @@ final class SimulatedProducer {
     tick();
   }
 
-  /** Sends what it has, makes no more. */
+  /** Stops creating batches; pending ones are still sent. */
   void stop() {
     stopping = true;
   }

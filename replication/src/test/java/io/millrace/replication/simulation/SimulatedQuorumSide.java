@@ -19,10 +19,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Three real controllers on a stub of the quorum, and the ways from the brokers to them, on which
- * messages get lost.
- */
+/** Three real controllers on a stub of the quorum, with lossy connections from the brokers. */
 final class SimulatedQuorumSide {
 
   static final int FIRST_VOTER = 101;
@@ -94,7 +91,7 @@ final class SimulatedQuorumSide {
             ? FIRST_VOTER + random.nextInt(VOTERS)
             : quorum.leader();
     if (!lost()) {
-      // Sent is sent: it may arrive after its sender gave up, or died.
+      // A message may still arrive after its sender timed out or died.
       network.schedule(
           () ->
               Objects.requireNonNull(controllers.get(to))
