@@ -52,10 +52,7 @@ final class Advertised {
     return new VoterAddress(quorum.nodeId(), host(own.host(), quorum), own.port());
   }
 
-  /**
-   * The address of a voter that this node remembers. Its own address may have been reconfigured
-   * since.
-   */
+  /** The stored address of a voter. This node's own address may have been reconfigured since. */
   static VoterAddress current(VoterAddress remembered, NodeConfig config) {
     io.millrace.server.config.Endpoint bound = config.quorum().controllerBind().orElse(null);
     if (remembered.nodeId() != config.quorum().nodeId() || bound == null) {

@@ -15,33 +15,33 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends many small questions to brokers, also to this one, in few requests: questions that arrive
- * while the maximum number of requests to a broker is in flight share the next one. Each request in
- * flight has its own connection, because a broker answers the requests of a connection in order.
+ * Batches small queries to brokers, including this one: queries that arrive while the maximum
+ * number of requests to a broker is in flight share the next request. Each request in flight has
+ * its own connection, because a broker answers the requests of a connection in order.
  *
  * <p>Any thread; the lock is held for a few instructions.
  *
- * @param <Q> a question
+ * @param <Q> a query
  * @param <A> its answer
  */
 final class BrokerCalls<Q, A> {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
   private static final int MAX_QUESTIONS = 1_000;
 
-  /** How questions become requests. */
+  /** Converts queries into requests. */
   interface Form<Q, A> {
     RequestMessage request(List<Q> questions);
 
-    /** The answers in the order of the questions. */
+    /** The answers in the order of the queries. */
     List<A> answers(List<Q> questions, ResponseMessage response);
 
-    /** How many questions fit into one request. */
+    /** How many queries fit into one request. */
     default int maxQuestions() {
       return MAX_QUESTIONS;
     }
   }
 
-  /** For questions that are requests already. */
+  /** For queries that are already complete requests. */
   static final class WholeRequests implements Form<RequestMessage, ResponseMessage> {
     @Override
     public RequestMessage request(List<RequestMessage> questions) {
@@ -61,7 +61,7 @@ final class BrokerCalls<Q, A> {
 
   private record Asked<Q, A>(Q question, CompletableFuture<A> answer) {}
 
-  /** The questions to one broker. */
+  /** The queries for one broker. */
   private static final class Line<Q, A> {
     final int broker;
     final Queue<Asked<Q, A>> waiting = new ArrayDeque<>();
@@ -82,7 +82,8 @@ final class BrokerCalls<Q, A> {
 
   /**
    * @param clientId identifies the connections in the logs of the other brokers
-   * @param maxInFlight the requests to one broker at a time; with 1, questions arrive in order
+   * @param maxInFlight the maximum number of concurrent requests per broker; with 1, queries arrive
+   *     in order
    */
   BrokerCalls(
       String clientId, BrokerDialer brokers, Duration timeout, int maxInFlight, Form<Q, A> form) {
@@ -96,7 +97,10 @@ final class BrokerCalls<Q, A> {
             .withMaxInFlight(1);
   }
 
-  /** Asks once. The future fails if the broker cannot be reached or does not answer. */
+  /**
+   * Sends a query without retries. The future fails if the broker cannot be reached or does not
+   * answer.
+   */
   CompletableFuture<A> ask(int broker, Q question) {
     Asked<Q, A> asked = new Asked<>(question, new CompletableFuture<>());
     Line<Q, A> line;

@@ -25,9 +25,9 @@ record BrokerDialer(
     Security security) {
 
   /**
-   * How the broker proves who it is.
+   * How the broker authenticates.
    *
-   * @param ownAddress where it reaches itself; null to treat itself like the others
+   * @param ownAddress the address for connections to itself; null to connect as to any other broker
    */
   record Security(
       ConnectionSecurity toOthers,

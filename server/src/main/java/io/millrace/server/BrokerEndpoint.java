@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class BrokerEndpoint implements LeaderEndpoint {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
-  /** Any request behind a follower's fetch ends its wait. This one asks for nothing. */
+  /** Any request after a follower's fetch ends the fetch's wait. This one is empty. */
   private static final RequestMessage END_WAIT = OffsetForLeaderEpochRequest.builder().build();
 
   /** One connection, used by one fetch at a time. */
@@ -117,7 +117,7 @@ final class BrokerEndpoint implements LeaderEndpoint {
   @Override
   public synchronized void close() {
     closed = true;
-    // This also fails the fetches in flight, which then return their lines.
+    // This also fails the fetches in flight, which then release their connections.
     List.copyOf(lines).forEach(line -> line.connection.thenAccept(Connection::close));
     lines.removeIf(line -> line.fetch == null);
   }

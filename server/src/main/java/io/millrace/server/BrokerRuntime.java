@@ -387,7 +387,7 @@ final class BrokerRuntime {
     return countLed(partition -> true);
   }
 
-  /** Ends the roles of all replicas. The logs stay open until {@link #closeLogs}. */
+  /** Stops all replicas from leading or following. The logs stay open until {@link #closeLogs}. */
   CompletableFuture<Void> endRoles() {
     hanging.close();
     storage.close();

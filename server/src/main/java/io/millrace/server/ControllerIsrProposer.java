@@ -16,8 +16,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proposes changes of in-sync sets to the controller. One request is in flight; the proposals that
- * arrive meanwhile share the next one. Any thread.
+ * Proposes ISR changes to the controller. One request is in flight; the proposals that arrive
+ * meanwhile share the next one. Any thread.
  */
 final class ControllerIsrProposer implements IsrProposer {
   private static final int MAX_PER_REQUEST = 2_000;

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 
-/** Finds the controllers of a cluster through a port for clients. */
+/** Finds the controllers of a cluster through a client port. */
 final class ControllerPorts {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 

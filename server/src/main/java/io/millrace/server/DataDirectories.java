@@ -41,14 +41,14 @@ final class DataDirectories {
 
   /**
    * Kafka's files have the same name. Its tools can read ours, which {@code add-controller} needs.
-   * Its brokers refuse the directory, because none has this id.
+   * Its brokers refuse the directory, because no broker has this id.
    */
   private static final String NO_KAFKA_BROKER = "-1";
 
   /** The version in which Kafka reads {@code broker.id} and ignores {@code node.id}. */
   private static final String VERSION = "0";
 
-  /** Kafka has at least one of these in a directory that it has used. */
+  /** A directory that Kafka has used contains at least one of these. */
   private static final List<String> KAFKAS_FILES =
       List.of("__cluster_metadata-0", "replication-offset-checkpoint");
 
@@ -84,7 +84,7 @@ final class DataDirectories {
 
   /**
    * Checks that the directories are new or belong to this node and to one cluster. Writes nothing,
-   * so that the data of others stay as they are.
+   * so that foreign data is left untouched.
    *
    * @throws NodeStartException naming the directory and its owner
    */
@@ -157,7 +157,7 @@ final class DataDirectories {
     return usable.get(0).identity().directoryId();
   }
 
-  /** The directories that the others know and that are not there. */
+  /** The ids that the usable directories list but that were not found. */
   private static Set<Uuid> missing(List<Directory> usable) {
     Set<Uuid> missing = new TreeSet<>();
     for (Directory directory : usable) {
@@ -196,7 +196,7 @@ final class DataDirectories {
   }
 
   /**
-   * Prevents that two processes use a directory at a time, until the result is closed.
+   * Locks a directory against other processes until the result is closed.
    *
    * @throws NodeStartException if another process uses it
    */
@@ -267,13 +267,13 @@ final class DataDirectories {
   private static NodeStartException kafkas(Path path) {
     return new NodeStartException(
         path
-            + " has the data of Apache Kafka. Set log.dirs to a new directory. Nothing was"
+            + " contains Apache Kafka data. Set log.dirs to a new directory. Nothing was"
             + " changed.");
   }
 
   /**
-   * Earlier files of Millrace have no broker id. They have the first directory as soon as they have
-   * a cluster.
+   * Older Millrace files have no broker id, but they have a first directory id whenever they have a
+   * cluster id.
    */
   private static boolean isKafkas(Properties properties) {
     return !NO_KAFKA_BROKER.equals(properties.getProperty("broker.id"))
@@ -328,8 +328,8 @@ final class DataDirectories {
   }
 
   /**
-   * Ends the search for missing directories. Call it when every replica of this node has a log.
-   * Does nothing while there are unusable directories, because they may have the missing ids.
+   * Forgets the missing directories. Call it when every replica of this node has a log. Does
+   * nothing while there are unusable directories, because they may have the missing ids.
    */
   void forgetMissing(String clusterId) {
     if (unusable.isEmpty()) {
@@ -339,10 +339,7 @@ final class DataDirectories {
     }
   }
 
-  /**
-   * The id under which the node is registered. It changes only if all directories are other ones
-   * than before.
-   */
+  /** The id under which the node is registered. It changes only if all directories are replaced. */
   Uuid directoryId() {
     return registeredAs;
   }

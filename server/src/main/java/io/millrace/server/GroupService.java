@@ -39,8 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The group coordinator of a broker, with its logs. Tells it about deleted and added partitions,
- * and starts the search for expired offsets. Any thread.
+ * The group coordinator of a broker, with its logs. Notifies it of deleted and added partitions,
+ * and starts the check for expired offsets. Any thread.
  */
 final class GroupService implements ImageListener {
   private static final Logger LOG = LoggerFactory.getLogger(GroupService.class);
@@ -56,7 +56,7 @@ final class GroupService implements ImageListener {
   private volatile boolean stopped;
 
   /**
-   * @param timers schedules the search for expired offsets
+   * @param timers schedules the check for expired offsets
    * @param maxMessageBytes the current limit of the internal topic
    * @param randomSeed for the ids of members
    */
@@ -125,15 +125,12 @@ final class GroupService implements ImageListener {
     return lostMembers.sum();
   }
 
-  /**
-   * Starts and stops the shards when this broker becomes or is no longer the leader of their
-   * partitions.
-   */
+  /** Starts and stops the shards as this broker gains and loses leadership of their partitions. */
   LeadershipListener roles() {
     return roles;
   }
 
-  /** Starts the regular search for expired offsets. */
+  /** Starts the periodic check for expired offsets. */
   void start() {
     scheduleExpiry();
   }

@@ -76,7 +76,10 @@ final class MarkerRequests implements MarkerWriter {
           (byte) markers.protocol());
     }
 
-    /** The response has a result for each marker, in order. What is missing was not written. */
+    /**
+     * The response has a result for each marker, in order. A marker without a result was not
+     * written.
+     */
     @Override
     public List<Map<TopicPartition, ErrorCode>> answers(
         List<Markers> batch, ResponseMessage response) {

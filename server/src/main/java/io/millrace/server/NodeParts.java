@@ -189,8 +189,7 @@ final class NodeParts {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (Exception e) {
-      LOG.warn(
-          "a step of the stop did not finish, continuing: step={} reason={}", what, e.toString());
+      LOG.warn("a shutdown step did not finish, continuing: step={} reason={}", what, e.toString());
     }
   }
 }

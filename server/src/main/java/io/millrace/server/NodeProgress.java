@@ -13,7 +13,7 @@ public interface NodeProgress {
    * A step is waiting for something outside of this process, such as a majority of the voters.
    * Repeated every few seconds.
    *
-   * @param forOthers whether the node cannot be ready before somebody starts other nodes
+   * @param forOthers whether the node cannot be ready until other nodes are started
    */
   default void waiting(String forWhat, boolean forOthers) {}
 

@@ -151,7 +151,7 @@ final class NodeSecurity {
     return listeners.values().stream().mapToLong(count).sum();
   }
 
-  /** Null if the nodes have no certificates for one another. */
+  /** Null if the nodes do not use certificates with each other. */
   @Nullable NodeTrust trust() {
     return trust;
   }
@@ -172,7 +172,7 @@ final class NodeSecurity {
     String name = config.listeners().interBroker();
     Endpoint own =
         bound.stream().filter(one -> one.listener().equals(name)).findFirst().orElseThrow();
-    // Not the advertised address: the pass must not leave this machine.
+    // Not the advertised address: the SelfPass must not leave this machine.
     InetAddress address = new InetSocketAddress(own.bindHost(), own.port()).getAddress();
     return new BrokerDialer.Security(
         toOtherBrokers(name),
@@ -197,7 +197,7 @@ final class NodeSecurity {
         && !login.protocol().usesSasl()
         && (config.quorum().voters().size() > 1 || !config.quorum().controller())) {
       LOG.warn(
-          "This broker cannot log in at others on listener {}, so it cannot replicate. Give the nodes certificates ('millrace secure'), or set sasl.mechanism.inter.broker.protocol",
+          "This broker cannot log in to other brokers on listener {}, so it cannot replicate. Give the nodes certificates ('millrace secure'), or set sasl.mechanism.inter.broker.protocol",
           listener);
     }
     return load(

@@ -260,7 +260,7 @@ final class NodeStart {
     }
     if (!known.isEmpty() && !Set.copyOf(configured(known)).equals(Set.copyOf(quorum.voters()))) {
       LOG.info(
-          "the metadata quorum has other voters than controller.quorum.voters, node={} voters={}"
+          "the metadata quorum's voters differ from controller.quorum.voters, node={} voters={}"
               + " configured={}",
           quorum.nodeId(),
           known,
@@ -278,7 +278,7 @@ final class NodeStart {
   /**
    * Finds the voters if the configuration has only their addresses.
    *
-   * @param known the voters when this node ran last
+   * @param known the voters when this node last ran
    */
   private List<VoterAddress> findVoters(List<VoterAddress> known, @Nullable NodeTrust trust)
       throws InterruptedException {
@@ -482,7 +482,7 @@ final class NodeStart {
     }
   }
 
-  /** Stands in for the handlers until they exist. Ports are bound before and opened after that. */
+  /** A placeholder until the handlers exist. Ports are bound before that and opened afterwards. */
   private static final class DelayedProcessor implements RequestProcessor {
     private volatile @Nullable RequestProcessor target;
 

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Tells group coordinators about the share groups of views, whose receivers are not members. Any
- * thread.
+ * Registers the share groups of views with their coordinators, because receivers do not join as
+ * members. Any thread.
  */
 final class QueueRegistrations {
 

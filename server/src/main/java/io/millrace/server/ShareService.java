@@ -35,7 +35,7 @@ final class ShareService implements ImageListener {
   private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(10);
   private static final int ADMIN_CONNECTIONS = 4;
 
-  /** The part of the heap that delayed records and key order may take. */
+  /** The fraction of the heap that delayed records and key ordering may use. */
   private static final double BACKLOG_HEAP_RATIO = 0.4;
 
   private final CoordinatorRuntime<ShareStateShard, StateRecord> runtime;
@@ -125,7 +125,7 @@ final class ShareService implements ImageListener {
     return coordinator;
   }
 
-  /** Starts and stops the shards with the leadership of their partitions. */
+  /** Starts and stops the shards as leadership of their partitions changes. */
   LeadershipListener roles() {
     return roles;
   }
@@ -145,7 +145,7 @@ final class ShareService implements ImageListener {
     metrics.gauge("share-shards-loading", runtime::loading);
   }
 
-  /** Stops all shards. The share partitions end with the roles of their partitions. */
+  /** Stops all shards. Share partitions close when leadership of their partitions ends. */
   void stop() {
     runtime.stopAll("shutdown");
   }

@@ -25,11 +25,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Takes the state of share partitions to its shard, on this broker or another. The first load
+ * Sends the state of share partitions to its shard, on this broker or another. The first load
  * creates the internal topic. Any thread.
  */
 final class ShareStateRequests implements StateStore {
-  /** A new leader of the shard is only tried after this, if the old one fell silent. */
+  /** If the shard's leader stops responding, a new leader is tried only after this timeout. */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private static final int MAX_IN_FLIGHT = 4;

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the controller regularly how large the partitions are that this broker leads, so that the
- * cluster also balances by size. A lost report is replaced by the next one.
+ * Periodically reports the sizes of the partitions that this broker leads to the controller, so
+ * that the cluster also balances by size. A lost report is replaced by the next one.
  */
 final class SizeReporter {
   private static final Logger LOG = LoggerFactory.getLogger(SizeReporter.class);
@@ -37,12 +37,12 @@ final class SizeReporter {
     this.loop = loop;
   }
 
-  /** Begins. Any thread. */
+  /** Starts reporting. Any thread. */
   void start() {
     loop.schedule(this::report, INTERVAL_NANOS / 10);
   }
 
-  /** Ends. Any thread. */
+  /** Stops reporting. Any thread. */
   void stop() {
     stopped = true;
   }

@@ -67,7 +67,7 @@ final class StartWait {
     return news;
   }
 
-  /** Whether the last report said that so many voters are silent that there is no quorum. */
+  /** Whether the last report said that too few voters respond to form a quorum. */
   boolean lacksMajority() {
     return lacksMajority;
   }

@@ -30,14 +30,16 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the coordinator of a transaction and asks it, many questions in a request. Any thread. */
+/**
+ * Finds the coordinators of transactions and sends them batched verification requests. Any thread.
+ */
 final class TransactionQuestions implements TransactionGuard {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionQuestions.class);
 
-  /** A broker that does not answer has lost its partitions by then. */
+  /** An unresponsive broker has lost leadership of its partitions by then. */
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /** A coordinator may hold a question while the last transaction is completed. */
+  /** A coordinator may hold a request until the previous transaction is complete. */
   private static final int MAX_IN_FLIGHT = 4;
 
   private final Supplier<MetadataImage> image;

@@ -72,7 +72,7 @@ final class TransactionService {
     return coordinator;
   }
 
-  /** Starts and stops the shards with the leadership of their partitions. */
+  /** Starts and stops the shards as leadership of their partitions changes. */
   LeadershipListener roles() {
     return roles;
   }

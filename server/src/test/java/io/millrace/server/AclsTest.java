@@ -191,7 +191,7 @@ class AclsTest {
   }
 
   @Test
-  void transactions_hideIdsAndTopics_butABrokerNeverGetsAPartialList() {
+  void transactions_hideIdsAndTopics_butBrokersNeverGetAPartialList() {
     assertThat(
             errorsOf(
                 broker.send(
@@ -224,7 +224,7 @@ class AclsTest {
   }
 
   @Test
-  void collidingTopic_isNamedOnlyToThoseWhoMaySeeIt() {
+  void collidingTopic_isNamedOnlyToAuthorizedClients() {
     assertThat(broker.create("order.secrets").toString()).contains(HIDDEN);
 
     broker.grant(cluster(CREATE));
@@ -455,7 +455,7 @@ class AclsTest {
   }
 
   @Test
-  void adminOfKafka_createsListsAndDeletesAcls() throws Exception {
+  void kafkaAdminClient_createsListsAndDeletesAcls() throws Exception {
     var pattern = new ResourcePattern(TRANSACTIONAL_ID, "pay", PREFIXED);
     var binding =
         new AclBinding(

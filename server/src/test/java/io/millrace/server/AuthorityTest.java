@@ -91,9 +91,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Every API that addresses a partition or a group, asked of the wrong broker with a request that is
- * wrong in other ways, too. The client must learn of the wrong broker alone: any error that it
- * takes for final would be the judgement of a node that does not know the partition's state.
+ * Sends every API that addresses a partition or a group to the wrong broker, with a request that is
+ * also invalid in other ways. The client must get only the wrong-broker error, because a node that
+ * does not know the partition's state must not return a permanent error.
  */
 class AuthorityTest {
   private static final String TOPIC = "orders";
@@ -162,7 +162,7 @@ class AuthorityTest {
   }
 
   @Test
-  void wrongBroker_saysSoWhateverElseIsWrongWithTheRequest() {
+  void wrongBrokerError_takesPrecedenceOverOtherErrors() {
     // given
     Connection follower = connect(otherThan(awaitLeader()));
     Connection noCoordinator = connect(otherThan(GroupCalls.awaitCoordinator(nodes, GROUP)));

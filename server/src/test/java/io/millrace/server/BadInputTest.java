@@ -42,7 +42,7 @@ class BadInputTest {
   @BeforeAll
   static void start() throws IOException {
     node = TestNodes.start(TestNodes.single(directory));
-    // The first metadata request creates the topic that the lying batches go to.
+    // The first metadata request creates the topic for the malformed batches.
     exchange(metadataRequest("victim"));
   }
 
@@ -64,7 +64,7 @@ class BadInputTest {
     return socket;
   }
 
-  /** True when the node closed the connection without a word. */
+  /** True when the node closed the connection without a response. */
   private static boolean isClosedAfter(byte[] bytes) throws IOException {
     try (Socket socket = connect()) {
       socket.getOutputStream().write(bytes);
@@ -142,24 +142,24 @@ class BadInputTest {
 
   @ParameterizedTest
   @ValueSource(ints = {-1, 0, Integer.MIN_VALUE, Integer.MAX_VALUE, 104_857_601})
-  void frameLengthThatCannotBe_closesTheConnection(int length) throws IOException {
+  void invalidFrameLength_closesTheConnection(int length) throws IOException {
     assertThat(isClosedAfter(ByteBuffer.allocate(4).putInt(length).array())).isTrue();
   }
 
   @ParameterizedTest
   @ValueSource(shorts = {-1, 4, 7, 1000, 28, 76})
-  void unknownOrUnservedKey_closesTheConnection(short key) throws IOException {
+  void unknownOrUnsupportedApiKey_closesTheConnection(short key) throws IOException {
     assertThat(isClosedAfter(request(key, (short) 0, out -> {}))).isTrue();
   }
 
   @ParameterizedTest
   @ValueSource(shorts = {-1, 2, 99})
-  void versionThatIsNotServed_closesTheConnection(short version) throws IOException {
+  void unsupportedVersion_closesTheConnection(short version) throws IOException {
     assertThat(isClosedAfter(request(ApiKey.PRODUCE.id(), version, out -> {}))).isTrue();
   }
 
   @Test
-  void apiVersionsOfTheFuture_isAnsweredInVersionZeroWithTheRange() throws IOException {
+  void apiVersionsWithATooNewVersion_isAnsweredInVersionZeroWithTheRange() throws IOException {
     ByteBuffer answer =
         exchange(request(ApiKey.API_VERSIONS.id(), (short) 99, out -> out.writeInt(12345)));
 
@@ -190,12 +190,12 @@ class BadInputTest {
   }
 
   @Test
-  void bytesBehindTheRequest_closeTheConnection() throws IOException {
+  void trailingBytes_closeTheConnection() throws IOException {
     assertThat(isClosedAfter(request(ApiKey.API_VERSIONS.id(), (short) 0, out -> out.writeInt(1))))
         .isTrue();
   }
 
-  // ---- batches that lie
+  // ---- malformed batches
 
   private static byte[] batch(Compression compression) {
     SimpleRecord[] records = new SimpleRecord[3];
@@ -250,12 +250,12 @@ class BadInputTest {
   }
 
   @Test
-  void honestBatch_isTaken() throws IOException {
+  void validBatch_isAccepted() throws IOException {
     assertThat(produce(batch(Compression.NONE))).isEqualTo(ErrorCode.NONE);
   }
 
   @Test
-  void batchesThatLie_areRefusedByTheRightError() throws IOException {
+  void malformedBatches_areRejectedWithTheRightError() throws IOException {
     record Lie(String what, Consumer<ByteBuffer> lie, boolean withGoodCrc, ErrorCode error) {}
     Lie[] lies = {
       new Lie(
@@ -312,7 +312,7 @@ class BadInputTest {
   }
 
   @Test
-  void compressedBatchWithALyingSize_isRefused() throws IOException {
+  void compressedBatchWithAWrongSize_isRejected() throws IOException {
     for (Map.Entry<String, Compression> codec :
         Map.of(
                 "snappy",
@@ -325,7 +325,7 @@ class BadInputTest {
                 Compression.gzip().build())
             .entrySet()) {
       byte[] batch = batch(codec.getValue());
-      // Whatever stands behind the codec's own header: sizes of blocks or their content.
+      // Corrupts the bytes after the codec's header: block sizes or block content.
       for (int i = 61 + 16; i < Math.min(batch.length, 61 + 24); i++) {
         batch[i] = (byte) 0xff;
       }

@@ -16,7 +16,7 @@ class BootstrapServersTest {
   @TempDir Path directory;
 
   @Test
-  void controllersThatAreNamedThere_formOneClusterAndFindItAgain() {
+  void listedControllers_formOneClusterAndRejoinItAfterARestart() {
     // given
     List<Properties> three = TestNodes.cluster(directory, 3);
     three.forEach(BootstrapServersTest::withoutVoters);
@@ -45,7 +45,7 @@ class BootstrapServersTest {
   }
 
   @Test
-  void controllerThatComesLater_isABrokerWithoutAVote() {
+  void controllerThatStartsLater_joinsAsANonVotingBroker() {
     List<Properties> two = TestNodes.cluster(directory, 2);
     two.forEach(BootstrapServersTest::withoutVoters);
     String first = two.get(0).getProperty("controller.quorum.bootstrap.servers").split(",")[0];

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes in this process with Apache's clients, while nodes stop. */
-@NullUnmarked // a null where none may be fails the test
+@NullUnmarked // an unexpected null fails the test
 class ClusterTest {
   private static final String TOPIC = "orders";
   @TempDir Path directory;
@@ -104,7 +104,7 @@ class ClusterTest {
   }
 
   @Test
-  void deletedRecords_areGoneFromAllReplicas_whenTheClientHasItsAnswer() throws Exception {
+  void deletedRecords_areGoneFromAllReplicas_whenTheResponseArrives() throws Exception {
     createTopic();
     TopicPartition partition = new TopicPartition(TOPIC, 0);
     try (KafkaProducer<byte[], byte[]> producer =
@@ -198,7 +198,7 @@ class ClusterTest {
   }
 
   @Test
-  void leaderKilledUnderLoad_losesNothingAndRepeatsNothing() throws Exception {
+  void leaderKilledUnderLoad_losesAndDuplicatesNoRecords() throws Exception {
     // given
     createTopic();
     Load load = new Load();
@@ -239,7 +239,7 @@ class ClusterTest {
   }
 
   @Test
-  void allStoppedAndStartedAgain_findTheirData() throws Exception {
+  void fullClusterRestart_keepsTheData() throws Exception {
     // given
     createTopic();
     Load load = new Load();

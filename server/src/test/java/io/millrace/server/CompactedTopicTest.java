@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compacted topics as Apache's own clients see them. */
-@NullUnmarked // a null where none may be fails the test
+@NullUnmarked // an unexpected null fails the test
 class CompactedTopicTest {
   @TempDir static Path directory;
   private static Node node;
@@ -80,7 +80,7 @@ class CompactedTopicTest {
   }
 
   @Test
-  void policy_isDescribedAndAlteredWhileTheTopicLives() throws Exception {
+  void policyOfAnExistingTopic_isDescribedAndAltered() throws Exception {
     // given
     create("changing", Map.of());
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, "changing");

@@ -76,7 +76,7 @@ class DirectoryMoveTest {
   }
 
   @Test
-  void moveToAnUnknownDirectory_isRefused_andToThePresentOneDoesNothing() throws Exception {
+  void moveToAnUnknownDirectory_isRefused_andToTheCurrentOneDoesNothing() throws Exception {
     Node node = TestNodes.start(properties);
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", "localhost:" + node.port()))) {
       admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1))).all().get();

@@ -34,7 +34,7 @@ class FailedDirectoryTest {
   @TempDir Path directory;
 
   @Test
-  void missingDirectory_keepsItsReplicasOffline_untilItIsBackWithAllItHeld() throws Exception {
+  void missingDirectory_keepsItsReplicasOffline_untilItReturnsWithItsData() throws Exception {
     Path good = directory.resolve("good");
     Path bad = directory.resolve("bad");
     Properties properties = TestNodes.single(good);
@@ -92,7 +92,7 @@ class FailedDirectoryTest {
   }
 
   @Test
-  void diskThatIsNotMounted_keepsItsReplicasOffline_untilItIsBackWithAllItHeld() throws Exception {
+  void unmountedDisk_keepsItsReplicasOffline_untilItReturnsWithItsData() throws Exception {
     Path mounted = directory.resolve("mounted");
     Path forgotten = directory.resolve("forgotten");
     Properties properties = TestNodes.single(mounted);
@@ -142,7 +142,7 @@ class FailedDirectoryTest {
   }
 
   @Test
-  void allDirectoriesUnusable_endTheStartWithEachReason() throws Exception {
+  void allDirectoriesUnusable_failTheStartWithEachReason() throws Exception {
     Path first = Files.writeString(directory.resolve("first"), "");
     Path second = Files.writeString(directory.resolve("second"), "");
     Properties properties = TestNodes.single(first);

@@ -30,7 +30,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Questions to coordinators, without a client around them. */
+/** Sends requests directly to coordinators, without a client library. */
 final class GroupCalls {
   private static final short COMMIT_VERSION = 8;
   private static final short COMMIT_WITH_RETENTION = 3;
@@ -60,7 +60,7 @@ final class GroupCalls {
     }
   }
 
-  /** The node that coordinates a group, once it does. */
+  /** Waits until the group has a coordinator, and returns that node. */
   static Node awaitCoordinator(List<Node> nodes, String group) {
     AtomicReference<Node> found = new AtomicReference<>();
     TestNodes.awaitTrue(
@@ -88,7 +88,7 @@ final class GroupCalls {
     return commit(node, COMMIT_VERSION, group, topic, offset, -1);
   }
 
-  /** A commit whose retention is over the moment after. */
+  /** Commits with a retention time of 1 ms. */
   static short commitForAMoment(Node node, String group, String topic, long offset) {
     return commit(node, COMMIT_WITH_RETENTION, group, topic, offset, 1);
   }
@@ -114,7 +114,7 @@ final class GroupCalls {
         .thenApply(GroupCalls::errorOf);
   }
 
-  /** Commits the same offset for the first so many partitions. */
+  /** Commits the same offset for the given number of partitions, starting at 0. */
   static CompletableFuture<Short> commitAll(
       Node node, String group, String topic, int partitions, long offset) {
     return node.groups()

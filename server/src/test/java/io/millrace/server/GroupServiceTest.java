@@ -29,8 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The group coordinator in running nodes: where it lives, what survives, what goes. */
-@NullUnmarked // a null where none may be fails the test
+/** The group coordinator in running nodes: placement, durability and expiry. */
+@NullUnmarked // an unexpected null fails the test
 class GroupServiceTest {
   private static final String GROUP = "billing";
 
@@ -73,7 +73,7 @@ class GroupServiceTest {
   }
 
   @Test
-  void firstQuestionForACoordinator_createsTheInternalTopic() throws Exception {
+  void firstFindCoordinator_createsTheInternalTopic() throws Exception {
     // given
     Properties properties = TestNodes.single(directory);
     properties.setProperty("offsets.topic.num.partitions", "3");
@@ -153,7 +153,7 @@ class GroupServiceTest {
   }
 
   @Test
-  void expiredOffsets_goWhenAllIsRead_andStayWhileThereIsMore() throws Exception {
+  void expiredOffsets_areDeletedOnlyWhenAllRecordsWereRead() throws Exception {
     // given
     Properties properties = TestNodes.single(directory);
     properties.setProperty("offsets.retention.check.interval.ms", "50");
@@ -180,7 +180,7 @@ class GroupServiceTest {
   }
 
   @Test
-  void coordinatorGoes_nextLeaderHasEveryCommit() throws Exception {
+  void coordinatorFailover_keepsEveryCommit() throws Exception {
     // given
     List<CompletableFuture<Node>> starting = new ArrayList<>();
     TestNodes.cluster(directory, 3)
@@ -206,7 +206,7 @@ class GroupServiceTest {
   }
 
   @Test
-  void partitionWithAHundredThousandOffsets_isLoadedInAMoment_andEmptiedWithItsTopic()
+  void partitionWithAHundredThousandOffsets_loadsQuickly_andIsEmptiedWhenTheTopicIsDeleted()
       throws Exception {
     // given
     int groups = 1000;
@@ -253,7 +253,7 @@ class GroupServiceTest {
   }
 
   @Test
-  void compactedLog_isLoadedWhole() throws Exception {
+  void compactedLog_isLoadedCompletely() throws Exception {
     // given
     Properties properties = TestNodes.single(directory);
     properties.setProperty("offsets.topic.num.partitions", "1");
@@ -281,7 +281,7 @@ class GroupServiceTest {
   }
 
   @Test
-  void coordinatorsKilledUnderLoad_noCommitIsLostOrGoesBack_andMembersStay() throws Exception {
+  void coordinatorsKilledUnderLoad_keepCommitsAndMembers() throws Exception {
     // given
     List<Properties> configs = TestNodes.cluster(directory, 3);
     List<CompletableFuture<Node>> starting = new ArrayList<>();
@@ -299,7 +299,7 @@ class GroupServiceTest {
     storm.start();
     storm.awaitRounds(3);
 
-    // when one hands over and comes back, and then another is killed
+    // when one stops gracefully and restarts, and then another is killed
     Node stopped = nodes.remove(1);
     storm.nodes(nodes);
     TestNodes.await(stopped.stop());

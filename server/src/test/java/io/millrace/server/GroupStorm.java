@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Many classic groups of one member each, which heartbeat and commit all the time, wherever their
- * coordinators are. Every commit is one more than the last, so that a lost one shows.
+ * coordinators are. Every commit is one more than the last, so that a lost commit is detected.
  */
 final class GroupStorm {
   private static final GroupClient CLIENT = new GroupClient((short) 3, "storm", "/127.0.0.1");
@@ -51,7 +51,7 @@ final class GroupStorm {
   private volatile List<Node> nodes;
   private volatile boolean ending;
 
-  /** Rounds in which every group got its commit through. */
+  /** Rounds in which every group committed successfully. */
   private final AtomicInteger rounds = new AtomicInteger();
 
   GroupStorm(List<Node> nodes, String topic, int groups) {
@@ -62,7 +62,7 @@ final class GroupStorm {
     }
   }
 
-  /** The nodes that are there from now on. */
+  /** Sets the nodes to use from now on. */
   void nodes(List<Node> now) {
     nodes = List.copyOf(now);
   }
@@ -183,7 +183,7 @@ final class GroupStorm {
         .build();
   }
 
-  /** Waits for so many more rounds in which every group got through. */
+  /** Waits for the given number of further rounds in which every group commits successfully. */
   void awaitRounds(int more) {
     int goal = rounds.get() + more;
     TestNodes.awaitTrue(() -> rounds.get() >= goal);
@@ -194,7 +194,7 @@ final class GroupStorm {
     thread.join();
   }
 
-  /** Nothing acknowledged is lost, nothing is made up, and no member was removed. */
+  /** Nothing acknowledged is lost, no unsent offset appears, and no member was removed. */
   void verify() {
     for (Member member : members) {
       Node node = Objects.requireNonNull(coordinator(member.group), member.group);

@@ -77,8 +77,7 @@ final class GuardedNode implements AutoCloseable {
         () ->
             Messages.errorsOf(send(ApiKey.DESCRIBE_TRANSACTIONS, Map.of()))
                 .contains(ErrorCode.TRANSACTIONAL_ID_NOT_FOUND));
-    connection =
-        connect("alice", "test"); // coordinators distrust connections that are older than they are
+    connection = connect("alice", "test"); // must be newer than the coordinators
   }
 
   static Acl allow(AclOperation operation, Resource resource) {

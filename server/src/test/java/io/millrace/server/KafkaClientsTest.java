@@ -59,7 +59,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Apache's own clients against a single node in this process. */
-@NullUnmarked // a null where none may be fails the test
+@NullUnmarked // an unexpected null fails the test
 class KafkaClientsTest {
   @TempDir static Path directory;
   private static Node node;
@@ -162,7 +162,7 @@ class KafkaClientsTest {
   }
 
   @Test
-  void recordAtTheLimit_passes_andOneOverIsRefusedByName() throws Exception {
+  void recordAtTheSizeLimit_isAccepted_andALargerOneIsRejected() throws Exception {
     // given: a batch may have 1,048,588 bytes, its header, the record's lengths and overhead
     // included
     Map<String, Object> big = Map.of("max.request.size", 4_000_000, "batch.size", 0);
@@ -186,7 +186,7 @@ class KafkaClientsTest {
   }
 
   @Test
-  void topicJustCreated_takesItsFirstRecordAtOnce() throws Exception {
+  void newTopic_acceptsItsFirstRecordAtOnce() throws Exception {
     try (Admin admin = Admin.create(client());
         KafkaProducer<byte[], byte[]> producer =
             producer(Map.of("retries", 0, "enable.idempotence", false, "acks", "all"))) {
@@ -204,7 +204,7 @@ class KafkaClientsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"0", "1", "all"})
-  void everyKindOfAcks_deliversInOrder(String acks) throws Exception {
+  void everyAcksSetting_deliversInOrder(String acks) throws Exception {
     String topic = "acks-" + acks;
     try (KafkaProducer<byte[], byte[]> producer =
         producer(Map.of("acks", acks, "enable.idempotence", acks.equals("all")))) {
@@ -230,7 +230,7 @@ class KafkaClientsTest {
   }
 
   @Test
-  void offsetsByTime_findTheFirstRecordNotBefore() throws Exception {
+  void offsetsForTimes_findTheFirstRecordAtOrAfterTheTimestamp() throws Exception {
     try (KafkaProducer<byte[], byte[]> producer = producer(Map.of())) {
       for (int i = 0; i < 10; i++) {
         producer
@@ -277,7 +277,7 @@ class KafkaClientsTest {
 
   @ParameterizedTest
   @CsvSource({"none, zstd", "gzip, lz4", "zstd, uncompressed"})
-  void compressionTypeOfATopic_isThatOfItsRecords(String sent, String wanted) throws Exception {
+  void topicCompressionType_isAppliedToItsRecords(String sent, String wanted) throws Exception {
     // given
     String topic = "compressed-" + wanted;
     try (Admin admin = Admin.create(client())) {
@@ -338,7 +338,7 @@ class KafkaClientsTest {
   }
 
   @Test
-  void olderAlterConfigs_replacesAllConfigsOfATopic() throws Exception {
+  void legacyAlterConfigs_replacesAllConfigsOfATopic() throws Exception {
     try (Admin admin = Admin.create(client())) {
       Map<String, String> before = Map.of("retention.ms", "60000", "segment.ms", "60000");
       admin
@@ -475,7 +475,7 @@ class KafkaClientsTest {
   }
 
   @Test
-  void configsOfGroups_comeFromTheNode_untilTheGroupHasItsOwn() throws Exception {
+  void groupConfigs_defaultToTheNodeSettings_untilOverridden() throws Exception {
     ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, "readers");
     try (Admin admin = Admin.create(client())) {
       assertThat(config(admin, group).get("consumer.session.timeout.ms").value())
@@ -508,7 +508,8 @@ class KafkaClientsTest {
     "factor, 1, 3, InvalidReplicationFactorException",
     "none, 1, 0, InvalidReplicationFactorException",
   })
-  void invalidTopic_isRejectedByName(String name, int partitions, short factor, String error) {
+  void invalidTopic_isRejectedWithTheMatchingError(
+      String name, int partitions, short factor, String error) {
     String topic = name.equals("LONG") ? "x".repeat(250) : name;
     try (Admin admin = Admin.create(client())) {
       assertThatThrownBy(
@@ -525,7 +526,7 @@ class KafkaClientsTest {
   }
 
   @Test
-  void partitionsMinusOne_takesTheDefault() throws Exception {
+  void partitionsMinusOne_usesTheDefault() throws Exception {
     try (Admin admin = Admin.create(client())) {
       admin
           .createTopics(List.of(new NewTopic("defaults", Optional.empty(), Optional.empty())))

@@ -166,7 +166,7 @@ class KafkaShareConsumerTest {
   }
 
   @Test
-  void headers_areCheckedAndObeyed() throws Exception {
+  void headers_areValidatedAndApplied() throws Exception {
     create("urgent", 1, Map.of("share.headers.enable", "true"), Map.of());
     assertThatThrownBy(() -> producer.send(withHeader("urgent", "priority", "high")).get())
         .hasCauseInstanceOf(InvalidRecordException.class)

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds and inspects messages of any API and version, by the names of their fields. */
 final class Messages {
-  /** Stands for null among the values. */
+  /** Represents null among the values. */
   static final Object NULL = new Object();
 
   private Messages() {}

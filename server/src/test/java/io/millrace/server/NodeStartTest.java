@@ -30,7 +30,7 @@ class NodeStartTest {
   @TempDir Path directory;
 
   @Test
-  void takenPort_isNamed() throws IOException {
+  void portInUse_isReported() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("localhost"))) {
       Properties properties = TestNodes.single(directory);
       properties.setProperty("listeners", "PLAINTEXT://localhost:" + taken.getLocalPort());
@@ -45,7 +45,7 @@ class NodeStartTest {
   }
 
   @Test
-  void takenControllerPort_isNamed() throws IOException {
+  void controllerPortInUse_isReported() throws IOException {
     Properties properties = TestNodes.single(directory);
     int port =
         Integer.parseInt(properties.getProperty("controller.quorum.voters").replaceAll(".*:", ""));
@@ -62,7 +62,7 @@ class NodeStartTest {
   }
 
   @Test
-  void fileInPlaceOfTheDirectory_isNamed() throws IOException {
+  void fileInPlaceOfTheDirectory_isReported() throws IOException {
     Path file = Files.createFile(directory.resolve("file"));
 
     assertThatThrownBy(() -> DataDirectories.open(List.of(file), 1, new SplittableRandom(1)))
@@ -139,7 +139,7 @@ class NodeStartTest {
         "version=0\nbroker.id=1\ncluster.id=MkU3OEVBNTcwNTJENDM2Qg\n",
         "version=1\nnode.id=1\ncluster.id=MkU3OEVBNTcwNTJENDM2Qg\ndirectory.id=9R3mFNm5RyCqVsBqRV9wLA\n"
       })
-  void dataOfKafka_areRefusedBeforeAnythingIsWritten(String identity) throws IOException {
+  void kafkaData_isRefusedBeforeAnythingIsWritten(String identity) throws IOException {
     // given Kafka's data in the second directory
     Path fresh = directory.resolve("fresh");
     Path kafkas = Files.createDirectory(directory.resolve("kafka"));
@@ -161,7 +161,7 @@ class NodeStartTest {
                 Node.start(NodeConfig.from(properties), progress)
                     .get(TestNodes.START_SECONDS, TimeUnit.SECONDS))
         .hasMessageContaining(
-            kafkas + " has the data of Apache Kafka. Set log.dirs to a new directory.");
+            kafkas + " contains Apache Kafka data. Set log.dirs to a new directory.");
 
     // then
     assertThat(steps).isEmpty();
@@ -171,7 +171,7 @@ class NodeStartTest {
   }
 
   @Test
-  void dataOfKafkaWithoutItsIdentity_areRefused() throws IOException {
+  void kafkaDataWithoutItsIdentity_isRefused() throws IOException {
     Files.createFile(directory.resolve("replication-offset-checkpoint"));
 
     assertThatThrownBy(() -> open(directory)).hasMessageContaining("Apache Kafka");

@@ -89,7 +89,7 @@ class QueueViewsTest {
   }
 
   @Test
-  void receiverAtItsLimit_getsNothingUntilItAnswers() {
+  void receiverAtItsLimit_getsNothingUntilItAcknowledges() {
     Client client = new Client();
     Job first = client.take();
     assertThat(answer(first, "renew")).isEqualTo(ErrorCode.NONE);
@@ -103,7 +103,7 @@ class QueueViewsTest {
   }
 
   @Test
-  void goingBack_releasesOnlyIfItIsRepeated() {
+  void seekingBack_releasesMessagesOnlyIfRepeated() {
     Client client = new Client();
     Job first = client.take();
     client.position = 0;
@@ -129,7 +129,7 @@ class QueueViewsTest {
   }
 
   @Test
-  void badOrOutdatedAnswers_changeNothing() {
+  void invalidOrOutdatedAcknowledgements_changeNothing() {
     Client client = new Client();
     Job first = client.take();
     assertThat(answer(first, "release")).isEqualTo(ErrorCode.NONE);

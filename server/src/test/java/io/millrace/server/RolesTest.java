@@ -33,7 +33,7 @@ class RolesTest {
   @TempDir Path directory;
 
   @Test
-  void voterAndBrokersApart_makeOneCluster() throws Exception {
+  void separateVoterAndBrokers_formOneCluster() throws Exception {
     // given: brokers wait for the voter
     List<Integer> ports = FreePorts.find(3);
     String voters = "9@localhost:" + ports.get(0);

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Apache's consumers in a group whose members are restarted one by one with another protocol. */
-@NullUnmarked // a null where none may be fails the test
+@NullUnmarked // an unexpected null fails the test
 class RollingProtocolChangeTest {
   private static final String TOPIC = "orders";
   private static final String GROUP = "billing";
@@ -153,7 +153,7 @@ class RollingProtocolChangeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"CooperativeStickyAssignor", "RangeAssignor"})
-  void membersRestartedOneByOne_takeTheGroupOverAndBackWithoutAStop(String assignor)
+  void rollingRestart_upgradesAndDowngradesTheGroupWithoutDowntime(String assignor)
       throws Exception {
     AtomicInteger sent = new AtomicInteger();
     AtomicBoolean stop = new AtomicBoolean();

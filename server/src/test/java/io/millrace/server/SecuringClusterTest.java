@@ -60,7 +60,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three plain nodes are secured while a producer writes. Then strangers try each port. */
+/**
+ * Three plain nodes are secured while a producer writes. Then unauthorized clients try each port.
+ */
 class SecuringClusterTest {
   private static final TestAuthority CA = new TestAuthority("ca");
   private static final TestAuthority.Issued ADMIN = CA.issue("CN=admin");
@@ -144,7 +146,7 @@ class SecuringClusterTest {
   }
 
   @Test
-  void everyAcknowledgedRecord_isThereOnceAndInOrder() {
+  void everyAcknowledgedRecord_isStoredOnceAndInOrder() {
     List<Integer> read = new ArrayList<>();
     try (var consumer =
         new KafkaConsumer<>(client(true), new StringDeserializer(), new StringDeserializer())) {
@@ -163,7 +165,7 @@ class SecuringClusterTest {
   }
 
   @Test
-  void replicaId_countsOnlyFromThatNode() {
+  void replicaId_isAcceptedOnlyFromThatNode() {
     ConnectionSecurity node2 = ConnectionSecurity.of(CA.trustOfNode("a", 2));
 
     assertThat(fetchAs(2, node2)).isEqualTo(ErrorCode.NONE);

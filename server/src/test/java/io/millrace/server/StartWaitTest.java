@@ -19,7 +19,7 @@ class StartWaitTest {
   private long millis;
 
   @Test
-  void says_whoIsMissing_afterAMoment() {
+  void missingVoters_areReportedAfterADelay() {
     assertThat(after(2_000, TWO)).isNull();
 
     assertThat(after(2_000, TWO, THREE))
@@ -27,14 +27,14 @@ class StartWaitTest {
   }
 
   @Test
-  void saysAgain_whenSomebodyElseIsMissing() {
+  void changeOfMissingVoters_isReportedAgain() {
     after(4_000, TWO, THREE);
 
     assertThat(after(2_000, THREE)).isEqualTo("a majority of the voters; no answer from 3@c:9093");
   }
 
   @Test
-  void staysQuiet_whileNothingChanges_exceptNowAndThen() {
+  void unchangedState_isReportedOnlyPeriodically() {
     after(4_000, TWO);
 
     assertThat(after(2_000, TWO)).isNull();

@@ -120,7 +120,7 @@ class TlsListenerTest {
   }
 
   @Test
-  void certificate_namesTheUser_orIsRefused() {
+  void certificate_determinesTheUser_orIsRefused() {
     assertThatThrownBy(() -> describeAs("CN=alice"))
         .hasCauseInstanceOf(ClusterAuthorizationException.class);
     long failed = metric("tls-handshakes-failed-total");

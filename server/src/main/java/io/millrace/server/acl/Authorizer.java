@@ -85,7 +85,7 @@ public record Authorizer(Set<Principal> superUsers, boolean openWithoutAcls) {
    * pattern.
    */
   public boolean allowsOnAnyTopic(AclsImage acls, Identity who, AclOperation operation) {
-    // No topic has this in its name, so it stands for the names that no ACL mentions.
+    // No topic name contains this, so it represents the names that no ACL mentions.
     String other = "\0";
     if (decide(acls, who, operation, Resource.topic(other)).allowed()) {
       return true;

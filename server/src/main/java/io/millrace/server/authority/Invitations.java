@@ -41,7 +41,7 @@ public final class Invitations {
   }
 
   /**
-   * Invites a node, and withdraws its earlier invitation.
+   * Invites a node, and revokes its earlier invitation.
    *
    * @param settings what the node receives with its certificate
    * @return the secret, in hexadecimal

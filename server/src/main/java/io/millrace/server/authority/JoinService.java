@@ -17,7 +17,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives certificates to invited nodes. It reads the authority's key only for a valid token. */
+/** Issues certificates to invited nodes. It reads the authority's key only for a valid token. */
 public final class JoinService {
   private static final Logger LOG = LoggerFactory.getLogger(JoinService.class);
   private static final int MAX_WAITING = 32;

@@ -4,7 +4,7 @@ import io.millrace.config.ConfigKey;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Where a node has the certificate authority of its cluster. */
+/** The location of the cluster's certificate authority on a node. */
 public final class AuthorityConfig {
   public static final ConfigKey<String> DIRECTORY =
       ConfigKey.text(

@@ -14,7 +14,7 @@ public record Endpoint(String listener, String host, int port) {
   static final String FORM = "NAME://host:port";
 
   /**
-   * Reads {@code NAME://host:port}; an IPv6 address stands in brackets.
+   * Reads {@code NAME://host:port}; an IPv6 address is enclosed in brackets.
    *
    * @throws ConfigException naming the key it came from
    */
@@ -35,7 +35,7 @@ public record Endpoint(String listener, String host, int port) {
     return text.startsWith("[") && text.endsWith("]") ? text.substring(1, text.length() - 1) : text;
   }
 
-  /** Names of listeners are the same in upper and lower case, as in Kafka. */
+  /** Listener names are case-insensitive, as in Kafka. */
   static String listenerName(String text) {
     return text.trim().toUpperCase(Locale.ROOT);
   }
@@ -47,7 +47,7 @@ public record Endpoint(String listener, String host, int port) {
         return port;
       }
     } catch (NumberFormatException notANumber) {
-      // Falls through to the one message for both.
+      // Falls through to the same error as a port out of range.
     }
     throw ConfigException.badValue(key, whole, "a port from 0 to 65535");
   }
@@ -57,7 +57,7 @@ public record Endpoint(String listener, String host, int port) {
     return host.matches("(?i)localhost|::1|127(\\.\\d+){3}");
   }
 
-  /** The host to bind: every interface when none is named. */
+  /** The host to bind: every interface if none is given. */
   public String bindHost() {
     return host.isEmpty() ? "0.0.0.0" : host;
   }

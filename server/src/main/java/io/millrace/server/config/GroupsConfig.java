@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Group coordination: the rules of groups, and the internal topic that keeps them.
+ * Group coordination: the group settings, and the internal topic that stores the groups.
  *
  * @param rules the rules of the coordinator
  * @param threads number of event loops for groups

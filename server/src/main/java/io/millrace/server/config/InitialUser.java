@@ -22,7 +22,8 @@ import java.util.Optional;
 import java.util.StringJoiner;
 
 /**
- * A user that a node's configuration creates, so that somebody can log in to create the others.
+ * A user that a node's configuration creates, so that an administrator can log in and create other
+ * users.
  *
  * @param entryId names the entry, which is applied once per cluster
  */

@@ -37,7 +37,7 @@ public record NodeConfig(
     warnings = List.copyOf(warnings);
   }
 
-  /** The same with other settings of the quorum. */
+  /** A copy with different quorum settings. */
   public NodeConfig withQuorum(QuorumConfig newQuorum) {
     return new NodeConfig(
         newQuorum,

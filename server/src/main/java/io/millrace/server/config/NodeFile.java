@@ -17,9 +17,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's configuration file after its keys were checked: settings with values that work here, and
- * what the operator should know about the rest. A file made for Kafka starts a node; a typo is an
- * error.
+ * A node's configuration file after validation: the usable settings, and warnings about the rest. A
+ * Kafka configuration file is accepted; a misspelled key is an error.
  */
 final class NodeFile {
 
@@ -63,7 +62,7 @@ final class NodeFile {
     return new ConfigValues(settings);
   }
 
-  /** The same with a placeholder for each secret. */
+  /** The settings with a placeholder for each secret. */
   ConfigValues valuesWithoutSecrets() {
     Map<String, String> shown = new TreeMap<>(settings);
     keys.values().stream()
@@ -77,7 +76,7 @@ final class NodeFile {
     return List.copyOf(warnings);
   }
 
-  /** {@code broker.id} is the older name of {@code node.id}; -1 stands for not set. */
+  /** {@code broker.id} is the older name of {@code node.id}; -1 means not set. */
   private void takeBrokerId(Map<String, String> others) {
     String old = others.remove("broker.id");
     if (old == null || old.equals("-1")) {
@@ -140,7 +139,7 @@ final class NodeFile {
     TopicConfigKey topicKey = TopicConfigs.find(key);
     if (topicKey != null) {
       ConfigKey<?> nodeKey = topicKey.nodeKey();
-      return ": this is a setting of single topics"
+      return ": this is a per-topic setting"
           + (nodeKey == null ? "" : "; the default for all topics is " + nodeKey.name());
     }
     Set<String> candidates = new TreeSet<>(kafkas);
@@ -154,7 +153,7 @@ final class NodeFile {
         : ", did you mean " + guess + "?";
   }
 
-  /** The key that container images make of an environment variable such as KAFKA_LOG_DIRS. */
+  /** The key that container images derive from an environment variable such as KAFKA_LOG_DIRS. */
   private static @Nullable String fromEnvironment(String key) {
     return key.startsWith("KAFKA_")
         ? key.replaceFirst("KAFKA_(CFG_)?", "").replace('_', '.').toLowerCase(Locale.ROOT)
@@ -164,7 +163,7 @@ final class NodeFile {
   // ---- values
 
   private void checkValues() {
-    // In Kafka these are empty by default, and templates often write them so.
+    // In Kafka these are empty by default, and templates often leave them empty.
     settings.remove(AclConfig.AUTHORIZER.name(), "");
     settings.remove(AclConfig.SUPER_USERS.name(), "");
     if ("".equals(settings.get(QuorumConfig.RACK.name()))) {
@@ -181,7 +180,9 @@ final class NodeFile {
     }
   }
 
-  /** Checks a value, also where another key takes precedence, and makes it one that works. */
+  /**
+   * Validates a value, even if another key takes precedence, and clamps it to the supported range.
+   */
   private <T> void limit(ConfigKey<T> key) {
     String text = settings.get(key.name());
     if (text == null) {

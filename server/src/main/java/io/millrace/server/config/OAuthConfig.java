@@ -71,7 +71,7 @@ public record OAuthConfig(
         || values.get(ISSUER).isEmpty()
         || values.get(AUDIENCE).isEmpty()) {
       throw new ConfigException(
-          "listener %s has OAUTHBEARER, which needs %s, %s and %s. Without them, tokens of strangers would be accepted"
+          "listener %s has OAUTHBEARER, which needs %s, %s and %s. Without them, tokens from other issuers or for other audiences would be accepted"
               .formatted(listener, KEY_SET.name(), ISSUER.name(), AUDIENCE.name()));
     }
     return new OAuthConfig(

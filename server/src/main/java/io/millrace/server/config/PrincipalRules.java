@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Turns the subject of a certificate into a user name: {@code ssl.principal.mapping.rules}
  * (KIP-371). The first rule that matches decides. Immutable.
  *
- * <p>{@code CN} is a rule of our own. It parses the subject, while a pattern such as {@code .*CN=}
- * also matches inside the value of another attribute.
+ * <p>{@code CN} is a Millrace extension. It parses the subject, while a pattern such as {@code
+ * .*CN=} also matches inside the value of another attribute.
  */
 public final class PrincipalRules {
   static final String FORM = "DEFAULT, CN or RULE:pattern/replacement/[L|U], comma-separated";

@@ -95,7 +95,7 @@ public record QuorumConfig(
     bootstrapServers = List.copyOf(bootstrapServers);
   }
 
-  /** The same with other voters. */
+  /** A copy with different voters. */
   public QuorumConfig withVoters(List<Voter> found) {
     return new QuorumConfig(
         nodeId,

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param listeners those that use SASL, by name
  * @param maxUnauthenticated connections that may be in the middle of their first login
  * @param failureDelayMs the pause before a refusal
- * @param interBroker how this broker logs in at others if nodes have no certificates
+ * @param interBroker how this broker logs in to other brokers if nodes have no certificates
  */
 public record SaslConfig(
     Map<String, Listener> listeners,

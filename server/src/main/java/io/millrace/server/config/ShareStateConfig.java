@@ -5,7 +5,7 @@ import io.millrace.server.coordinator.share.state.ShareCoordinator;
 import java.util.List;
 
 /**
- * The internal topic that keeps the state of share partitions.
+ * The internal topic that stores the state of share partitions.
  *
  * @param loadChunkBytes how much of a partition is read at a time when its state is loaded
  */

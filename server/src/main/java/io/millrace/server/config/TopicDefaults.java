@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The defaults of new topics.
  *
- * @param replicationFactor wanted copies
+ * @param replicationFactor the desired number of replicas
  * @param replicationFactorGiven whether the factor is configured; if not, a cluster with fewer
  *     brokers uses all it has
  */

@@ -6,7 +6,8 @@ import io.millrace.server.coordinator.transaction.TransactionCoordinator;
 import java.util.List;
 
 /**
- * Transaction coordination: the rules of transactions, and the internal topic that keeps them.
+ * Transaction coordination: the transaction settings, and the internal topic that stores the
+ * transactions.
  *
  * @param loadChunkBytes how much of a partition is read at a time when its transactions are loaded
  */

@@ -17,8 +17,8 @@ public interface CoordinatorLog {
   CompletableFuture<Void> append(List<StoredRecord> records);
 
   /**
-   * Whether this broker may still act as the leader in this leader epoch. While it may, no other
-   * broker does.
+   * Whether this broker may still act as the leader in this leader epoch. If so, no other broker
+   * acts as the leader.
    */
   boolean isLed();
 
@@ -31,7 +31,10 @@ public interface CoordinatorLog {
    */
   CompletableFuture<Chunk> read(long fromOffset);
 
-  /** Begins to delete the committed records before an offset. They may stay, or come back. */
+  /**
+   * Begins to delete the committed records before an offset. Best effort: they may remain or
+   * reappear.
+   */
   void deleteBefore(long offset);
 
   /** The maximum size of one batch. */

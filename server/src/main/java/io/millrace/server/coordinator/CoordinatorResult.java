@@ -31,7 +31,7 @@ public record CoordinatorResult<R>(
     pending = List.copyOf(pending);
   }
 
-  /** A call that is in progress, and the turn that takes its result. */
+  /** A call that is in progress, and the turn that handles its result. */
   public record Call<R, T>(
       CompletableFuture<T> result, BiConsumer<CoordinatorTurn<R>, T> onResult) {}
 

@@ -149,8 +149,8 @@ public final class CoordinatorRuntime<S extends CoordinatorShard<R>, R> {
   }
 
   /**
-   * Notifies a shard of an event that it may miss: ignored if the shard is not active, or if its
-   * loop is full.
+   * Notifies a shard of an event, best effort: ignored if the shard is not active, or if its loop
+   * is full.
    */
   public void tell(int partition, BiConsumer<S, CoordinatorTurn<R>> event) {
     ShardHost<S, R> host = hosts.get(partition);

@@ -24,7 +24,7 @@ public interface CoordinatorShard<R> {
 
   /**
    * Requests were rejected, because this broker may not act as the coordinator now, or because a
-   * commit takes long. The clients will look for another coordinator. Changes no stored state.
+   * commit is slow. The clients will look for another coordinator. Changes no stored state.
    */
   default void onRequestsRejected() {}
 

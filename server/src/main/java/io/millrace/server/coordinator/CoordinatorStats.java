@@ -52,7 +52,7 @@ public final class CoordinatorStats {
     return longestLoadMillis.get();
   }
 
-  /** How often waiting requests were rejected because a commit took long. */
+  /** How often waiting requests were rejected because a commit was slow. */
   public long stuckCommits() {
     return stuck.sum();
   }

@@ -120,7 +120,7 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
     }
     if (!log.isLed()) {
       // Another broker may be the coordinator by now. Appends would fail, but reads would not, and
-      // members that wait for others would wait here in vain.
+      // members that wait for others would never get a response here.
       shard.onRequestsRejected();
       sendAllAway();
       fail(answer, ErrorCode.NOT_COORDINATOR);
@@ -259,9 +259,9 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
   }
 
   /**
-   * When a commit takes long, for example because replicas are missing, the records stay in the
-   * queue, but the waiting requests get a retriable error. Otherwise the clients would time out and
-   * give up on this broker.
+   * When a commit is slow, for example because replicas are missing, the records stay in the queue,
+   * but the waiting requests get a retriable error. Otherwise the clients would time out and give
+   * up on this broker.
    */
   private void loseNoMoreTime(int current, BatchQueue.Batch asOf) {
     patience = null;
@@ -272,7 +272,7 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
     if (now == asOf) {
       setup.stats().stuck();
       LOG.warn(
-          "commit takes long, rejecting waiting requests topic={} partition={} records={}"
+          "commit is slow, rejecting waiting requests topic={} partition={} records={}"
               + " waiting={}",
           setup.topic(),
           partition,

@@ -5,7 +5,8 @@ import io.millrace.protocol.acl.Resource;
 import io.millrace.server.network.RequestContext;
 
 /**
- * The operations that a client may do on a resource, with a bit for the number of each (KIP-430).
+ * The operations that a client may perform on a resource, as a bit field of operation codes
+ * (KIP-430).
  */
 public final class AuthorizedOperations {
   /** The client did not ask. */

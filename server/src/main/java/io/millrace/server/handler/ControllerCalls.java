@@ -27,7 +27,7 @@ public final class ControllerCalls {
   /**
    * Sends a request and converts the answer.
    *
-   * @param client who asks; the history of the metadata names it
+   * @param client the requesting client, recorded in the metadata history
    * @param onFailure the answer if no controller responds
    */
   public <R extends ControllerResponse, T> CompletableFuture<T> send(
@@ -44,7 +44,7 @@ public final class ControllerCalls {
                 failure == null ? onAnswer.apply(response) : onFailure.apply(explain(failure)));
   }
 
-  /** Names a client in the history of the metadata and in the audit log. */
+  /** Identifies a client in the metadata history and in the audit log. */
   public static String actor(RequestContext client) {
 
     String address = client.remote().substring(client.remote().indexOf('/') + 1);

@@ -19,10 +19,10 @@ import java.util.concurrent.CompletableFuture;
  *   <li>Is the request valid?
  * </ol>
  *
- * A permanent error makes a client give up or change its state: an idempotent producer takes a new
- * epoch and sends again what it has in flight, a consumer resets its position. A broker that does
- * not lead the partition cannot know that. For the same reason a permanent error never overtakes
- * the answers to earlier requests; see {@code ReplicatedPartition.reject}.
+ * A permanent error makes a client give up or change its state: an idempotent producer bumps its
+ * epoch and resends its in-flight batches, a consumer resets its position. A broker that does not
+ * lead the partition cannot know that. For the same reason a permanent error never overtakes the
+ * answers to earlier requests; see {@code ReplicatedPartition.reject}.
  *
  * <p>{@code AuthorityTest} checks every API of a node, and fails for a new one until it is listed
  * there.

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * each. Callers pass no secrets. Any thread.
  *
  * <p>Every change is written. Clients can cause the other events as often as they like, so each
- * kind has a limit per minute. Otherwise a stranger could roll the changes out of the files. One
- * address cannot use up the limit for failures or refusals, and so hide those of others.
+ * kind has a limit per minute. Otherwise an attacker could rotate the changes out of the log files.
+ * One address cannot use up the limit for failures or refusals, and so hide those of others.
  */
 public final class AuditLog {
   public static final String LOGGER = AuditLine.LOGGER;

@@ -5,8 +5,8 @@ import io.millrace.protocol.tls.NodeRule;
 import java.net.InetAddress;
 
 /**
- * What a connection has proven about its client. It starts as {@link #anonymous}; TLS and SASL
- * replace it.
+ * The authenticated identity of a connection's client. It starts as {@link #anonymous}; TLS and
+ * SASL replace it.
  *
  * @param address where the connection comes from
  * @param byToken whether it logged in with a delegation token; the principal is the token's owner
@@ -29,7 +29,7 @@ public record Identity(Principal principal, InetAddress address, boolean byToken
     return new Identity(owner, address, true, NO_NODE);
   }
 
-  /** The same client after it proved to be a node of this cluster. Nodes need no ACLs. */
+  /** The same client after it authenticated as a node of this cluster. Nodes need no ACLs. */
   public Identity asNode(int id) {
     return new Identity(
         new Principal("Node", id == NodeRule.ANY_NODE ? "unnumbered" : Integer.toString(id)),

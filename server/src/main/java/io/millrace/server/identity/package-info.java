@@ -1,4 +1,4 @@
-/** Who is behind a connection, and the audit log of what they did. Any thread. */
+/** Client identities and the audit log. Any thread. */
 @NullMarked
 package io.millrace.server.identity;
 

@@ -18,7 +18,7 @@ public interface LogLevels {
     return ServiceLoader.load(LogLevels.class).findFirst().orElse(new NoLogLevels());
   }
 
-  /** The level in force of each logger: FATAL, ERROR, WARN, INFO, DEBUG or TRACE. */
+  /** The effective level of each logger: FATAL, ERROR, WARN, INFO, DEBUG or TRACE. */
   Map<String, String> levels();
 
   /**

@@ -114,7 +114,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     peer.requestArrived(context.apiKey());
     shared.metrics().requestArrived(context.apiKey(), bytes);
     shared.budget().take(bytes);
-    giveReservationBack(); // it was for this frame
+    giveReservationBack(); // the reservation was for this frame
     fetches |= context.apiKey() == ApiKey.FETCH;
     usesMemory |= bytes > LARGE_FETCH_BYTES || !onlyReads(context.apiKey());
     peer.fetchSentAfter(sequencer.size() == 0 ? fetchAnsweredNanos : Peer.NEVER);
@@ -140,7 +140,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     applyBackPressure(ctx);
   }
 
-  /** What a follower sends, or a consumer on its connection for fetches. */
+  /** The requests that a follower sends, or that a consumer sends on its fetch connection. */
   private static boolean onlyReads(ApiKey key) {
     return key == ApiKey.FETCH
         || key == ApiKey.API_VERSIONS
@@ -186,10 +186,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     }
     sequencer.complete(slot, reply);
     sequencer.drain((ready, answer) -> send(ctx, ready, answer));
-    // While data is being read, its end flushes the answers to all of its requests.
+    // During a read, all responses are flushed when the read completes.
     if (!reading && !flushScheduled) {
       flushScheduled = true;
-      // Behind the answers that are queued by now, so that one write sends them all.
+      // Runs after the responses that are already queued, so that one write sends them all.
       ctx.executor()
           .execute(
               () -> {
@@ -349,8 +349,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Closes the connection if its frame does not continue to arrive while other connections wait for
-   * the memory.
+   * Closes the connection if its frame stops arriving while other connections wait for the memory.
    */
   private void expectProgress(ChannelHandlerContext ctx) {
     cancelProgressCheck();
@@ -432,7 +431,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     Throwable reason =
         cause instanceof DecoderException && cause.getCause() != null ? cause.getCause() : cause;
     if (reason instanceof IOException) {
-      // The peer went away.
+      // The peer disconnected.
       LOG.debug("connection broke, remote={} reason={}", peer.remote(), reason.toString());
       ctx.close();
     } else if (reason instanceof BadFrameException bad) {

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out what a new connection to a client listener has proven before its first request.
+ * Establishes the identity of a new connection to a client listener before its first request.
  * Thread-safe.
  */
 public final class ListenerSecurity {
@@ -74,7 +74,7 @@ public final class ListenerSecurity {
     return plainConnections.sum();
   }
 
-  /** Whether replicas must prove that they are nodes. */
+  /** Whether replicas must authenticate as nodes. */
   boolean requiresProofOfReplicas() {
     return port != null && port.nodes() != null && !port.nodes().acceptsPlain();
   }
@@ -116,7 +116,7 @@ public final class ListenerSecurity {
     @Override
     public void client(@Nullable X509Certificate certificate) throws CertificateException {
       Identity identity = anonymous;
-      if (certificate != null && !protocol().usesSasl()) { // with SASL, the login names the user
+      if (certificate != null && !protocol().usesSasl()) { // SASL sets the user itself
         X500Principal subject = certificate.getSubjectX500Principal();
         Principal user = config.principals().userOf(subject);
         if (user == null) {

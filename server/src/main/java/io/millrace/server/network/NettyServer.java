@@ -87,7 +87,7 @@ public final class NettyServer implements AutoCloseable {
     return loops;
   }
 
-  /** The quotas that the connections of this server obey. */
+  /** The quotas that apply to this server's connections. */
   public Quotas quotas() {
     return shared.quotas();
   }
@@ -134,7 +134,7 @@ public final class NettyServer implements AutoCloseable {
   /**
    * Begins to accept connections on every bound listener.
    *
-   * @param limit the number of connections from which on further ones are closed; asked each time
+   * @param limit the maximum number of connections; evaluated for each new one
    */
   public void open(IntSupplier limit) {
     maxConnections = limit;

@@ -154,7 +154,7 @@ public final class Peer {
   /**
    * The earliest time at which the peer can have sent the current fetch, or {@link #NEVER} if
    * unknown. Followers wait for each answer, so they cannot have sent it before the previous answer
-   * left. The arrival of a fetch says little, because it may have been delayed.
+   * left. The arrival of a fetch is unreliable, because it may have been delayed.
    */
   public long fetchSentAfterNanos() {
     return fetchSentAfterNanos;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The answer to a request. The network releases the message after it was encoded or dropped.
  *
  * @param message null if the protocol has no answer (acks=0)
- * @param closes whether the connection ends after it
+ * @param closes whether the connection is closed after it
  */
 public record Reply(@Nullable ResponseMessage message, boolean closes) {
 

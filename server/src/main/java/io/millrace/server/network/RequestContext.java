@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *     (KIP-511)
  * @param listener name of the listener that received it
  * @param peer who sent it
- * @param identity what the peer had proven when the request arrived
+ * @param identity the peer's authenticated identity when the request arrived
  * @param permissions what that identity may do; with ACLs on, the guard of the API sets them
  */
 public record RequestContext(

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 @ConfinedTo("the connection's event loop")
 final class ResponseSequencer {
 
-  /** The place of one request's answer. */
+  /** The slot for one request's response. */
   static final class Slot {
     final RequestContext context;
     final int requestBytes;

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes a frame to the {@link ClientConnection} only if the connection's {@link SaslSession}
- * admits it. Until the first login, frames must be small and a deadline runs. The requests of a
- * login take the usual way to their handlers, so their answers keep their place among the others.
+ * admits it. Until the first login, frames must be small and a deadline applies. Login requests are
+ * dispatched like any others, so their responses stay in order.
  */
 @ConfinedTo("the connection's event loop")
 final class SaslGate extends ChannelInboundHandlerAdapter {
@@ -118,7 +118,7 @@ final class SaslGate extends ChannelInboundHandlerAdapter {
         : session.objectionTo(api);
   }
 
-  /** Without a header there is no place for an error, so a refusal only closes the connection. */
+  /** Without a header there is no field for an error, so a refusal only closes the connection. */
   private static void answerBare(ChannelHandlerContext ctx, SaslAuthenticateResponse answer) {
     if (answer.errorCode() == ErrorCode.NONE.code()) {
       ByteBuffer bytes = answer.authBytes();

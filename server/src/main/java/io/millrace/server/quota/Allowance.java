@@ -60,7 +60,7 @@ public final class Allowance {
    * The most bytes that a fetch should return: one second of its quota. At 0, it must return no
    * records, not even a first batch.
    *
-   * <p>A consumer is served in spite of some debt and waits afterwards, so that consumers with one
+   * <p>A consumer is served despite some debt and waits afterwards, so that consumers with one
    * quota take turns. A share consumer waits before it acquires records, because their locks would
    * expire.
    */
@@ -90,7 +90,7 @@ public final class Allowance {
     return true;
   }
 
-  /** Returns the charge for a topic that was not changed after all. */
+  /** Refunds the charge for a topic that was not changed after all. */
   public void refund(String topic) {
     Integer partitions = mutations.remove(topic);
     if (work != null && partitions != null) {

@@ -64,7 +64,7 @@ public final class Quotas {
     }
   }
 
-  /** The quotas in force. */
+  /** The quotas in effect. */
   public QuotaRules rules() {
     return rules;
   }
@@ -84,7 +84,7 @@ public final class Quotas {
         type == null ? null : bucket(type, client));
   }
 
-  /** Nodes without certificates are known only by their requests. */
+  /** Nodes without certificates are recognized only by their requests. */
   private static boolean isExempt(RequestMessage request, short version) {
     if (request instanceof FetchRequest fetch) {
       return fetch.replicaId() >= 0 || fetch.replicaState().replicaId() >= 0;

@@ -26,7 +26,7 @@ final class Accounts {
   /**
    * The keys to check a client against.
    *
-   * @param login what the right password proves; null for a decoy
+   * @param login the result of a successful login; null for a decoy
    */
   record Account(ScramCredential keys, @Nullable Login login) {}
 
@@ -47,7 +47,7 @@ final class Accounts {
   }
 
   Account token(String id, ScramMechanism mechanism) {
-    // Unlike a user's decoy. Otherwise equal salts would show that no such user exists.
+    // Differs from a user's decoy; otherwise equal salts would reveal that the user does not exist.
     Account decoy = decoy("token " + id, mechanism);
     DelegationToken token = unexpired(id);
     if (token == null || !tokenSecret.issued(token)) {

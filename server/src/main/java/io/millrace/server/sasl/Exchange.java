@@ -22,7 +22,7 @@ interface Exchange {
     return null;
   }
 
-  /** Refuses a client that asks to act as somebody else (CVE-2017-12610). */
+  /** Refuses a client that asks to act as another user (CVE-2017-12610). */
   static void requireSameUser(@Nullable String authorizationId, String user) {
     if (authorizationId != null && !authorizationId.isEmpty() && !authorizationId.equals(user)) {
       throw LoginFailure.refused("the authorization id is not the user");
@@ -32,15 +32,15 @@ interface Exchange {
   /**
    * The answer to a message.
    *
-   * @param login null while the client has more to prove
+   * @param login null until the exchange is complete
    */
   record Step(String answer, @Nullable Login login) {}
 
   /**
-   * What a client has proven.
+   * The result of a successful login.
    *
    * @param byToken whether the credential is a delegation token
-   * @param expiryMs when the credential ends, in milliseconds since the epoch, or {@link #NEVER}
+   * @param expiryMs when the credential expires, in milliseconds since the epoch, or {@link #NEVER}
    * @param exists whether the user or token has not been removed; asked for each request
    */
   record Login(Principal principal, boolean byToken, long expiryMs, BooleanSupplier exists) {

@@ -100,7 +100,7 @@ public final class SaslSession {
     return state == State.FAILED;
   }
 
-  /** After a handshake of version 0, the messages of the login travel without headers. */
+  /** After a handshake of version 0, the messages of the login are sent without headers. */
   public boolean expectsBareMessage() {
     return bare && state != State.IDLE;
   }
@@ -225,7 +225,7 @@ public final class SaslSession {
     }
     if (login != null && !identity(login).equals(identity(proven))) {
       return refuse(
-          LoginFailure.refused("re-authentication as another user than " + login.principal()));
+          LoginFailure.refused("re-authentication as a user other than " + login.principal()));
     }
     accept(proven);
     return answer(step.answer(), lifetimeMs);
@@ -280,7 +280,7 @@ public final class SaslSession {
     return Objects.requireNonNull(offers.get(mechanism));
   }
 
-  /** One text for all causes. Only the audit log tells them apart. */
+  /** The same message for all causes. Only the audit log tells them apart. */
   private CompletableFuture<SaslAuthenticateResponse> refusal() {
     return delayedError(
         ErrorCode.SASL_AUTHENTICATION_FAILED,

@@ -107,7 +107,7 @@ class AuthorizerTest {
   }
 
   @Test
-  void decisions_areThoseOfASimpleModel_whileAclsComeAndGo() throws Exception {
+  void decisions_matchASimpleModel_whileAclsChange() throws Exception {
     for (int seed = 0; seed < 100 * Integer.getInteger("millrace.effort", 1); seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       Authorizer authorizer = new Authorizer(STRICT.superUsers(), random.nextBoolean());

@@ -49,7 +49,7 @@ class JoinServiceTest {
   }
 
   @Test
-  void token_expires_andIsWithdrawnByANewOne() throws Exception {
+  void token_expires_andIsRevokedByANewOne() throws Exception {
     String first = invitations.invite(2, LIFETIME, Map.of());
     String second = invitations.invite(2, LIFETIME, Map.of());
 

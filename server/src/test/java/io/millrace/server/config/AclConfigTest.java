@@ -25,7 +25,8 @@ class AclConfigTest {
     SASL + ", '', true",
     SASL + ", none, false"
   })
-  void acls_areOnWithLogins_unlessTheFileDecides(String listener, String name, boolean enabled) {
+  void acls_areOnWithLogins_unlessConfiguredOtherwise(
+      String listener, String name, boolean enabled) {
     assertThat(
             config(Map.of("listeners", listener, "authorizer.class.name", name)).acls().enabled())
         .isEqualTo(enabled);

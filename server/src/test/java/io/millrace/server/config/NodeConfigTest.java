@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@NullUnmarked // a null where none may be fails the test
+@NullUnmarked // an unexpected null fails the test
 class NodeConfigTest {
 
   static NodeConfig config(String... keysAndValues) {
@@ -52,7 +52,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void nodeWithoutOtherVoters_listensForControllersOnLoopback_besideItsClientPort() {
+  void nodeWithoutOtherVoters_listensForControllersOnLoopback_nextToItsClientPort() {
     NodeConfig config = config("listeners", "PLAINTEXT://:19092,INTERNAL://:19095");
 
     assertThat(config.quorum().controllerBind())
@@ -60,7 +60,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void kafkasSampleFile_isUnderstood() {
+  void kafkaSampleFile_isAccepted() {
     NodeConfig config =
         config(
             "process.roles", "broker,controller",
@@ -129,7 +129,7 @@ class NodeConfigTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "retention.ms | this is a setting of single topics; the default for all topics is log.retention.ms",
+        "retention.ms | this is a per-topic setting; the default for all topics is log.retention.ms",
         "max.message.bytes | the default for all topics is message.max.bytes",
         "KAFKA_LOG_DIRS | did you mean log.dirs?",
         "KAFKA_CFG_NODE_ID | did you mean node.id?",
@@ -170,7 +170,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void valueThatKafkaAllowsButCannotWork_isReplacedByTheNearestThatDoes() {
+  void valueThatKafkaAllowsButIsUnsupported_isClamped() {
     NodeConfig config = config("broker.session.timeout.ms", "300");
 
     assertThat(config.quorum().sessionTimeoutMs()).isEqualTo(1000);

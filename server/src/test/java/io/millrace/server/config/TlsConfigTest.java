@@ -57,7 +57,7 @@ class TlsConfigTest {
     "ssl.principal.mapping.rules, RULE:(.*)/$2/",
     "ssl.principal.mapping.rules, 'CN,DEFALT'"
   })
-  void mistake_isAnError(String key, String value) {
+  void invalidSetting_isAnError(String key, String value) {
     assertThatThrownBy(() -> config(key, value))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining(key);
@@ -88,7 +88,7 @@ class TlsConfigTest {
         "CN | CN=eve,OU=x\\,CN=admin | eve",
         "CN | CN=eve,CN=admin |"
       })
-  void firstMatchingRule_namesTheUser(String rules, String subject, @Nullable String user) {
+  void firstMatchingRule_determinesTheUser(String rules, String subject, @Nullable String user) {
     assertThat(TlsConfig.PRINCIPALS.parse(rules).userOf(new X500Principal(subject)))
         .isEqualTo(user == null ? null : Principal.user(user));
   }

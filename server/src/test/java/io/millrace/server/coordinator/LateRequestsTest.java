@@ -22,7 +22,7 @@ class LateRequestsTest {
   }
 
   @Test
-  void dataOfAReplacedConnection_isNoRetry() {
+  void requestOnAReplacedConnection_doesNotCountAsARetry() {
     assertThat(late.mayContain(1, 0)).isTrue();
     assertThat(late.mayContain(9, 10)).isFalse(); // the client has a new connection
 

@@ -16,7 +16,7 @@ class AuditLogTest {
   private final AuditLog audit = new AuditLog(clock);
 
   @Test
-  void textOfAClient_forgesNoFieldAndNoLine() {
+  void clientText_cannotForgeFieldsOrLines() {
     try (AuditLines lines = new AuditLines()) {
       audit.refused(ALICE, "JoinGroup", "Read", "Group:a\" principal=User:bob\nb");
 
@@ -28,7 +28,7 @@ class AuditLogTest {
   }
 
   @Test
-  void strangersWithLongNames_cannotFillTheFiles_andOneHidesNoOther() throws Exception {
+  void failedLoginsWithLongNames_cannotFillTheFiles_orHideOtherAddresses() throws Exception {
     try (AuditLines lines = new AuditLines()) {
       for (int i = 0; i < 1_000; i++) {
         InetAddress from =

@@ -22,7 +22,7 @@ class HistogramTest {
   }
 
   @Test
-  void half_liesBelowTheMedian() {
+  void median_isEstimatedWithinOneBucket() {
     Histogram histogram = new Histogram();
     for (int i = 1; i <= 1000; i++) {
       histogram.record(i);

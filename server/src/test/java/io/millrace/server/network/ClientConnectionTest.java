@@ -104,7 +104,7 @@ class ClientConnectionTest {
   }
 
   @Test
-  void connectionThatEnds_givesItsMemoryBack() {
+  void closedConnection_releasesItsMemory() {
     EmbeddedChannel producer = connect();
     producer.writeInbound(produce(), produce());
 
@@ -118,7 +118,7 @@ class ClientConnectionTest {
   }
 
   @Test
-  void largeFramesThatNeverEnd_areNotGatheredBeyondTheMemory() {
+  void incompleteLargeFrames_areNotBufferedBeyondTheMemoryLimit() {
     // given
     EmbeddedChannel first = connect();
     EmbeddedChannel second = connect();
@@ -155,7 +155,7 @@ class ClientConnectionTest {
     EmbeddedChannel stuck = connect();
     stuck.writeInbound(beginOf(1_000_000, 100_000));
     pass(stuck, 6);
-    assertThat(stuck.isOpen()).as("nobody waits").isTrue();
+    assertThat(stuck.isOpen()).as("no connection is waiting").isTrue();
 
     EmbeddedChannel waiting = connect();
     waiting.writeInbound(beginOf(1_000_000, 100_000));

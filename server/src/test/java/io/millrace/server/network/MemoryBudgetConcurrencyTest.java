@@ -6,11 +6,11 @@ import io.millrace.concurrent.Interleavings;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** A connection that waits for memory goes on when there is some, once. */
+/** A connection that waits for memory resumes exactly once when memory is available. */
 class MemoryBudgetConcurrencyTest {
 
   @Test
-  void whenRoom_whileOthersGiveBack_runsOnce() {
+  void whenRoom_whileOthersReleaseMemory_runsOnce() {
     Interleavings.explore(
         300,
         () -> {
@@ -27,7 +27,7 @@ class MemoryBudgetConcurrencyTest {
   }
 
   @Test
-  void whenRoom_ofTwoConnections_forgetsNeither() {
+  void whenRoom_onTwoConnections_wakesBoth() {
     Interleavings.explore(
         300,
         () -> {

@@ -29,7 +29,7 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void roomThatCameBetween_isNoticedAtOnce() {
+  void whenRoom_withFreeMemory_runsAtOnce() {
     MemoryBudget budget = new MemoryBudget(100);
     AtomicInteger woken = new AtomicInteger();
 

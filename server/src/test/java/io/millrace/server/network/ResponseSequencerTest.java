@@ -32,7 +32,7 @@ class ResponseSequencerTest {
   }
 
   @Test
-  void answerThatIsReadyEarly_waitsForThoseBeforeIt() {
+  void earlyResponse_waitsForEarlierOnes() {
     // given
     Slot first = open(1);
     Slot second = open(2);
@@ -52,7 +52,7 @@ class ResponseSequencerTest {
   }
 
   @Test
-  void closedConnection_givesBackEverySlot() {
+  void closedConnection_releasesEverySlot() {
     open(1);
     sequencer.complete(open(2), Reply.NONE);
     List<Integer> dropped = new ArrayList<>();

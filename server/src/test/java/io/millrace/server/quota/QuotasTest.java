@@ -56,7 +56,7 @@ class QuotasTest {
   }
 
   @Test
-  void producerThatWaitsAsTold_getsItsRate() {
+  void producerThatHonorsTheThrottleTime_getsItsRate() {
     set(ALICE, "producer_byte_rate", 1_000);
     long sent = 0;
     while (clock.wallMillis() < 100_000) {

@@ -259,7 +259,7 @@ public final class GroupAdministration {
     return gone;
   }
 
-  /** Whether a group without members has recent commits, so somebody still uses it. */
+  /** Whether a group without members has recent commits, and so is still in use. */
   private boolean isUsed(CoordinatorTurn<GroupRecord> turn, Group group) {
     return group.isEmpty()
         && offsets.of(group.id()).entrySet().stream()

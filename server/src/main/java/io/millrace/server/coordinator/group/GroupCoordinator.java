@@ -517,7 +517,7 @@ public final class GroupCoordinator {
     runtime.tellAll((shard, turn) -> shard.onTopicsDeleted(turn, topics));
   }
 
-  /** Makes groups read partitions from the beginning that were added to topics. */
+  /** Makes groups read newly added partitions from the beginning. */
   public void onPartitionsAdded(Set<Uuid> topics) {
     runtime.tellAll((shard, turn) -> shard.onPartitionsAdded(turn, topics));
   }

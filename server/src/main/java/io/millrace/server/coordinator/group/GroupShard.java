@@ -144,7 +144,7 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
     }
   }
 
-  /** The topics have more partitions than before. */
+  /** Called when partitions were added to the topics. */
   public void onPartitionsAdded(CoordinatorTurn<GroupRecord> turn, Set<Uuid> topics) {
     offsets.onPartitionsAdded(turn, topics);
   }
@@ -172,7 +172,7 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
   }
 
   /**
-   * The group that a new member joins. A group without members takes the type of its first member,
+   * The group that a new member joins. A group without members adopts the type of its first member,
    * unless it is a share group.
    */
   private Group groupToJoin(CoordinatorTurn<GroupRecord> turn, GroupType type, String id) {
@@ -294,7 +294,7 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
 
   private ErrorCode leave(
       CoordinatorTurn<GroupRecord> turn, String groupId, MemberIdentity member) {
-    Group group = groups.get(groupId); // may have changed with the member before
+    Group group = groups.get(groupId); // the previous member's removal may have changed it
     if (group == null) {
       return ErrorCode.UNKNOWN_MEMBER_ID;
     }

@@ -114,7 +114,7 @@ final class GroupTable {
     all().forEach(this::removeIfBlank);
   }
 
-  /** Removes a group that has neither members nor records, so that the log does not know it. */
+  /** Removes a group that has neither members nor records in the log. */
   void removeIfBlank(Group group) {
     if (group.isUnused() && !group.hasRecords() && !offsets.has(group.id())) {
       byId.remove(group.id(), group);

@@ -46,7 +46,7 @@ final class MemberOffsets {
       return CommittedOffsets.commitAnswer(request, (topic, partition) -> reason);
     }
     presence.committed(turn, client, request.groupId(), request.memberId());
-    if (group == null) { // a consumer that assigns itself: the group has only offsets
+    if (group == null) { // a consumer with manual assignment: the group has only offsets
       group = groups.create(GroupType.CLASSIC, request.groupId());
     }
     group.onCommit(turn, request.memberId());

@@ -34,8 +34,8 @@ import java.util.function.Supplier;
  * marker of a commit.
  *
  * <p>The first offsets of a transaction are accepted only after its coordinator has confirmed that
- * it is open, and if no marker has arrived since the question. Otherwise delayed offsets would wait
- * for a marker that never comes, or become part of the next transaction.
+ * it is open, and if no marker has arrived since the verification began. Otherwise delayed offsets
+ * would wait for a marker that never comes, or become part of the next transaction.
  */
 @ConfinedTo("the shard's loop")
 final class TransactionalOffsets {
@@ -56,7 +56,7 @@ final class TransactionalOffsets {
   private final long newestConnection;
   private final List<Asked> asked = new ArrayList<>();
 
-  /** The producers that were here last. */
+  /** The most recently seen producers. */
   private final Map<Long, Known> producers =
       new LinkedHashMap<>(16, 0.75f, true) {
         @Override
@@ -65,7 +65,7 @@ final class TransactionalOffsets {
         }
       };
 
-  /** What is remembered of a producer. */
+  /** The state kept for a producer. */
   private static final class Known {
     final LateRequests late;
 
@@ -77,7 +77,7 @@ final class TransactionalOffsets {
     }
   }
 
-  /** A question that is not answered yet. */
+  /** A verification that is still in progress. */
   private static final class Asked {
     final long producerId;
     final short producerEpoch;

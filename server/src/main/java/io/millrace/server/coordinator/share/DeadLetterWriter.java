@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the dead letters of a share partition (KIP-1191), one batch at a time. A record is settled
- * only after its letter is committed, so a crash can repeat a letter but not lose it. A letter that
- * is refused is tried again for as long as it takes, and the others pass it.
+ * only after its letter is committed, so a crash can repeat a letter but not lose it. A rejected
+ * letter is retried indefinitely and does not block the others.
  */
 @ConfinedTo("the group's loop")
 final class DeadLetterWriter {
@@ -48,7 +48,9 @@ final class DeadLetterWriter {
     this.partition = partition;
   }
 
-  /** Why the last failed write failed, until no letters are owed; otherwise empty. */
+  /**
+   * The reason for the last write failure, as long as dead letters are pending; otherwise empty.
+   */
   String problem() {
     return problem;
   }

@@ -21,10 +21,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** What a share group has on this broker. It exists while it has sessions or loaded partitions. */
+/**
+ * The state of a share group on this broker. It exists while it has sessions or loaded partitions.
+ */
 @ConfinedTo("the group's loop")
 final class LocalGroup {
-  /** How often it looks for what no event reports: retention, new settings, idleness. */
+  /** How often to check for changes that no event reports: retention, new settings, idleness. */
   static final long CHECK_INTERVAL_MS = 1_000;
 
   private final String id;
@@ -70,16 +72,16 @@ final class LocalGroup {
     return TimeUnit.NANOSECONDS.toMillis(context.clock().monotonicNanos());
   }
 
-  /** Runs a task after those that wait on the loop, unless the node stops. Any thread. */
+  /** Queues a task on the loop, unless the node is stopping. Any thread. */
   void execute(Runnable task) {
     try {
       loop.execute(task);
     } catch (RejectedExecutionException stopping) {
-      // No request is left to answer.
+      // The node is stopping, so there are no requests to answer.
     }
   }
 
-  /** Runs a task after a delay, unless the node stops. */
+  /** Runs a task after a delay, unless the node is stopping. */
   EventLoop.Timer schedule(Runnable task, long delayMillis) {
     try {
       return loop.schedule(task, TimeUnit.MILLISECONDS.toNanos(delayMillis));

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("the group's loop")
 final class LookAhead {
-  /** A longer round, as after a failover with a large backlog, goes on beside the deliveries. */
+  /**
+   * A longer round, as after a failover with a large backlog, runs concurrently with deliveries.
+   */
   private static final long MAX_HOLD_MS = 2_000;
 
   /** Every share partition may use this much, whatever the others use. */
@@ -84,7 +86,7 @@ final class LookAhead {
   private void onRead(RecordReader reader, long from, Scan scan, @Nullable Throwable failure) {
     reading = false;
     running.touch();
-    // Earlier records that a redrive has reopened meanwhile must join their lines first.
+    // Earlier records that a redrive has reopened meanwhile must enter their key queues first.
     if (running.acceptRead(reader, failure) && partition.nextToScan() >= from) {
       partition.onScanned(scan);
       if (next() >= roundEnd) {
@@ -111,7 +113,7 @@ final class LookAhead {
     return usedBytes < Math.max(GUARANTEED_BYTES, MAX_USED_TO_FREE * free);
   }
 
-  /** Returns what all share partitions use. */
+  /** Records this partition's memory usage, and returns the total of all share partitions. */
   private long use(long bytes) {
     long all = group.context().metrics().add(ShareMetric.BACKLOG_MEMORY_BYTES, bytes - usedBytes);
     usedBytes = bytes;

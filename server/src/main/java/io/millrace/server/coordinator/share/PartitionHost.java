@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A share partition in one leader epoch: loads its state, keeps that written, and knows the fetches
+ * A share partition in one leader epoch: loads its state, persists changes, and tracks the fetches
  * that wait for it.
  *
  * <pre>
@@ -41,7 +41,9 @@ final class PartitionHost {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionHost.class);
   private static final long IDLE_MS = 600_000;
 
-  /** After this long without the state store, everything that waits for it is given up. */
+  /**
+   * After the state store has been unavailable for this long, all operations that wait for it fail.
+   */
   private static final long MAX_OUTAGE_MS = 60_000;
 
   private enum State {
@@ -59,7 +61,7 @@ final class PartitionHost {
   private final long revision;
   private final Set<PendingCall> waiters = new LinkedHashSet<>();
 
-  /** What fails the unfinished futures when this host is closed. */
+  /** The failure for futures that are still pending when this host is closed. */
   private final Set<Consumer<Throwable>> promises = new LinkedHashSet<>();
 
   /** Completes when the state is IDLE or RUNNING. */
@@ -268,7 +270,7 @@ final class PartitionHost {
     return Objects.requireNonNull(journal);
   }
 
-  /** Has the journal written, if it has changes. */
+  /** Schedules a write of the journal, if it has changes. */
   void write() {
     if (journal().uncommitted() > 0) {
       group.writer().write(this);
@@ -330,7 +332,7 @@ final class PartitionHost {
 
   // ---- administer
 
-  /** Starts a running partition again at the nearest offset in the log, and returns that. */
+  /** Restarts a running partition at the nearest offset in the log, and returns that offset. */
   CompletableFuture<Long> reset(long wanted) {
     boolean committed = group.settings().readCommitted();
     long logStart = log.readable(committed).from();
@@ -386,7 +388,7 @@ final class PartitionHost {
     return !waiters.isEmpty();
   }
 
-  /** The longest waiting first. */
+  /** The longest-waiting fetch comes first. */
   List<PendingCall> waiters() {
     return List.copyOf(waiters);
   }

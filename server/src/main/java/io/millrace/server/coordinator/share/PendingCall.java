@@ -18,18 +18,18 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link ShareCall} on its way to the answer.
+ * A {@link ShareCall} in progress.
  *
  * <pre>
  *   COMMITTING --> COLLECTING <--> WAITING        each of them --> ANSWERED
  * </pre>
  *
- * <p>Records are only reserved while they are collected. Their locks begin with the answer, so a
- * slow disk uses up neither the time of a lock nor an attempt.
+ * <p>Records are only reserved while they are collected. Their locks start with the response, so a
+ * slow disk consumes neither lock time nor a delivery attempt.
  */
 @ConfinedTo("the group's loop")
 final class PendingCall {
-  /** Responses are built on the heap. A larger record travels alone. */
+  /** Responses are built on the heap. A larger record is sent alone. */
   private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
   /** The longest wait for commits and reads. Clients give up on a broker after 30 s. */
@@ -265,7 +265,7 @@ final class PendingCall {
       hosts.forEach(host -> host.removeWaiter(this));
     }
     parts.forEach(this::handOut);
-    // The partition that came first comes last in the next fetch, so that each gets its turn.
+    // Rotates the partitions for fairness: the first one comes last in the next fetch.
     if (!parts.isEmpty() && session.partitions.remove(parts.get(0).host.key())) {
       session.partitions.add(parts.get(0).host.key());
     }

@@ -83,7 +83,7 @@ final class RunningPartition {
       stopWatchingLog();
     }
     OffsetRange readable = host.log().readable(rules.group().readCommitted());
-    // Checked after the offsets were read: those of a follower mean something else.
+    // Checked after the offsets were read: a follower's offsets would not be valid here.
     if (!stopped && host.log().isCurrent()) {
       seenEnd = readable.to();
       partition.advanceTo(group.nowMillis(), group.context().clock().wallMillis(), readable);
@@ -149,7 +149,7 @@ final class RunningPartition {
     if (stopped || used != reader) {
       return false;
     }
-    // Retention can overtake any read.
+    // Retention can delete the records during any read.
     boolean harmless =
         failure instanceof CoordinatorException refused
             && refused.error() == ErrorCode.OFFSET_OUT_OF_RANGE;
@@ -182,7 +182,7 @@ final class RunningPartition {
 
   // ---- events
 
-  /** Something has changed: does what follows from it, in a task of its own. */
+  /** Schedules a separate task that reacts to a change. */
   void touch() {
     if (!touched) {
       touched = true;
@@ -246,7 +246,7 @@ final class RunningPartition {
     }
   }
 
-  /** Has new records reported while fetches wait. */
+  /** Watches the log for new records while fetches are waiting. */
   void watchLog() {
     if (host.hasWaiters() && (logWatch == null || logWatch.isDone())) {
       logWatch = new DelayedFetch(1, () -> group.execute(this::react));
@@ -294,7 +294,7 @@ final class RunningPartition {
         .collect(Collectors.joining("; "));
   }
 
-  /** The regular check: notices what no event reports, and updates the metrics. */
+  /** The periodic check: detects changes that no event reports, and updates the metrics. */
   void check() {
     react();
     if (stopped) {

@@ -14,10 +14,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What share partitions need of their broker. Any thread.
+ * What share partitions need from their broker. Any thread.
  *
  * @param refreshImage completes when the image has every change that was committed before the call
- * @param logs opens a partition; gives null unless this broker is its leader
+ * @param logs opens a partition; returns null unless this broker is its leader
  * @param backlogMemoryBytes for the delayed records and the keys of all share partitions
  */
 public record ShareContext(

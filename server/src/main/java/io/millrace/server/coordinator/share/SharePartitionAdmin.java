@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
  * operation may be repeated.
  */
 public interface SharePartitionAdmin {
-  /** For {@link #reset}: the end of what the group may read, which purges the queue. */
+  /** For {@link #reset}: the end of the readable offsets, which purges the queue. */
   long END = Long.MAX_VALUE;
 
   /**
@@ -50,6 +50,6 @@ public interface SharePartitionAdmin {
   /** Deletes the state, if there is any. */
   CompletableFuture<Void> delete(SharePartitionKey key);
 
-  /** Reopens the originals of dead letters, and stores how far it got in the same record. */
+  /** Reopens the originals of dead letters, and stores its progress in the same record. */
   CompletableFuture<Redrive.Outcome> redrive(SharePartitionKey key, Redrive redrive);
 }

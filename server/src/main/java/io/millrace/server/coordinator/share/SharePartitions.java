@@ -52,7 +52,7 @@ public final class SharePartitions implements SharePartitionAdmin {
 
   /** Ends the sessions of a group that were last used on a connection that broke. */
   public void onDisconnected(String groupId, long connection) {
-    // If the loop is full, the group's regular check finds them.
+    // If the loop is full, the group's periodic check finds them.
     submit(groupId, group -> group.sessions().endIf(caller -> caller.connection() == connection));
   }
 

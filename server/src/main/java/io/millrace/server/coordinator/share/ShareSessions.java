@@ -23,7 +23,7 @@ final class ShareSessions {
   /** A session with more partitions that do not exist is dropped after its answer. */
   private static final int MAX_UNKNOWN_PARTITIONS = 100;
 
-  /** What a member fetches, and where it stands. */
+  /** A member's partitions and session state. */
   static final class Session {
     /** In the order in which the next fetch tries them. */
     final Set<SharePartitionKey> partitions = new LinkedHashSet<>();

@@ -6,7 +6,7 @@ import io.millrace.server.coordinator.CoordinatorLog;
 import io.millrace.server.coordinator.CoordinatorRuntime;
 
 /**
- * Starts and stops shards with the leadership of their partitions. Called on append loops; the
+ * Starts and stops shards as leadership of their partitions changes. Called on append loops; the
  * shards run on their own loops.
  */
 public final class CoordinatorRoles implements LeadershipListener {

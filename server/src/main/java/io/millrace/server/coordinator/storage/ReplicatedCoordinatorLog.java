@@ -88,7 +88,7 @@ public final class ReplicatedCoordinatorLog implements CoordinatorLog {
     return lastAppend.done;
   }
 
-  /** One batch to append. It is retried until it is committed or can never be. */
+  /** One batch to append. It is retried until it is committed or fails permanently. */
   private final class Attempt {
     final CompletableFuture<Void> done = new CompletableFuture<>();
     private final MemoryRecords batch;

@@ -32,8 +32,8 @@ final class Completion {
 
   /**
    * A partition that a loaded transaction names may be missing because it was deleted, or because
-   * this broker's image is older than the record. The image is up to date long before this time is
-   * over.
+   * this broker's image is older than the record. The image is up to date long before this time has
+   * passed.
    */
   static final long UNKNOWN_TOPIC_MILLIS = 10_000;
 
@@ -59,7 +59,7 @@ final class Completion {
     }
   }
 
-  /** Sends markers again whose last attempt failed. */
+  /** Resends the markers whose last attempt failed. */
   void retry(CoordinatorTurn<TransactionRecord> turn, Transaction transaction) {
     MissingMarkers markers = transaction.markers();
     if (markers == null) {
@@ -157,7 +157,7 @@ final class Completion {
 
   // ---- requests that wait
 
-  /** Keeps a request until the transaction is complete, or until the time for that is over. */
+  /** Holds a request until the transaction is complete or the wait times out. */
   void hold(
       CoordinatorTurn<TransactionRecord> turn, Transaction transaction, Transaction.Held request) {
     if (transaction.hold(request)) {

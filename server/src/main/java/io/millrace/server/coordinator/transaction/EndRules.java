@@ -11,7 +11,7 @@ final class EndRules {
   /** What to do with the request. */
   enum Action {
     END,
-    /** It has ended that way already: repeat the answer. */
+    /** The transaction has already ended with this result: repeat the response. */
     REPEAT,
     /** The markers of the last transaction are missing. */
     WAIT,
@@ -57,7 +57,7 @@ final class EndRules {
     if (committed == commit) {
       return REPEAT;
     }
-    // A commit that crosses a timeout. After this error, Kafka Streams starts the task again.
+    // A commit that races with a timeout. After this error, Kafka Streams restarts the task.
     return previousEpoch && commit ? FENCED : INVALID;
   }
 }

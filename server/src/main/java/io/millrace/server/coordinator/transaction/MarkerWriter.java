@@ -12,13 +12,13 @@ public interface MarkerWriter {
 
   /**
    * After this time, a request without an answer is sent again on another connection. A broker that
-   * does not answer for so long has lost its partitions.
+   * is unresponsive for this long has lost leadership of its partitions.
    */
   Duration TIMEOUT = Duration.ofSeconds(10);
 
   /**
-   * The answer to markers that may have been delayed. No partition answers this, and the admin
-   * client of Kafka retries it, too.
+   * The error for markers that may have been delayed. No partition returns it, and Kafka's admin
+   * client retries it too.
    */
   ErrorCode MAY_BE_LATE = ErrorCode.REPLICA_NOT_AVAILABLE;
 

@@ -71,7 +71,7 @@ final class MissingMarkers {
     retryMillis = Math.min(2 * retryMillis, LAST_RETRY_MILLIS);
   }
 
-  /** Whether operators should learn that the transaction is not complete. True once. */
+  /** Whether to warn that the transaction is not complete. Returns true only once. */
   boolean shouldReport(long nowMillis) {
     boolean report = !reported && nowMillis - sinceMillis >= REPORT_MILLIS;
     reported |= report;

@@ -9,8 +9,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Hands out producer ids from blocks that the controller gives this broker. Ids of a block that is
- * not used up are lost with the process; there are enough. Any thread; the lock is held for a few
+ * Hands out producer ids from blocks that the controller allocates to this broker. Unused ids of a
+ * block are lost when the process ends, which is harmless. Any thread; the lock is held for a few
  * instructions.
  */
 public final class ProducerIds {
@@ -53,7 +53,7 @@ public final class ProducerIds {
     return mine;
   }
 
-  /** A new producer id if one is at hand, otherwise -1. Then more are requested. */
+  /** A new producer id if one is available, otherwise -1. Then more are requested. */
   public long poll() {
     synchronized (this) {
       if (next < end) {
@@ -64,7 +64,7 @@ public final class ProducerIds {
     return -1;
   }
 
-  /** Completes when {@link #poll} is likely to return an id, or when none can be had now. */
+  /** Completes when {@link #poll} is likely to return an id, or when none can be obtained now. */
   public CompletableFuture<Void> prefetch() {
     CompletableFuture<Void> mine = new CompletableFuture<>();
     synchronized (this) {

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A transactional id: its stored state, and what only the memory of the coordinator knows. */
+/** A transactional id: its stored state, and the coordinator's in-memory state. */
 @ConfinedTo("the shard's loop")
 final class Transaction {
 

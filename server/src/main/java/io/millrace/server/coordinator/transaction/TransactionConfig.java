@@ -1,7 +1,7 @@
 package io.millrace.server.coordinator.transaction;
 
 /**
- * The rules of transactions.
+ * The settings of transactions.
  *
  * @param idExpirationMs a transactional id without transactions for this long is forgotten
  * @param maxTimeoutMs the longest time for which a client may keep a transaction open

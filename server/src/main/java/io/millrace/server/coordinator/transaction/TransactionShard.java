@@ -51,7 +51,7 @@ public final class TransactionShard implements CoordinatorShard<TransactionRecor
   private final Completion completion;
 
   /**
-   * @param producerIds returns a new producer id, or a negative number if none is at hand
+   * @param producerIds returns a new producer id, or a negative number if none is available
    * @param newestConnection the newest connection of this broker; see {@link LateRequests}
    */
   public TransactionShard(
@@ -135,9 +135,9 @@ public final class TransactionShard implements CoordinatorShard<TransactionRecor
   /**
    * Ends the transaction. Its markers are written when that is committed.
    *
-   * @param newEpoch whether the epoch rises with it
+   * @param newEpoch whether the epoch is bumped
    * @param fenced whether another client has taken the transactional id
-   * @return false if that needs a new producer id and none is at hand; nothing has changed then
+   * @return false if that needs a new producer id and none is available; nothing has changed then
    */
   private boolean end(
       CoordinatorTurn<TransactionRecord> turn,
@@ -278,7 +278,7 @@ public final class TransactionShard implements CoordinatorShard<TransactionRecor
       boolean verifyOnly,
       long connection) {
 
-    /** Then the epoch shows whether the request is late, or it changes nothing. */
+    /** With such a request, either the epoch shows whether it is late, or it changes nothing. */
     public static final long FROM_BROKER = Long.MAX_VALUE;
 
     public Addition {

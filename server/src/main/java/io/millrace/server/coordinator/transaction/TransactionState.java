@@ -33,7 +33,7 @@ public enum TransactionState {
     return title;
   }
 
-  /** Whether the transaction has ended, but not all of its partitions know. */
+  /** Whether the transaction has ended, but some of its partitions have no marker yet. */
   boolean isPrepared() {
     return this == PREPARE_COMMIT || this == PREPARE_ABORT;
   }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param nextProducerId replaces the producer id when all markers are written, because its epochs
  *     are used up; otherwise {@link Producer#NO_ID}
  * @param protocol of the last transaction that ended: {@link #EPOCH_PER_TRANSACTION}, or less if
- *     the epoch did not rise with it
+ *     the epoch was not bumped
  */
 public record TransactionValue(
     long producerId,
@@ -116,7 +116,7 @@ public record TransactionValue(
   /**
    * Ends the transaction.
    *
-   * @param newEpoch whether the epoch rises, so that the partitions reject what comes too late
+   * @param newEpoch whether the epoch is bumped, so that the partitions reject late writes
    * @param nextId the next producer id, if the epochs of this one are used up
    */
   TransactionValue ended(boolean committed, boolean newEpoch, long nextId, long nowMs) {

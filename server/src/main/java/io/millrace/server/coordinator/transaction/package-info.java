@@ -1,7 +1,7 @@
 /**
  * Coordinates transactions: which partitions belong to the transaction of a transactional id, and
  * whether it was committed. Runs on the coordinator loops. {@link
- * io.millrace.server.coordinator.transaction.TransactionCoordinator} is the entrance, {@link
+ * io.millrace.server.coordinator.transaction.TransactionCoordinator} is the entry point, {@link
  * io.millrace.server.coordinator.transaction.TransactionShard} has the rules.
  */
 @NullMarked

@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request at its guard. The checks return null if the operation is allowed, and otherwise the
- * refusal.
+ * A request that is being authorized. The checks return null if the operation is allowed, and
+ * otherwise the refusal.
  */
 record Call<Q extends RequestMessage>(
     RequestContext context, RequestHandler<Q> handler, Supplier<MetadataImage> image) {

@@ -265,8 +265,8 @@ final class TopicGuards {
     if (type == ConfigResource.Type.GROUP.code()) {
       return call.group(operation, name);
     }
-    // The metadata store shows everything, so it is for those who can give themselves any
-    // permission.
+    // The metadata store shows everything, so it is restricted to clients that can grant themselves
+    // any permission.
     return call.cluster(type == ReadMetadata.RESOURCE_TYPE ? ALTER : operation);
   }
 }

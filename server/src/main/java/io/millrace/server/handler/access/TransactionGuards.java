@@ -85,7 +85,7 @@ final class TransactionGuards {
     return call.permissions().allowsOnAnyTopic(WRITE) ? null : call.cluster(IDEMPOTENT_WRITE);
   }
 
-  /** What it takes to commit the offsets of a group in a transaction. */
+  /** The permissions needed to commit a group's offsets in a transaction. */
   static @Nullable Result offsets(Call<?> call, String transactionalId, String groupId) {
     Result refusal = call.transactionalId(WRITE, transactionalId);
     return refusal != null ? refusal : call.group(READ, groupId);

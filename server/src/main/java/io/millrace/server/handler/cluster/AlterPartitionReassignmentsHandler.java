@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Moves partitions to other brokers, and cancels moves. */
+/** Starts and cancels partition reassignments. */
 final class AlterPartitionReassignmentsHandler
     implements RequestHandler<AlterPartitionReassignmentsRequest> {
 

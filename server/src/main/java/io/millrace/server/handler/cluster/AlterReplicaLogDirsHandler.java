@@ -31,7 +31,7 @@ final class AlterReplicaLogDirsHandler implements RequestHandler<AlterReplicaLog
       RequestContext context, AlterReplicaLogDirsRequest request) {
     Map<String, Map<Integer, CompletableFuture<ErrorCode>>> answers = new TreeMap<>();
     List<CompletableFuture<ErrorCode>> all = new ArrayList<>();
-    // One after the other, so that new metadata of the cluster does not wait behind all of them.
+    // One at a time, so that metadata updates are not queued behind all of them.
     CompletableFuture<ErrorCode> previous = CompletableFuture.completedFuture(ErrorCode.NONE);
     for (AlterReplicaLogDir directory : request.dirs()) {
       for (AlterReplicaLogDirTopic topic : directory.topics()) {

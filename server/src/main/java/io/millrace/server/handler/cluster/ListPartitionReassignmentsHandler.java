@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
-/** Lists the moves in progress, from this broker's metadata. */
+/** Lists the reassignments in progress, from this broker's metadata. */
 final class ListPartitionReassignmentsHandler
     implements RequestHandler<ListPartitionReassignmentsRequest> {
 

@@ -130,7 +130,7 @@ public final class GroupRoutes {
   private record Spoken(int partition) {}
 
   /**
-   * The client behind a member. If the connection breaks, the coordinator of the group is told,
+   * The client behind a member. If the connection breaks, the coordinator of the group is notified,
    * after all earlier requests of the connection.
    */
   static GroupClient member(GroupCoordinator groups, RequestContext context, String groupId) {

@@ -10,8 +10,9 @@ import io.millrace.server.network.RequestContext;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Handles heartbeats of classic groups. The answer can be held until there is news for the member.
- * The next request on the connection releases it, because answers keep the order of the requests.
+ * Handles heartbeats of classic groups. The answer can be held until there is something to report
+ * to the member. The next request on the connection releases it, because answers keep the order of
+ * the requests.
  */
 final class HeartbeatHandler implements RequestHandler<HeartbeatRequest> {
   private final GroupCoordinator groups;

@@ -21,8 +21,8 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
- * Keeps a thread of a Kafka Streams program in its group (KIP-1071), and creates the internal
- * topics that the program lacks.
+ * Keeps a thread of a Kafka Streams application in its group (KIP-1071), and creates the internal
+ * topics that the application lacks.
  */
 final class StreamsGroupHeartbeatHandler implements RequestHandler<StreamsGroupHeartbeatRequest> {
   private final GroupCoordinator groups;

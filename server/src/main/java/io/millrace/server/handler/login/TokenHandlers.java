@@ -265,12 +265,12 @@ final class TokenHandlers {
             .toList());
   }
 
-  /** Older versions have no place for the requester, so it must be empty. */
+  /** Older versions have no field for the requester, so it must be empty. */
   private static Principal requester(DelegationToken token, short version) {
     return version >= FIRST_WITH_REQUESTER ? token.requester() : new Principal("", "");
   }
 
-  /** A token must not prolong itself, and an anonymous client has nothing to delegate. */
+  /** A token must not renew itself, and an anonymous client has nothing to delegate. */
   private ErrorCode checkCaller(RequestContext context) {
     Identity caller = context.identity();
     if (caller.isAnonymous() || caller.byToken() || caller.isNode()) {
@@ -279,7 +279,7 @@ final class TokenHandlers {
     return secret.isSet() ? ErrorCode.NONE : ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED;
   }
 
-  /** Clients ask for the limit itself with a period that is not positive. */
+  /** A period that is not positive requests the maximum. */
   private static long atMost(long limitMs, long wantedMs) {
     return wantedMs > 0 ? Math.min(wantedMs, limitMs) : limitMs;
   }

@@ -45,7 +45,7 @@ final class FetchAnswer {
             partitions.image(), context.listener(), context.version() >= FIRST_WITH_LEADERS);
   }
 
-  /** Takes over the records of the outcomes. */
+  /** Takes ownership of the outcomes' records. */
   FetchResponse build(List<FetchAttempt.Outcome> outcomes) {
     Map<TopicKey, List<PartitionData>> byTopic = new LinkedHashMap<>();
     for (FetchAttempt.Outcome outcome : outcomes) {

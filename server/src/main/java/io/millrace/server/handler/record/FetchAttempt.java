@@ -100,7 +100,10 @@ final class FetchAttempt {
 
   private final CompletableFuture<Reply> done = new CompletableFuture<>();
 
-  /** What the last read left out, by directory, which its append loop stands for. */
+  /**
+   * The loads of the records that the last read skipped, by directory, identified by its append
+   * loop.
+   */
   private Map<EventLoop, List<CompletableFuture<Void>>> loading = Map.of();
 
   private long loadingBytes;
@@ -108,7 +111,7 @@ final class FetchAttempt {
   /** How long the throttled partitions of the last read must wait; the shortest of them. */
   private long throttleNanos;
 
-  /** When this client could last have got what was loaded for it. */
+  /** The last time at which this client could have received the records loaded for it. */
   private long lastReadNanos;
 
   private boolean awaitedDisks;
@@ -234,7 +237,8 @@ final class FetchAttempt {
       CompletableFuture.allOf(directory.toArray(CompletableFuture<?>[]::new))
           .whenComplete(
               (nothing, failure) -> {
-                // When all were refused, the client waits its time: the disk has too much to do.
+                // If all loads were rejected, the disk is overloaded, so the fetch waits until it
+                // times out.
                 if (!directory.stream().allMatch(CompletableFuture::isCompletedExceptionally)) {
                   delayed.complete();
                 }
@@ -242,7 +246,7 @@ final class FetchAttempt {
     }
   }
 
-  /** Whatever thread noticed that there is something to read. */
+  /** Called on the thread that noticed new records. */
   private void onReady() {
     try {
       context.connectionLoop().execute(this::readAgain);
@@ -289,7 +293,9 @@ final class FetchAttempt {
     Outcome read(FetchWish wish, int limit, boolean minOneBatch);
   }
 
-  /** Reads until the answer is full; when one throws, what was read before is given back. hot. */
+  /**
+   * Reads until the response is full. If a read throws, the earlier results are released. Hot path.
+   */
   static List<Outcome> readAll(List<FetchWish> wishes, int maxBytes, Reader reader) {
     List<Outcome> outcomes = new ArrayList<>(wishes.size());
     int left = maxBytes;
@@ -367,9 +373,7 @@ final class FetchAttempt {
     return partition.followerHas(nearest, wish.fetchOffset()) ? nearest : NearestReplica.NONE;
   }
 
-  /**
-   * No more than one answer can hold: the rest would be out of memory again when it is its turn.
-   */
+  /** Loads at most one response's worth; the rest could be evicted before it is sent. */
   private void load(ReplicatedPartition partition, long offset, int bytes) {
     if (loadingBytes >= maxBytes && !loading.isEmpty()) {
       return;

@@ -37,7 +37,7 @@ final class FetchHandler implements RequestHandler<FetchRequest> {
   @Override
   public CompletableFuture<Reply> handle(RequestContext context, FetchRequest request) {
     if (replicaId(request) >= 0 && !context.peer().mayFetchAs(replicaId(request))) {
-      // Older versions have no place for the error.
+      // Older versions have no field for the error.
       return context.version() < FIRST_WITH_SESSIONS
           ? CompletableFuture.completedFuture(Reply.CLOSE)
           : failed(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
@@ -82,7 +82,7 @@ final class FetchHandler implements RequestHandler<FetchRequest> {
     return start(context, request, List.of(), session);
   }
 
-  /** Others who guess the id of a session can neither see its topics nor disturb it. */
+  /** Other principals that guess a session id can neither see its topics nor disrupt it. */
   private @Nullable FetchSession ownSession(RequestContext context, FetchRequest request) {
     FetchSession session = sessions.find(request.sessionId());
     return session != null && session.owner().equals(context.identity().principal())

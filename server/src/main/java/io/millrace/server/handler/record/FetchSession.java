@@ -25,9 +25,10 @@ import org.jspecify.annotations.Nullable;
  * The partitions that a client fetches repeatedly (KIP-227). Its requests and the responses contain
  * only partitions with changes.
  *
- * <p>A partition without news is <em>parked</em>: fetches skip it until it grows, its role changes,
- * or a request names it. Other changes, such as a revoked permission, are found by <em>sweeps</em>,
- * which read all partitions. They also tell each partition that its follower is still there.
+ * <p>A partition without changes is <em>parked</em>: fetches skip it until it grows, its role
+ * changes, or a request names it. Other changes, such as a revoked permission, are found by
+ * <em>sweeps</em>, which read all partitions. They also tell each partition that its follower is
+ * still alive.
  *
  * <p>A client could use a session on two connections at once, so there is a lock. It is rarely
  * contended, and append loops never take it.
@@ -45,7 +46,7 @@ final class FetchSession {
     private long highWatermark = -1;
     private long logStartOffset = -1;
 
-    /** Waits for the partition to change. It outlasts sweeps. */
+    /** Waits for the partition to change. It stays registered across sweeps. */
     private @Nullable DelayedFetch watch;
 
     Entry(FetchWish wish) {
@@ -68,7 +69,7 @@ final class FetchSession {
   private final boolean byTopicId;
   private final boolean follower;
 
-  /** How many partitions all sessions of the node have together. */
+  /** The total number of partitions in all sessions of the node. */
   private final AtomicLong total;
 
   private final Map<FetchWish.Key, Entry> partitions = new LinkedHashMap<>();
@@ -104,7 +105,10 @@ final class FetchSession {
     total.addAndGet(partitions.size());
   }
 
-  /** Its partitions do not count any more. A request that is being handled can still use it. */
+  /**
+   * Its partitions no longer count towards the limit. A request that is being handled can still use
+   * it.
+   */
   synchronized void end() {
     if (!ended) {
       ended = true;
@@ -134,7 +138,7 @@ final class FetchSession {
     return lastUsedNanos;
   }
 
-  /** How many partitions it has. */
+  /** The number of partitions. */
   synchronized int size() {
     return partitions.size();
   }
@@ -174,7 +178,9 @@ final class FetchSession {
     }
   }
 
-  /** A parked partition ends a wait with its first byte, so it cannot count up to a minimum. */
+  /**
+   * A parked partition ends a wait with its first byte, so parking cannot honor a larger minimum.
+   */
   static boolean mayPark(FetchRequest request) {
     return request.minBytes() <= 1;
   }
@@ -217,7 +223,7 @@ final class FetchSession {
     return others;
   }
 
-  @SuppressWarnings("ReferenceEquality") // another request may have changed the wish
+  @SuppressWarnings("ReferenceEquality") // another request may have changed the fetch parameters
   private boolean tryPark(FetchAttempt.Outcome outcome, ReadIsolation isolation) {
     ReplicatedPartition partition = outcome.partition();
     if (ended || partition == null || !outcome.isCaughtUp()) {

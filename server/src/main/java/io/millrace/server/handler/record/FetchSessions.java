@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class FetchSessions {
   private static final long EVICT_AFTER_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-  /** How many partitions a session may have on average, if all places are taken. */
+  /** How many partitions a session may have on average, when the cache is full. */
   static final int PARTITIONS_PER_SESSION = 200;
 
   private final int limit;
@@ -25,7 +25,7 @@ final class FetchSessions {
   private final SplittableRandom random;
   private final ConcurrentHashMap<Integer, FetchSession> sessions = new ConcurrentHashMap<>();
 
-  /** How many partitions the sessions have together. */
+  /** The total number of partitions in all sessions. */
   private final AtomicLong partitions = new AtomicLong();
 
   FetchSessions(int limit, Clock clock, SplittableRandom random) {
@@ -55,7 +55,7 @@ final class FetchSessions {
     long now = clock.monotonicNanos();
     if (!hasRoomFor(wishes.size())
         && !hasRoomFor(wishes.size() - evictablePartitions(now, follower))) {
-      return null; // and no other session has to go for nothing
+      return null; // without evicting another session needlessly
     }
     while (sessions.size() >= limit || !hasRoomFor(wishes.size())) {
       if (!evict(now, follower)) {
@@ -72,7 +72,7 @@ final class FetchSessions {
     return session;
   }
 
-  /** Whether the sessions may have so many partitions more. */
+  /** Whether the sessions have room for this many more partitions. */
   boolean hasRoomFor(long more) {
     return partitions.get() + more <= maxPartitions();
   }

@@ -25,11 +25,12 @@ import org.slf4j.LoggerFactory;
  * They are left behind if the log of the coordinator was lost, or if an unclean election has
  * removed a marker.
  *
- * <p>A transaction is aborted if it is older than any may be, and if two checks in a row found no
- * coordinator that knows it. With one check, it could be missed while its coordinator moves.
+ * <p>A transaction is aborted if it is older than the maximum transaction timeout, and if two
+ * checks in a row found no coordinator that knows it. With one check, it could be missed while its
+ * coordinator moves.
  */
 public final class HangingTransactions {
-  /** Ends the client id with which a broker asks the coordinators. */
+  /** The suffix of the client id that a broker uses to query the coordinators. */
   public static final String CLIENT_ID_SUFFIX = "-open-transactions";
 
   private static final Logger LOG = LoggerFactory.getLogger(HangingTransactions.class);
@@ -112,7 +113,7 @@ public final class HangingTransactions {
     return aborted.sum();
   }
 
-  /** Looks at all partitions that this broker leads. */
+  /** Checks all partitions that this broker leads. */
   void check() {
     Set<Suspect> before = suspects;
     Set<Suspect> now = ConcurrentHashMap.newKeySet();

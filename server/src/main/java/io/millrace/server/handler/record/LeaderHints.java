@@ -54,14 +54,14 @@ final class LeaderHints {
     return hint == null ? new Hint(-1, -1) : hint;
   }
 
-  /** Creates the message type of an API, which each API has of its own. */
+  /** Creates the API-specific message type. */
   interface EndpointFactory<T> {
     T create(int nodeId, String host, int port, @Nullable String rack);
   }
 
   /** The addresses of the leaders in the hints so far. */
   <T> List<T> endpoints(EndpointFactory<T> factory) {
-    if (endpoints.isEmpty()) { // nearly always, and a stream would cost more than the answer
+    if (endpoints.isEmpty()) { // the common case; avoids the cost of a stream
       return List.of();
     }
     return endpoints.values().stream()

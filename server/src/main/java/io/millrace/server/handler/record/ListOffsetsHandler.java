@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Finds offsets by timestamp. Negative timestamps stand for the ends of a partition. A search by
- * timestamp reads the disk, on the reader threads of the partition's directory.
+ * Finds offsets by timestamp. Negative timestamps denote the start or end of a partition. A search
+ * by timestamp reads the disk, on the reader threads of the partition's directory.
  */
 final class ListOffsetsHandler implements RequestHandler<ListOffsetsRequest> {
   private static final short FIRST_WITH_LEADER_EPOCH = 4;

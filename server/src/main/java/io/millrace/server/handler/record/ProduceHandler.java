@@ -177,7 +177,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
       inTransaction = transactional;
       return append(partition, records, request, transactional ? start : null, context);
     } catch (RuntimeException e) {
-      // The other partitions of the request go on, and their records with them.
+      // The other partitions of the request are still processed, and keep their records.
       return CompletableFuture.failedFuture(e);
     } finally {
       if (!handedOver) {
@@ -189,7 +189,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
     }
   }
 
-  /** Takes over the records. */
+  /** Takes ownership of the records. */
   private static CompletableFuture<ProduceResult> append(
       ReplicatedPartition partition,
       MemoryRecords records,
@@ -203,7 +203,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
             .thenApply(result -> known(result, context.version()));
   }
 
-  /** Gives the errors of a transaction the codes that producers of this version expect. */
+  /** Maps transaction errors to the codes that producers of this version expect. */
   private static ProduceResult known(ProduceResult result, short version) {
     ErrorCode error =
         switch (result.error()) {
@@ -275,7 +275,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
   private @Nullable ProduceResult checkTimestamps(
       BatchValidation.Valid batches, TopicSettings.Settings topic) {
     long now = clock.wallMillis();
-    // Differences, because a limit of Long.MAX_VALUE, which means none, makes sums overflow.
+    // Compares differences, because sums overflow with a limit of Long.MAX_VALUE (no limit).
     if (batches.maxTimestamp() - now > topic.timestampAfterMaxMs()) {
       return badTimestamp(
           batches.maxTimestamp(),
@@ -361,7 +361,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
         try {
           done.complete(request.acks() == 0 ? silent() : Reply.of(response()));
         } catch (RuntimeException | Error e) {
-          done.completeExceptionally(e); // closes the connection; a client must never wait in vain
+          done.completeExceptionally(e); // closes the connection, or the client would hang
         }
       }
     }

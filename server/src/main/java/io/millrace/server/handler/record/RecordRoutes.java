@@ -30,7 +30,7 @@ public final class RecordRoutes {
 
   /**
    * @param random creates the ids of fetch sessions
-   * @param coordinators what leaders need of the coordinators
+   * @param coordinators what leaders need from the coordinators
    */
   public static List<Route<?>> of(
       NetworkConfig config,

@@ -11,7 +11,7 @@ import io.millrace.server.handler.Route;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The APIs that deliver the records of queues, and store what became of them (KIP-932). */
+/** The APIs that deliver the records of queues, and store their delivery state (KIP-932). */
 public final class ShareRecordRoutes {
   private ShareRecordRoutes() {}
 

@@ -100,8 +100,7 @@ final class ShareRequest {
       malformed.putIfAbsent(key, problem);
     }
     if (malformed.containsKey(key)) {
-      list.clear(); // the partition stays, because a broker that does not lead it must say that
-      // first
+      list.clear(); // the partition is kept, because a leadership error takes precedence
       return;
     }
     int start = 0;
@@ -188,7 +187,7 @@ final class ShareRequest {
     };
   }
 
-  /** Creates the topics of a response, from the partitions that were named or have news. */
+  /** Creates the topics of a response, from the partitions that were named or have results. */
   <P, T> List<T> topics(
       ShareReply reply,
       Function<SharePartitionKey, P> partition,

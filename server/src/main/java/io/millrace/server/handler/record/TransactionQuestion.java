@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the transaction coordinator once for all partitions of a produce request that need it, when
- * each partition has said whether it does. Any thread.
+ * Sends one verification request to the transaction coordinator for all partitions of a produce
+ * request, once each partition has reported whether it needs verification. Any thread.
  */
 final class TransactionQuestion {
 

@@ -38,7 +38,7 @@ final class WriteTxnMarkersHandler implements RequestHandler<WriteTxnMarkersRequ
   /**
    * Coordinators have one request in flight on a connection, and replace the connection after
    * {@link MarkerWriter#TIMEOUT}. So a request that they have sent again arrives after a longer
-   * silence.
+   * idle period.
    */
   private static final long LATE_NANOS = MarkerWriter.TIMEOUT.toNanos() / 2;
 

@@ -26,7 +26,7 @@ record DescribeShareOffsetsHandler(
     LedSharePartitions led,
     Supplier<MetadataImage> image)
     implements RequestHandler<DescribeShareGroupOffsetsRequest> {
-  /** The open records that one response lists, at most. */
+  /** The maximum number of open records in one response. */
   private static final int MAX_PEEKED = 10_000;
 
   @Override

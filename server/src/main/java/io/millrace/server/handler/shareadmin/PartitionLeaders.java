@@ -32,8 +32,8 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Asks the leaders of partitions, also this broker, about share partitions. Each leader is asked
- * once. Any thread; failures become error codes.
+ * Asks the leaders of partitions, including this broker, about share partitions. Each leader is
+ * asked once. Any thread; failures become error codes.
  */
 public final class PartitionLeaders {
   private final Brokers brokers;

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Deletes a share group. Its share partitions go first, so that a failure in between leaves none
- * without a group.
+ * Deletes a share group. Its share partitions are deleted first, so that a failure in between
+ * leaves none without a group.
  */
 public record ShareGroupDeletion(String groupId, PartitionLeaders leaders)
     implements OffsetsChange<ErrorCode> {

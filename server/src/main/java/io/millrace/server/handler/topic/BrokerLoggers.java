@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log levels of this node as configs (KIP-412). Other nodes do not know them, and they hold
+ * The log levels of this node as configs (KIP-412). Other nodes do not know them, and they apply
  * until the node stops. Any thread.
  */
 final class BrokerLoggers {

@@ -58,7 +58,7 @@ final class ConfigChanges {
   private final BrokerLoggers loggers;
 
   /**
-   * @param groups the settings of groups that set nothing
+   * @param groups the default settings of groups
    */
   ConfigChanges(
       ControllerCalls controller,

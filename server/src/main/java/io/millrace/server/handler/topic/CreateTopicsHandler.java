@@ -137,7 +137,7 @@ final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequest> {
     return twice;
   }
 
-  /** Programs that create a topic if it is missing need to hear that it exists, as from Kafka. */
+  /** As in Kafka, applications that create a topic if it is missing must be told that it exists. */
   private @Nullable Result problemOrExisting(CreatableTopic topic) {
     Result problem = problem(topic);
     return problem != null && metadata.image().topics().topic(topic.name()) != null

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsRequest> {
   private static final short FIRST_WITH_IDS = 6;
 
-  /** A write of the controller has room for three times as many. */
+  /** One controller write has room for three times as many. */
   private static final int PARTITIONS_AT_ONCE = 10_000;
 
   private final MetadataClient metadata;

@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Describes the configs of topics, groups, client metrics and this node, with the source of each
- * value. Also reads the metadata store, which is a resource type of Millrace's own.
+ * value. Also reads the metadata store, which is a Millrace-specific resource type.
  */
 final class DescribeConfigsHandler implements RequestHandler<DescribeConfigsRequest> {
 

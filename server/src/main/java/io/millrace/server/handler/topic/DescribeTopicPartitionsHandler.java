@@ -28,7 +28,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Describes topics in pages of so many partitions, in order of the topics' names. */
+/** Describes topics in pages with a limited number of partitions, sorted by topic name. */
 final class DescribeTopicPartitionsHandler
     implements RequestHandler<DescribeTopicPartitionsRequest> {
   private static final int MAX_PARTITIONS_PER_PAGE = 2000;
@@ -104,7 +104,7 @@ final class DescribeTopicPartitionsHandler
       this.left = limit;
     }
 
-    /** Adds a topic from a partition on; false when the page is full. */
+    /** Adds a topic, starting at a partition; false when the page is full. */
     boolean add(String name, int firstPartition) {
       Result refusal = context.permissions().check(AclOperation.DESCRIBE, Resource.topic(name));
       if (refusal != null) {

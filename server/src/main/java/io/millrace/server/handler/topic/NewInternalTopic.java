@@ -81,7 +81,7 @@ final class NewInternalTopic {
       configs.putAll(InternalTopics.SHARE_STATE_CONFIGS);
     }
     if (!config.name().equals(GroupCoordinator.TOPIC)) {
-      // A lost record would leave a transaction committed in some partitions only, or have a queue
+      // A lost record would leave a transaction committed in some partitions only, or make a queue
       // deliver an accepted record again.
       configs.put(TopicConfigs.UNCLEAN_ELECTION.name(), "false");
       configs.put(TopicConfigs.FLUSH_BEFORE_ACK.name(), "true");

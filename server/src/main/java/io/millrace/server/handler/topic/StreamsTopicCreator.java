@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates the internal topics of Kafka Streams programs: those that store their state, and those
- * that pass records between their tasks. The members of a group ask for them with each heartbeat
- * until they exist. Any thread.
+ * Creates the internal topics of Kafka Streams applications: those that store their state, and
+ * those that pass records between their tasks. The members of a group ask for them with each
+ * heartbeat until they exist. Any thread.
  */
 public final class StreamsTopicCreator {
   private static final Logger LOG = LoggerFactory.getLogger(StreamsTopicCreator.class);
@@ -47,9 +47,9 @@ public final class StreamsTopicCreator {
   }
 
   /**
-   * Starts to create those of the topics that were not tried just now.
+   * Starts to create the topics that were not attempted recently.
    *
-   * @param group the group that needs them; the history of the metadata names it
+   * @param group the group that needs them; recorded in the metadata history
    * @return the topics that could not be created, with the reasons
    */
   public synchronized SortedMap<String, String> create(String group, List<TopicInfo> topics) {

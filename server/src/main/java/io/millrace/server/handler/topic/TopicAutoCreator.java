@@ -67,9 +67,7 @@ public final class TopicAutoCreator {
     return create(names, null);
   }
 
-  /**
-   * The same in the name of a client. Beyond its quota, it gets an error that makes it ask again.
-   */
+  /** Creates topics on behalf of a client. A client over its quota gets a retriable error. */
   CompletableFuture<Map<String, ErrorCode>> create(
       Set<String> names, @Nullable RequestContext client) {
     Map<String, CompletableFuture<ErrorCode>> outcomes = new HashMap<>();

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives producers their ids. Any broker answers idempotent producers, and only the coordinator
- * those with a transactional id.
+ * Assigns producer ids. Any broker serves idempotent producers; only the coordinator serves
+ * transactional ones.
  */
 final class InitProducerIdHandler implements RequestHandler<InitProducerIdRequest> {
   private static final Logger LOG = LoggerFactory.getLogger(InitProducerIdHandler.class);

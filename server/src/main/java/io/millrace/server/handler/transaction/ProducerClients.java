@@ -35,7 +35,7 @@ final class ProducerClients {
     }
   }
 
-  /** The same description, with the client if it is known. */
+  /** A copy of the description with the client added, if it is known. */
   DescribeTransactionsResponse.TransactionState name(
       DescribeTransactionsResponse.TransactionState transaction) {
     Client client;

@@ -9,13 +9,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Repeats a request if its coordinator is not ready, or if the network may have delayed the request
- * ({@link LateRequests}). Clients do that themselves, but not kafkajs, which gives its producer up.
- * It is one of the few that do not say their name (KIP-511).
+ * Retries a request if its coordinator is not ready, or if the network may have delayed the request
+ * ({@link LateRequests}). Most clients retry by themselves, but kafkajs abandons its producer. It
+ * is one of the few clients that do not send their software name (KIP-511).
  *
- * <p>If the client has replaced the connection, its end arrives right behind the last request. So
- * the request is not repeated if the connection is closed after a short time. The retry of a client
- * is a better proof, because the end can be lost and arrive later.
+ * <p>If the client has replaced the connection, the close arrives right after the last request. So
+ * the request is not repeated if the connection is closed after a short time. A retry by the client
+ * is better evidence, because the close can be lost and arrive later.
  */
 final class SecondAttempt {
   private static final int PAUSE_MILLIS = 100;

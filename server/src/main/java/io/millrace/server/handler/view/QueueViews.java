@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the parts of requests that name a {@link QueueView}, and passes everything else on. It
- * stands in front of the guards, and checks the permissions for views itself. Any thread.
+ * runs before the guards, and checks the permissions for views itself. Any thread.
  */
 public final class QueueViews implements RequestProcessor {
 

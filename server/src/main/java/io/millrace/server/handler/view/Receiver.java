@@ -39,7 +39,7 @@ import java.util.concurrent.TimeUnit;
 @ConfinedTo("the loop of the connection that fetches")
 final class Receiver {
 
-  /** A group that was deleted while it had receivers comes back after this time. */
+  /** A group that was deleted while it had receivers is recreated after this time. */
   private static final long SETUP_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /** Bounds what highly compressed batches expand to. Further messages are released. */
@@ -116,9 +116,9 @@ final class Receiver {
   }
 
   /**
-   * Whether the client is certainly at this position. An unexpected one counts when it is repeated:
-   * kafka-python fetches ahead at its old position and drops the response. A client that does go
-   * back has lost or failed the messages from there on, so they are released.
+   * Whether the client is certainly at this position. An unexpected position is accepted only when
+   * it is repeated: kafka-python fetches ahead at its old position and drops the response. A client
+   * that does go back has lost or failed the messages from there on, so they are released.
    */
   private boolean moveTo(Source source, long position) {
     Cursor cursor = cursor(source);
@@ -193,7 +193,7 @@ final class Receiver {
             peer.loop());
   }
 
-  /** The share partition decides about a message that is not held: this may be a retry. */
+  /** The share partition handles a message that is not held here, because this may be a retry. */
   private boolean isOutdated(Source source, Receipt receipt) {
     Cursor cursor = cursors.get(source);
     if (cursor == null) {

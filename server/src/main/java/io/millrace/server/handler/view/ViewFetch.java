@@ -43,8 +43,8 @@ record ViewFetch(RequestProcessor next, ViewContext broker, Receivers receivers,
                   .errorCode(ErrorCode.FETCH_SESSION_ID_NOT_FOUND.code())
                   .build()));
     }
-    // Taken now: when the plain topics are read, the peer may have the allowance of a later
-    // request.
+    // Read now: by the time the regular topics are read, the peer may have a later request's
+    // allowance.
     int quota = context.peer().allowance().fetchBytes();
     if (quota == 0) {
       return CompletableFuture.completedFuture(Reply.of(FetchResponse.builder().build()));

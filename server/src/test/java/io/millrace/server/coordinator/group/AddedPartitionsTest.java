@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Groups read partitions from the beginning that are added to a topic (decision 094). */
+/** Groups read newly added partitions from the beginning (decision 094). */
 class AddedPartitionsTest {
   private final GroupFixture fixture = new GroupFixture();
 

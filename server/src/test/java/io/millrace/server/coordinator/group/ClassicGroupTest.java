@@ -169,7 +169,7 @@ class ClassicGroupTest {
     patient.loop.advanceMillis(2_000);
     CompletableFuture<JoinGroupResponse> second = patient.joinNew();
     patient.loop.advanceMillis(2_000);
-    assertThat(first).isNotDone(); // the second one made it wait on
+    assertThat(first).isNotDone(); // the second member extended the delay
     patient.loop.advanceMillis(2_000);
 
     assertThat(patient.now(first).generationId()).isEqualTo(1);
@@ -222,7 +222,7 @@ class ClassicGroupTest {
     String two = fixture.now(joiningTwo).memberId();
     CompletableFuture<SyncGroupResponse> waiting = fixture.sync(two, 2, Map.of());
 
-    for (int i = 0; i < REBALANCE / 5_000; i++) { // the leader lives, but does not assign
+    for (int i = 0; i < REBALANCE / 5_000; i++) { // the leader is alive, but does not assign
       fixture.heartbeat(one, 2);
       fixture.loop.advanceMillis(5_000);
     }

@@ -59,7 +59,7 @@ class ConsumerGroupTest {
 
     ConsumerGroupHeartbeatResponse revoke = fixture.beat("a", 1, null);
     PartitionSet kept = Objects.requireNonNull(assigned(revoke));
-    assertThat(revoke.memberEpoch()).isEqualTo(1); // it has to let go first
+    assertThat(revoke.memberEpoch()).isEqualTo(1); // it must revoke partitions first
     assertThat(kept.size()).isEqualTo(3);
     assertThat(assigned(fixture.beat("b", 2, null))).isNull(); // nothing is free yet
     assertThat(assigned(fixture.beat("a", 1, ALL))).isNull(); // still not
@@ -77,7 +77,7 @@ class ConsumerGroupTest {
     fixture.beat(first("b").build());
     PartitionSet three = Objects.requireNonNull(assigned(fixture.beat("a", 1, null)));
     fixture.beat(first("c").build());
-    ConsumerGroupHeartbeatResponse more = fixture.beat("a", 1, three); // now even less
+    ConsumerGroupHeartbeatResponse more = fixture.beat("a", 1, three); // must revoke even more now
     PartitionSet two = Objects.requireNonNull(assigned(more));
     assertThat(two.size()).isEqualTo(2);
     assertThat(more.memberEpoch()).isEqualTo(1);
@@ -170,7 +170,7 @@ class ConsumerGroupTest {
 
   @ParameterizedTest
   @MethodSource("badRequests")
-  void badRequest_isRefusedAndLeavesNothing(
+  void invalidRequest_isRejectedWithoutCreatingState(
       ErrorCode error, ConsumerGroupHeartbeatRequest request) {
     assertThat(ErrorCode.forCode(fixture.beat(request).errorCode())).isEqualTo(error);
     assertThat(fixture.log.committed()).isEmpty();
@@ -193,7 +193,7 @@ class ConsumerGroupTest {
     fixture.beat(first("a").build());
     fixture.beat(first("b").build());
     PartitionSet kept = Objects.requireNonNull(assigned(fixture.beat("a", 1, null)));
-    fixture.beat("a", 1, kept); // now in epoch 2, but suppose it never hears of it
+    fixture.beat("a", 1, kept); // now in epoch 2, but suppose the response is lost
 
     assertThat(fixture.beat("a", 3, kept).errorCode())
         .isEqualTo(ErrorCode.FENCED_MEMBER_EPOCH.code());
@@ -236,7 +236,7 @@ class ConsumerGroupTest {
   void memberThatDoesNotRevokeInTime_isFenced() {
     fixture.beat(first("a").build());
     fixture.beat(first("b").build());
-    fixture.beat("a", 1, null); // told to let go
+    fixture.beat("a", 1, null); // told to revoke
     for (int i = 0; i < REBALANCE / 5_000; i++) {
       assertThat(fixture.beat("a", 1, ALL).errorCode()).isZero();
       fixture.beat("b", 2, PartitionSet.EMPTY);

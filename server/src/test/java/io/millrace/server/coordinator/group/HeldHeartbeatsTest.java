@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HeldHeartbeatsTest {
   private static final int PATIENCE = 3_000;
 
-  /** How long places stay vacant. */
+  /** How long vacancies stay open. */
   private static final int VACANCY = 500;
 
   private static final short REBALANCE = ErrorCode.REBALANCE_IN_PROGRESS.code();
@@ -197,7 +197,7 @@ class HeldHeartbeatsTest {
   // ---- a rebalance starts when all members can be notified
 
   @Test
-  void vacantPlace_causesARebalanceSoon_whenAllMembersCanBeNotified() {
+  void vacancy_causesARebalanceSoon_whenAllMembersCanBeNotified() {
     List<String> two = stableGroupOfTwo();
     CompletableFuture<Short> one = beat(two.get(0), 2);
     fixture.leave(two.get(1));
@@ -209,7 +209,7 @@ class HeldHeartbeatsTest {
   }
 
   @Test
-  void vacantPlace_causesARebalance_onceAllMembersHaveSentAHeartbeat() {
+  void vacancy_causesARebalance_onceAllMembersHaveSentAHeartbeat() {
     List<String> two = stableGroupOfTwo();
     fixture.leave(two.get(1));
     assertThat(fixture.state()).isEqualTo("Stable");
@@ -234,8 +234,8 @@ class HeldHeartbeatsTest {
   }
 
   @Test
-  void vacantPlace_causesARebalanceSoon_whenTheMemberWithoutAHeartbeatLeavesToo() {
-    // given: a vacant place, and a member that sends no heartbeat
+  void vacancy_causesARebalanceSoon_whenTheMemberWithoutAHeartbeatLeavesToo() {
+    // given: a vacancy, and a member that sends no heartbeat
     List<String> three = stableGroupOfThree();
     fixture.leave(three.get(2));
     CompletableFuture<Short> kept = beat(three.get(0), 3);
@@ -245,19 +245,19 @@ class HeldHeartbeatsTest {
     fixture.leave(three.get(1));
 
     fixture.loop.advanceMillis(VACANCY - 1);
-    assertThat(kept).isNotDone(); // a newcomer may take that place, too
+    assertThat(kept).isNotDone(); // a new member may fill that vacancy too
     fixture.loop.advanceMillis(1);
     assertThat(kept).isCompletedWithValue(REBALANCE);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"patience", "more is asked", "another cannot wait"})
-  void memberThatMustBeAnswered_beginsTheRebalance(String event) {
+  void heartbeatThatMustBeAnswered_startsTheRebalance(String event) {
     List<String> two = stableGroupOfThree();
     CompletableFuture<Short> kept = beat(two.get(0), 3);
     fixture.leave(two.get(2));
     fixture.loop.advanceMillis(VACANCY);
-    assertThat(kept).isNotDone(); // the second member cannot be told yet
+    assertThat(kept).isNotDone(); // the second member cannot be notified yet
     switch (event) {
       case "patience" -> fixture.loop.advanceMillis(PATIENCE);
       case "more is asked" -> release(two.get(0));
@@ -289,7 +289,7 @@ class HeldHeartbeatsTest {
   }
 
   @Test
-  void heartbeatAnsweredWhileAPlaceIsVacant_startsNoRebalance() {
+  void heartbeatAnsweredDuringAVacancy_startsNoRebalance() {
     List<String> two = stableGroupOfTwo();
     CompletableFuture<Short> kept = beat(two.get(0), 2);
     fixture.leave(two.get(1));
@@ -306,13 +306,13 @@ class HeldHeartbeatsTest {
     fixture.leave(two.get(0));
     assertThat(fixture.state()).isEqualTo("Empty");
     JoinGroupResponse next = fixture.now(fixture.joinNew());
-    assertThat(next.generationId()).isEqualTo(4); // 3 had no members
+    assertThat(next.generationId()).isEqualTo(4); // generation 3 had no members
   }
 
-  // ---- vacant places
+  // ---- vacancies
 
   @Test
-  void newMember_takesAVacantPlaceWithoutARebalance() {
+  void newMember_fillsAVacancyWithoutARebalance() {
     List<String> two = stableGroupOfTwo();
     fixture.leave(two.get(1));
     JoinGroupResponse newcomer = fixture.now(fixture.joinNew());
@@ -332,8 +332,8 @@ class HeldHeartbeatsTest {
   }
 
   @Test
-  void vacantPlace_causesARebalanceAfterAFailover() {
-    // given: two of three members left, and a new member has taken one place
+  void vacancy_causesARebalanceAfterAFailover() {
+    // given: two of three members left, and a new member has filled one vacancy
     List<String> three = stableGroupOfThree();
     fixture.leave(three.get(1));
     fixture.leave(three.get(2));
@@ -346,7 +346,7 @@ class HeldHeartbeatsTest {
   }
 
   @Test
-  void withoutVacantPlaces_aFailoverCausesNoRebalance() {
+  void withoutVacancies_aFailoverCausesNoRebalance() {
     List<String> three = stableGroupOfThree();
     fixture.leave(three.get(1));
     fixture.leave(three.get(2));
@@ -359,7 +359,7 @@ class HeldHeartbeatsTest {
   }
 
   @Test
-  void joinResponseForAVacantPlace_waitsForTheCommit() {
+  void joinResponseForAVacancy_waitsForTheCommit() {
     List<String> two = stableGroupOfTwo();
     fixture.leave(two.get(1));
     fixture.log.hold();
@@ -370,7 +370,7 @@ class HeldHeartbeatsTest {
   }
 
   @Test
-  void newMemberInTheLeadersPlace_leadsWithoutAssigning() {
+  void newMemberThatReplacesTheLeader_leadsWithoutAssigning() {
     List<String> two = stableGroupOfTwo();
     fixture.leave(two.get(0));
     JoinGroupResponse newcomer = fixture.now(fixture.joinNew());
@@ -383,10 +383,10 @@ class HeldHeartbeatsTest {
   }
 
   @Test
-  void newMemberThatCannotTakeThePlace_startsARebalance() {
+  void newMemberThatCannotFillTheVacancy_startsARebalance() {
     List<String> two = stableGroupOfTwo();
     fixture.leave(two.get(0));
-    // The leader's place: an old client would send a new assignment.
+    // The leader's vacancy: an old client would send a new assignment.
     assertThat(fixture.join(3, joining("").build())).isNotDone();
     assertThat(fixture.state()).isEqualTo("PreparingRebalance");
   }
@@ -407,7 +407,7 @@ class HeldHeartbeatsTest {
   }
 
   @Test
-  void placeOfAMemberWithPartitionsToRevoke_isNotTaken() {
+  void vacancyOfAMemberWithPartitionsToRevoke_isNotFilled() {
     // given: two members of generation 2, one of which must revoke a partition
     String one = fixture.now(fixture.join(3, cooperative("").build())).memberId();
     CompletableFuture<JoinGroupResponse> second = fixture.join(3, cooperative("", 0, 1).build());
@@ -427,7 +427,7 @@ class HeldHeartbeatsTest {
   }
 
   @Test
-  void memberThatClaimsPartitions_cannotTakeAPlace() {
+  void memberThatClaimsPartitions_cannotFillAVacancy() {
     String one = fixture.now(fixture.join(3, cooperative("").build())).memberId();
     CompletableFuture<JoinGroupResponse> second = fixture.join(3, cooperative("").build());
     fixture.now(fixture.join(3, cooperative(one).build()));

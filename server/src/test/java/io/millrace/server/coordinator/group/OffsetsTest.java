@@ -109,7 +109,7 @@ class OffsetsTest {
     assertThat(fixture.fetch(0)).isEqualTo(-1);
     commitAlone(0, 3);
     assertThat(fixture.fetch(0)).isEqualTo(3);
-    fixture.groups.onTopicsDeleted(java.util.Set.of(ORDERS)); // late news
+    fixture.groups.onTopicsDeleted(java.util.Set.of(ORDERS)); // a late notification
     assertThat(fixture.fetch(0)).isEqualTo(3);
   }
 
@@ -255,7 +255,7 @@ class OffsetsTest {
   void offsetsOfAGroupWithoutMembers_expireTogether() {
     commitAlone(0, 10);
     fixture.loop.advanceMillis(RETENTION_MILLIS / 2);
-    commitAlone(1, 10); // by somebody who assigns partitions to himself, and finds nothing new in 0
+    commitAlone(1, 10); // a consumer with manual assignment; partition 0 has no new records
     Map<Integer, Long> allRead = Map.of(0, 10L, 1, 10L);
 
     fixture.loop.advanceMillis(RETENTION_MILLIS / 2);

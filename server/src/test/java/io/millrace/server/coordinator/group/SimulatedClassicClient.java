@@ -78,7 +78,7 @@ final class SimulatedClassicClient extends SimulatedClient {
   void disconnect(int channel) {
     super.disconnect(channel);
     if (channel == MEMBERSHIP) {
-      lastHeartbeat = null; // what comes by the next connection does not wait behind it
+      lastHeartbeat = null; // requests on the next connection do not wait behind it
     }
   }
 
@@ -108,7 +108,7 @@ final class SimulatedClassicClient extends SimulatedClient {
 
   @Override
   void leave() {
-    if (isStatic() && world.random.nextInt(4) > 0) { // closes without a word
+    if (isStatic() && world.random.nextInt(4) > 0) { // closes without leaving the group
       forget();
       return;
     }

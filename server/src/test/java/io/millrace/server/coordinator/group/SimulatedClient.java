@@ -143,7 +143,7 @@ abstract class SimulatedClient {
 
   abstract void tickMembership();
 
-  /** Whether the coordinator would take a commit of this client now. */
+  /** Whether the coordinator would accept a commit of this client now. */
   abstract boolean isValid();
 
   /** The same for a commit of one partition. */

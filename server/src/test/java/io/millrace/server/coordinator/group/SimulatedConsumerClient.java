@@ -63,7 +63,7 @@ final class SimulatedConsumerClient extends SimulatedClient {
 
   @Override
   void tickMembership() {
-    if (told != null && world.random.nextInt(100) < 60) { // gives up, then takes
+    if (told != null && world.random.nextInt(100) < 60) { // revokes, then acquires
       own(told);
       told = null;
       mustTellAll = true;

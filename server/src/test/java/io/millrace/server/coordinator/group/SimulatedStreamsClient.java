@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A thread of a Kafka Streams program, which gives up tasks slowly. */
+/** A thread of a Kafka Streams application, which gives up tasks slowly. */
 final class SimulatedStreamsClient extends SimulatedClient {
   private static final Topology TOPOLOGY =
       new Topology(
@@ -110,7 +110,7 @@ final class SimulatedStreamsClient extends SimulatedClient {
 
   @Override
   void tickMembership() {
-    if (told != null && world.random.nextInt(100) < 60) { // gives up, then takes
+    if (told != null && world.random.nextInt(100) < 60) { // revokes, then acquires
       own(told);
       standby = toldStandby;
       told = null;

@@ -123,7 +123,7 @@ final class SimulatedWorld {
                 partition -> loop));
     groups = new GroupCoordinator(runtime, () -> 1);
     runtime.start(0, leaderEpoch, log);
-    int statics = random.nextInt(3); // of each group, the first
+    int statics = random.nextInt(3); // the first clients of each group are static
     for (int i = 0; i < 4; i++) {
       boolean isStatic = i < statics;
       clients.add(new SimulatedClassicClient(this, "classic-" + i, CLASSIC_GROUP, isStatic));
@@ -169,7 +169,7 @@ final class SimulatedWorld {
       if (chaos) {
         misfortune();
         clients.get(random.nextInt(clients.size())).tick();
-      } else { // all of them: one that chance passes over for a session would be put out
+      } else { // all of them, so that no session times out just by chance
         clients.forEach(SimulatedClient::tick);
       }
       loop.advanceMillis(1 + random.nextInt(90));
@@ -197,9 +197,9 @@ final class SimulatedWorld {
       log.failOne(random.nextBoolean());
     } else if (dice < 70) {
       clients.get(random.nextInt(clients.size())).suffer();
-    } else if (dice < 71) { // the network is out of order for a moment
+    } else if (dice < 71) { // a brief network outage
       clients.forEach(client -> client.disconnect(SimulatedClient.MEMBERSHIP));
-    } else if (dice < 74) { // for a moment another may lead, for all the coordinator knows
+    } else if (dice < 74) { // the coordinator briefly loses its lease
       log.lead(leaseIsLost);
       leaseIsLost = !leaseIsLost;
     } else if (dice < (restless ? 110 : 82)) {
@@ -215,7 +215,7 @@ final class SimulatedWorld {
     while (log.pendingBatches() > 0) {
       log.failOne(random.nextBoolean());
     }
-    loop.run(); // so that the shard made last is the one that lives
+    loop.run(); // so that the most recently created shard is the active one
     log = log.next();
     leaseIsLost = false;
     runtime.start(0, ++leaderEpoch, log);

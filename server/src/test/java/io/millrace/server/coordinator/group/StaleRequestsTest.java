@@ -66,7 +66,7 @@ class StaleRequestsTest {
 
     fixture.connection = 2;
     assertThat(assigned(fixture.beat("b", 2, null))).isNull();
-    assertThat(fixture.beat("a", 1, kept).memberEpoch()).isEqualTo(2); // by the connection in use
+    assertThat(fixture.beat("a", 1, kept).memberEpoch()).isEqualTo(2); // on the current connection
   }
 
   @Test

@@ -240,7 +240,7 @@ class StreamsGroupTest {
         bad(ErrorCode.STREAMS_INVALID_TOPOLOGY, r -> r.topology(huge(1_000, "o".repeat(249)))));
   }
 
-  /** Together these are more than a record can have. */
+  /** Together these exceed the size limit of a record. */
   private static List<KeyValue> manyTags() {
     return IntStream.range(0, 100)
         .mapToObj(i -> new KeyValue("tag" + i, "x".repeat(9_000)))
@@ -268,7 +268,8 @@ class StreamsGroupTest {
 
   @ParameterizedTest
   @MethodSource("badRequests")
-  void badRequest_isRefusedAndLeavesNothing(ErrorCode error, StreamsGroupHeartbeatRequest request) {
+  void invalidRequest_isRejectedWithoutCreatingState(
+      ErrorCode error, StreamsGroupHeartbeatRequest request) {
     StreamsGroupHeartbeatResponse answer = beat(request);
     assertThat(ErrorCode.forCode(answer.errorCode())).as(answer.errorMessage()).isEqualTo(error);
     assertThat(fixture.log.committed()).isEmpty();
@@ -276,7 +277,7 @@ class StreamsGroupTest {
   }
 
   @Test
-  void changedProgram_canStartOnlyWhenTheOldOneHasStopped() {
+  void changedTopology_canStartOnlyWhenTheOldOneHasStopped() {
     int epoch = start("a");
     StreamsGroupHeartbeatRequest changed =
         first("b").topology(topology("bills", "g-count-changelog")).build();
@@ -289,7 +290,7 @@ class StreamsGroupTest {
   }
 
   @Test
-  void changedProgram_waitsForTheSessionsOfKilledProcesses() {
+  void changedTopology_waitsForTheSessionsOfKilledProcesses() {
     fixture.connection = 1;
     start("a");
     fixture.closed(1);
@@ -301,7 +302,7 @@ class StreamsGroupTest {
     // The process itself need not wait.
     StreamsGroupHeartbeatResponse itself = beat(first("a-2").topology(changed).build());
     assertThat(itself.errorCode()).isZero();
-    assertThat(itself.activeTasks()).isNullOrEmpty(); // those of the old topology are void
+    assertThat(itself.activeTasks()).isNullOrEmpty(); // the tasks of the old topology are dropped
     assertThat(described().members()).hasSize(1);
   }
 
@@ -314,7 +315,7 @@ class StreamsGroupTest {
   }
 
   @Test
-  void memberThatMissedThatItsStandbyTaskIsActive_stays() {
+  void memberThatMissedItsStandbyPromotion_staysInTheGroup() {
     fixture.setConfig("streams.num.standby.replicas", "1");
     int epochOfA = beat(first("a").build()).memberEpoch();
     int epochOfB = beat(first("b").build()).memberEpoch();
@@ -388,7 +389,7 @@ class StreamsGroupTest {
   }
 
   @Test
-  void threadThatStartsAgainUnderANewCoordinator_replacesItself() {
+  void threadThatRestartsUnderANewCoordinator_replacesItsFormerMember() {
     start("a");
     fixture.failOver(); // the new coordinator does not know the connections
     GroupClient again = new GroupClient((short) 1, "thread-a", "/h");
@@ -401,7 +402,7 @@ class StreamsGroupTest {
   }
 
   @Test
-  void programWithTheClassicProtocol_mustStopBeforeItChanges() {
+  void applicationWithTheClassicProtocol_mustStopBeforeItChangesProtocol() {
     String classic = fixture.stableGroupOfOne();
     assertThat(fixture.commit(8, classic, 1, 2, 7)).isZero();
     assertThat(beat(first("a").build()).errorMessage()).contains("classic", "stop all");
@@ -442,7 +443,7 @@ class StreamsGroupTest {
   }
 
   @Test
-  void staticMember_returnsToItsTasks() {
+  void restartedStaticMember_getsItsTasksBack() {
     StreamsGroupHeartbeatResponse joined = beat(first("a").instanceId("i").build());
     fixture.loop.advanceMillis(500);
     int epoch = beat("a", joined.memberEpoch(), List.of()).memberEpoch();

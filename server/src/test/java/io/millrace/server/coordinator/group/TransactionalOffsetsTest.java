@@ -139,7 +139,7 @@ class TransactionalOffsetsTest {
   }
 
   @Test
-  void laterOffsetOfAnotherTransaction_wins_alsoIfItIsCommittedFirst() {
+  void laterOffsetOfAnotherTransaction_wins_evenIfItIsCommittedFirst() {
     commit(10);
     producer = PRODUCER + 1;
     commit(20);
@@ -163,7 +163,7 @@ class TransactionalOffsetsTest {
   }
 
   @Test
-  void markerDuringTheQuestion_makesItObsolete() {
+  void markerDuringVerification_invalidatesIt() {
     CompletableFuture<ErrorCode> answer = send(5);
     fixture.loop.run();
     end(EPOCH, true, 1);

@@ -30,7 +30,7 @@ class KafkaFaultsTest extends QueueFixture {
   }
 
   @Test
-  void refusedDeadLetter_isKeptShownAndPassedByOthers() {
+  void rejectedDeadLetter_isKeptAndReported_andDoesNotBlockOthers() {
     useDeadLetters();
     world.takesDeadLetter = position -> position.offset() != 0;
     log.send(3);
@@ -63,7 +63,7 @@ class KafkaFaultsTest extends QueueFixture {
   }
 
   @Test
-  void repeatedAcknowledgement_succeedsForTheSameMemberAndVerdict() {
+  void repeatedAcknowledgement_succeedsForTheSameMemberAndType() {
     log.send(2);
     ann.fetch(2);
     ann.acknowledge(ACCEPT, 0, 1);
@@ -74,7 +74,7 @@ class KafkaFaultsTest extends QueueFixture {
   }
 
   @Test
-  void cleanClose_givesTheAttemptBack_butABrokenConnectionDoesNot() {
+  void cleanClose_doesNotCountAsAnAttempt_butABrokenConnectionDoes() {
     log.send(1);
     ann.fetch(1);
 
@@ -95,7 +95,7 @@ class KafkaFaultsTest extends QueueFixture {
   }
 
   @Test
-  void heldRecord_takesOneLockAndNotAWindow() {
+  void heldRecord_usesOneLockAndDoesNotBlockLaterRecords() {
     world.set("share.partition.max.record.locks", 100);
     log.send(1_000);
     ann.fetch(1);
@@ -104,7 +104,7 @@ class KafkaFaultsTest extends QueueFixture {
   }
 
   @Test
-  void endOfAnOldConnection_leavesTheNewSessionAlone() {
+  void closeOfAnOldConnection_doesNotAffectTheNewSession() {
     log.send(1);
     ann.fetch(1);
     Member again = world.connect("ann");

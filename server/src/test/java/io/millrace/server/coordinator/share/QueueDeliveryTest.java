@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who gets which record, and when. */
+/** Which member gets which record, and when. */
 class QueueDeliveryTest extends QueueFixture {
   @Test
   void session_needsTheNextEpoch() {
@@ -87,7 +87,7 @@ class QueueDeliveryTest extends QueueFixture {
   }
 
   @Test
-  void failedRead_isShownAndCostsNoAttempt() {
+  void failedRead_isReportedAndCostsNoAttempt() {
     log.send(1);
     log.broken = true;
     assertThat(ann.fetch(1)).isEmpty();
@@ -114,7 +114,7 @@ class QueueDeliveryTest extends QueueFixture {
   }
 
   @Test
-  void poisonRecord_takesNoOthersAlong() {
+  void poisonRecord_doesNotFailOtherRecords() {
     useDeadLetters();
     log.send(64);
 
@@ -170,7 +170,7 @@ class QueueDeliveryTest extends QueueFixture {
   }
 
   @Test
-  void deadLetterOfADeletedRecord_staysOwedAndBlocksNothing() {
+  void deadLetterOfADeletedRecord_staysPendingAndBlocksNothing() {
     useDeadLetters();
     world.takesDeadLetter = position -> false;
     log.headers = true;
@@ -204,7 +204,7 @@ class QueueDeliveryTest extends QueueFixture {
   }
 
   @Test
-  void delayedRecords_comeExactlyWhenDue() {
+  void delayedRecords_areDeliveredExactlyWhenDue() {
     log.headers = true;
     long now = world.loop.wallMillis();
     List<Job> jobs =
@@ -219,7 +219,7 @@ class QueueDeliveryTest extends QueueFixture {
   }
 
   @Test
-  void dueRecord_passesAMillionDelayedOnes() {
+  void dueRecord_overtakesAMillionDelayedOnes() {
     log.headers = true;
     for (int i = 0; i < 1_000; i++) {
       log.send(Collections.nCopies(1_000, Job.dueAt(world.loop.wallMillis() + 3_600_000)));
@@ -264,7 +264,7 @@ class QueueDeliveryTest extends QueueFixture {
   }
 
   @Test
-  void stuckKey_stopsOnlyItself() {
+  void stuckKey_doesNotBlockOtherKeys() {
     world.set("share.order", "key");
     log.send(Collections.nCopies(30_000, Job.withKey("stuck")));
     assertThat(ann.fetch(9)).containsOnlyKeys(0L);

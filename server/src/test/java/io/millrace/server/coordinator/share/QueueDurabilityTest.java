@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What is on disk before which response. */
 class QueueDurabilityTest extends QueueFixture {
   @Test
-  void accept_isAnsweredWhenCommitted_andWrittenAgainIfThatIsUnknown() {
+  void accept_isAnsweredWhenCommitted_andRewrittenIfTheOutcomeIsUnknown() {
     log.send(1);
     ann.fetch(1);
     world.stateLog.hold();
@@ -212,7 +212,7 @@ class QueueDurabilityTest extends QueueFixture {
   }
 
   @Test
-  void reset_endsLocks_andDeleteForgetsEverything() {
+  void reset_endsLocks_andDeleteRemovesAllState() {
     log.send(3);
     assertThat(world.await(world.admin().describe(KEY))).isEmpty();
     ann.fetch(3);

@@ -29,9 +29,9 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Members work on a queue while the power fails, leaders and coordinators move, and messages are
- * lost, late or repeated. The members crash, oversleep their locks and repeat old verdicts. Each
- * seed has its own mix of delays, priorities, backoff, key order, redrives, retention and
- * compaction.
+ * lost, late or repeated. The members crash, let their locks expire and repeat old
+ * acknowledgements. Each seed has its own mix of delays, priorities, backoff, key order, redrives,
+ * retention and compaction.
  */
 class QueueSimulationTest {
   private static final int SEEDS = 100 * Integer.getInteger("millrace.effort", 1);
@@ -40,7 +40,7 @@ class QueueSimulationTest {
   private static final int LOCK_MS = 300;
 
   @Test
-  void nothingIsLost_nothingAcceptedComesAgain_andNoRecordHasTwoHolders() {
+  void nothingIsLost_nothingAcceptedIsRedelivered_andNoRecordHasTwoHolders() {
     long records = 0;
     long confirmed = 0;
     for (long seed = 1; seed <= SEEDS; seed++) {
@@ -53,9 +53,7 @@ class QueueSimulationTest {
       records += run.model.size();
       confirmed += run.model.values().stream().filter(record -> record.acceptConfirmed).count();
     }
-    assertThat(confirmed)
-        .as("accepts that put the invariants to the test")
-        .isGreaterThan(records / 2);
+    assertThat(confirmed).as("accepts that exercise the invariants").isGreaterThan(records / 2);
   }
 
   /** What the members have seen of a record. */
@@ -221,7 +219,7 @@ class QueueSimulationTest {
       world.after(random.nextInt(1, 8), this::commitSlowly);
     }
 
-    /** A request that has timed out may still arrive, long after its repetition. */
+    /** A request that has timed out may still arrive, long after its retry. */
     CompletableFuture<List<StateStore.Result>> transmit(List<StateRecord> records) {
       if (records.get(0) instanceof StateRecord.Load load) {
         world.loop.execute(() -> onLoad(load));

@@ -193,7 +193,7 @@ final class QueueWorld {
     return counts;
   }
 
-  /** One life of a broker, and its loop. */
+  /** One incarnation of a broker, and its loop. */
   final class Broker implements EventLoop {
     final ShareMetric.Values metrics = new ShareMetric.Values();
     final SharePartitions shares =
@@ -250,7 +250,7 @@ final class QueueWorld {
     }
   }
 
-  /** Connects a member to the present leader. */
+  /** Connects a member to the current leader. */
   Member connect(String id) {
     return new Member(id);
   }

@@ -177,7 +177,7 @@ final class SimulatedCluster {
     return answer;
   }
 
-  /** The question of a partition leader to the coordinator. */
+  /** A partition leader's verification request to the coordinator. */
   CompletableFuture<ErrorCode> ask(
       String transactionalId, Producer producer, int partition, boolean verifyOnly) {
     CompletableFuture<ErrorCode> answer = new CompletableFuture<>();

@@ -35,7 +35,7 @@ final class SimulatedPartition {
     return committed;
   }
 
-  /** Whether a transaction keeps readers back. */
+  /** Whether a transaction blocks readers. */
   boolean hasOpenTransaction() {
     return producers.values().stream().anyMatch(known -> known.open != null);
   }

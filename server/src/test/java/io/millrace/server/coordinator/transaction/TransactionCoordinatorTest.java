@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The life of a transactional id, as clients and partition leaders see it. */
+/** The lifecycle of a transactional id, as clients and partition leaders see it. */
 class TransactionCoordinatorTest {
   private static final int NEW = 5;
   private static final int OLD = 3;
@@ -111,7 +111,7 @@ class TransactionCoordinatorTest {
   }
 
   @Test
-  void commitWithTheEpochOfAnAbortedTransaction_isNotTakenForTheNextCommit() {
+  void commitWithTheEpochOfAnAbortedTransaction_isNotMistakenForTheNextCommit() {
     Producer first = beginAsOlderClient();
     fixture.now(fixture.end(OLD, first, false));
     Producer second = TransactionFixture.producer(fixture.now(fixture.init(first)));
@@ -214,7 +214,7 @@ class TransactionCoordinatorTest {
   }
 
   @Test
-  void fencedProducer_cannotGoOnWhileMarkersAreMissing() {
+  void fencedProducer_cannotContinueWhileMarkersAreMissing() {
     fixture.leadersAnswer = false;
     Producer first = fixture.start();
     fixture.now(fixture.addAsLeader(first, false, 0));
@@ -260,7 +260,7 @@ class TransactionCoordinatorTest {
   }
 
   @Test
-  void timeout_abortsAndRaisesTheEpoch() {
+  void timeout_abortsAndBumpsTheEpoch() {
     Producer producer = fixture.start();
     fixture.now(fixture.addAsClient(producer, 0));
     fixture.loop.advanceMillis(TransactionFixture.TIMEOUT / 2);
@@ -278,7 +278,7 @@ class TransactionCoordinatorTest {
   }
 
   @Test
-  void timeout_runsOnAfterAFailover() {
+  void timeout_keepsRunningAfterAFailover() {
     Producer producer = fixture.start();
     fixture.now(fixture.addAsLeader(producer, false, 0));
     fixture.loop.advanceMillis(TransactionFixture.TIMEOUT - 10);
@@ -341,7 +341,7 @@ class TransactionCoordinatorTest {
   }
 
   @Test
-  void unknownPartition_leavesTheOthersOut() {
+  void unknownPartition_preventsAddingTheOthers() {
     Producer producer = fixture.start();
 
     assertThat(fixture.now(fixture.addAsClient(producer, 0, 77)))
@@ -350,7 +350,7 @@ class TransactionCoordinatorTest {
   }
 
   @Test
-  void question_addsNothing() {
+  void verification_addsNoPartitions() {
     Producer producer = fixture.start();
     fixture.now(fixture.addAsClient(producer, 0));
 
@@ -395,7 +395,7 @@ class TransactionCoordinatorTest {
   }
 
   @Test
-  void descriptions_showWhatIsMissing() {
+  void descriptions_showMissingMarkersAndUnknownIds() {
     fixture.leadersAnswer = false;
     Producer producer = fixture.start();
     fixture.now(fixture.addAsLeader(producer, false, 0, 1));

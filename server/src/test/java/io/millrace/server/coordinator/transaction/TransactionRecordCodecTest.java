@@ -35,7 +35,7 @@ class TransactionRecordCodecTest {
 
   @ParameterizedTest
   @MethodSource("values")
-  void record_isTheSameToKafka(TransactionValue value) {
+  void record_hasTheSameBytesAsInKafka(TransactionValue value) {
     TransactionRecord record = new TransactionRecord("payments", value);
 
     StoredRecord stored = CODEC.encode(record);

@@ -1,4 +1,6 @@
-/** Tests of the transaction coordinator: single rules, and a simulation of many transactions. */
+/**
+ * Tests of the transaction coordinator: individual rules, and a simulation of many transactions.
+ */
 @NullMarked
 package io.millrace.server.coordinator.transaction;
 

@@ -34,7 +34,7 @@ class ClassicGroupHandlersTest extends GroupApiFixture {
 
   @ParameterizedTest
   @MethodSource("joinVersions")
-  void memberOfAClassicGroup_livesAndLeavesInEveryVersion(int version) {
+  void memberOfAClassicGroup_joinsAndLeavesInEveryVersion(int version) {
     JoinGroupResponse joined = join(version, ODD_GROUP);
     assertThat(joined.errorCode()).isZero();
     assertThat(joined.generationId()).isEqualTo(1);
@@ -99,7 +99,7 @@ class ClassicGroupHandlersTest extends GroupApiFixture {
     "apache-kafka-java, LEAVE_GROUP, NONE",
     "librdkafka, OFFSET_COMMIT, NONE"
   })
-  void heartbeatOfAClientThatDoesOtherThingsMeanwhile_isKeptUntilItAsksForMore(
+  void heartbeatOfAKnownClient_isHeldUntilItsNextRequest(
       String software, ApiKey next, ErrorCode told) {
     peer.callsItself(software);
     JoinGroupResponse joined = join(9, "g");
@@ -138,7 +138,7 @@ class ClassicGroupHandlersTest extends GroupApiFixture {
   }
 
   @Test
-  void joinWithNonsense_isRefused() {
+  void invalidJoin_isRejected() {
     assertThat(joinError(joining("", ""))).isEqualTo(ErrorCode.INVALID_GROUP_ID);
     assertThat(joinError(joining("x".repeat(32_000), ""))).isEqualTo(ErrorCode.INVALID_GROUP_ID);
     assertThat(joinError(joining("g", "stranger"))).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
@@ -174,7 +174,7 @@ class ClassicGroupHandlersTest extends GroupApiFixture {
   }
 
   @Test
-  void leaveOfFiveThousandStrangers_isAnsweredForEach() {
+  void leaveOfFiveThousandUnknownMembers_isAnsweredForEach() {
     List<MemberIdentity> strangers =
         IntStream.range(0, 5_000).mapToObj(i -> new MemberIdentity("m" + i, null, "x")).toList();
     LeaveGroupResponse answer =
@@ -189,7 +189,7 @@ class ClassicGroupHandlersTest extends GroupApiFixture {
   }
 
   @Test
-  void withoutItsShard_everyRequestSaysSo() {
+  void withoutItsShard_requestsFailWithNotCoordinator() {
     runtime.stopAll("the test says so");
     loop.run();
     assertThat(join(9, "g").errorCode()).isEqualTo(ErrorCode.NOT_COORDINATOR.code());
@@ -206,7 +206,7 @@ class ClassicGroupHandlersTest extends GroupApiFixture {
         "/[0:0:0:0:0:0:0:1]:9=/0:0:0:0:0:0:0:1",
         "?=/?"
       })
-  void host_isTheAddressAlone(String example) {
+  void host_isTheAddressWithoutNameOrPort(String example) {
     String[] sides = example.split("=");
     assertThat(GroupRoutes.hostOf(sides[0])).isEqualTo(sides[1]);
   }

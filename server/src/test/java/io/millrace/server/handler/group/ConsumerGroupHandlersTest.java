@@ -45,7 +45,7 @@ class ConsumerGroupHandlersTest extends GroupApiFixture {
   }
 
   @Test
-  void heartbeatWithoutId_isForTheFirstVersionOnly() {
+  void heartbeatWithoutId_isAcceptedOnlyInVersionZero() {
     assertThat(heartbeat(1, first("")).errorCode()).isEqualTo(ErrorCode.INVALID_REQUEST.code());
     ConsumerGroupHeartbeatResponse chosen = heartbeat(0, first(""));
     assertThat(chosen.errorCode()).isZero();
@@ -53,7 +53,7 @@ class ConsumerGroupHandlersTest extends GroupApiFixture {
   }
 
   @Test
-  void heartbeatWithNonsense_isRefused() {
+  void invalidHeartbeat_isRejected() {
     List<String> manyTopics = IntStream.range(0, 50_000).mapToObj(i -> "topic-" + i).toList();
     for (ConsumerGroupHeartbeatRequest.Builder nonsense :
         List.of(

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What administrators ask of groups, as they see it. */
+/** The group administration APIs as a client sees them. */
 class GroupAdministrationHandlersTest extends GroupApiFixture {
 
   @Test
-  void listGroups_hasAllShardsAndFilters() {
+  void listGroups_coversAllShardsAndAppliesFilters() {
     heartbeat(1, first("m"));
     join(9, "classic-a");
     join(9, "classic-b");
@@ -40,7 +40,7 @@ class GroupAdministrationHandlersTest extends GroupApiFixture {
   }
 
   @Test
-  void listGroups_whileAShardLoads_saysSoAndNamesTheGroupsOfTheOther() {
+  void listGroups_whileAShardLoads_returnsAnErrorAndTheGroupsOfTheOtherShard() {
     for (int i = 0; i < 30; i++) {
       committed(9, ORDERS, "orders", i);
       join(9, "g" + i);
@@ -103,7 +103,7 @@ class GroupAdministrationHandlersTest extends GroupApiFixture {
   }
 
   @Test
-  void listAndDescribe_waitForNoCommit_butADeletionDoes() {
+  void listAndDescribe_doNotWaitForACommit_butADeletionDoes() {
     // given: commits are stuck, as when replicas are missing
     join(9, "g");
     logs.forEach(MemoryLog::hold);
@@ -127,6 +127,6 @@ class GroupAdministrationHandlersTest extends GroupApiFixture {
                 .groups())
         .hasSize(1);
     assertThat(commit).isNotDone();
-    assertThat(deletion).isNotDone(); // in each of the two shards is one
+    assertThat(deletion).isNotDone(); // each of the two shards has one
   }
 }

@@ -56,8 +56,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The APIs of groups as a client sees them: each request goes through the bytes of its version, and
- * so does its answer. Two shards, on one loop.
+ * The APIs of groups as a client sees them: each request and response is serialized in its version.
+ * Two shards, on one loop.
  */
 abstract class GroupApiFixture {
   /** The bits of Read, Delete, Describe, DescribeConfigs and AlterConfigs. */

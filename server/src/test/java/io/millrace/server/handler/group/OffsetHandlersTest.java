@@ -39,7 +39,7 @@ class OffsetHandlersTest extends GroupApiFixture {
 
   @ParameterizedTest
   @MethodSource("commitVersions")
-  void commit_takesKnownPartitionsInEveryVersion(int version) {
+  void commit_acceptsKnownPartitionsInEveryVersion(int version) {
     ErrorCode unknown =
         version >= 10 ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     assertThat(committed(version, ORDERS, "orders", 2)).isEqualTo(ErrorCode.NONE);
@@ -52,7 +52,7 @@ class OffsetHandlersTest extends GroupApiFixture {
   }
 
   @Test
-  void commitOfNonsense_isRefused() {
+  void invalidCommit_isRejected() {
     OffsetCommitRequest valid = commit(9, Uuid.ZERO, "orders", 0);
     assertThat(commitError(9, valid.toBuilder().groupId(""))).isEqualTo(ErrorCode.INVALID_GROUP_ID);
     assertThat(commitError(9, valid.toBuilder().generationIdOrMemberEpoch(7)))
@@ -91,7 +91,7 @@ class OffsetHandlersTest extends GroupApiFixture {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 10})
-  void commitLargerThanABatch_isTakenWhole(int version) {
+  void commitLargerThanABatch_isStoredCompletely(int version) {
     String note = "x".repeat(4_000);
     List<OffsetCommitRequestPartition> many =
         IntStream.range(0, 3_000)
@@ -174,7 +174,7 @@ class OffsetHandlersTest extends GroupApiFixture {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 7, 8, 10})
-  void fetchOfEverything_listsWhatThereIs(int version) {
+  void fetchOfAllTopics_listsAllCommittedOffsets(int version) {
     committed(9, ORDERS, "orders", 1);
     OffsetFetchResponse answer =
         ask(
@@ -195,7 +195,7 @@ class OffsetHandlersTest extends GroupApiFixture {
   }
 
   @Test
-  void fetchThatNamesAGroupAgain_isRefused() {
+  void fetchWithADuplicateGroup_isRejected() {
     OffsetFetchRequestGroup group = new OffsetFetchRequestGroup("g", null, -1, null);
     OffsetFetchResponse answer =
         ask(
@@ -208,7 +208,7 @@ class OffsetHandlersTest extends GroupApiFixture {
   }
 
   @Test
-  void offsetDelete_tellsOfEachTopic() {
+  void offsetDelete_returnsAResultForEachTopic() {
     committed(9, ORDERS, "orders", 1);
     OffsetDeleteRequest request =
         new OffsetDeleteRequest(

@@ -87,7 +87,7 @@ class StreamsGroupHandlersTest extends GroupApiFixture {
   }
 
   @Test
-  void processorsOfAProgram_areDescribed() {
+  void processorsOfATopology_areDescribed() {
     join(1, List.of());
     assertThat(described(1).topologyDescription()).isNull();
     TopologyDescriptionNode source =

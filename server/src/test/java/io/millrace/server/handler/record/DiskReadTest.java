@@ -33,8 +33,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A broker whose records lie on two disks: "old" has been restarted and is on disk only, "fresh" is
- * in memory. The disks answer when the test says so.
+ * A broker whose records are on two disks: "old" has been restarted and is on disk only, "fresh" is
+ * in memory. The test controls when disk reads complete.
  */
 class DiskReadTest {
 
@@ -144,7 +144,7 @@ class DiskReadTest {
   }
 
   @Test
-  void readThatEndsBeforeTheLogDoes_doesNotWaitForMoreBytes() {
+  void readThatStopsBeforeTheLogEnd_doesNotWaitForMoreBytes() {
     produce(fresh, "x".repeat(100_000)); // too large for the buffer that has "c"
 
     assertThat(values(fetchAllOfFresh(16_384))).startsWith("c");
@@ -165,7 +165,7 @@ class DiskReadTest {
   }
 
   @Test
-  void clientThatComesBackLate_waitsForTheDisk() {
+  void clientThatFetchesLate_waitsForTheDisk() {
     assertThat(values(fetch(OLD, FRESH))).containsExactly("c");
     ManualLoop.runAll(slowDisk);
     clock.advanceMillis(60_000); // the client processes what it got
@@ -178,7 +178,7 @@ class DiskReadTest {
   }
 
   @Test
-  void clientThatComesBackLate_waitsForASecondAtMost() {
+  void clientThatFetchesLate_waitsForASecondAtMost() {
     values(fetch(OLD, FRESH));
     clock.advanceMillis(60_000);
 

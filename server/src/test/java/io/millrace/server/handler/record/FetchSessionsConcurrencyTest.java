@@ -12,9 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/**
- * Connections that come and go at once: never more sessions than the limit, none with two owners.
- */
+/** Concurrent connections never exceed the session limit, and no session has two owners. */
 class FetchSessionsConcurrencyTest {
 
   private static final Clock CLOCK =
@@ -31,7 +29,7 @@ class FetchSessionsConcurrencyTest {
       };
 
   @Test
-  void create_fromManyConnections_keepsToTheLimit() {
+  void create_fromManyConnections_respectsTheLimit() {
     Interleavings.explore(
         150,
         () -> {
@@ -55,7 +53,7 @@ class FetchSessionsConcurrencyTest {
   }
 
   @Test
-  void advance_onTwoConnections_letsOneThrough() {
+  void advance_onTwoConnections_succeedsOnce() {
     Interleavings.explore(
         100,
         () -> {

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Test;
 
-@NullUnmarked // a null where none may be fails the test
+@NullUnmarked // an unexpected null fails the test
 class FetchSessionsTest {
   private final ManualClock clock = new ManualClock(0);
   private final FetchSessions sessions = new FetchSessions(2, clock, new SplittableRandom(1));
@@ -27,7 +27,7 @@ class FetchSessionsTest {
   }
 
   @Test
-  void fullCache_makesNoSession_untilOneIsOld() {
+  void fullCache_createsNoSession_untilOneIsOld() {
     sessions.create(Principal.ANONYMOUS, false, false, List.of(wish(0, 0)));
     sessions.create(Principal.ANONYMOUS, false, false, List.of(wish(0, 0)));
 
@@ -65,7 +65,7 @@ class FetchSessionsTest {
     assertThat(sessions.hasRoomFor(1)).isFalse();
 
     sessions.remove(session.id());
-    session.update(changes(List.of(all + 3), List.of()), 0); // by a request that was on its way
+    session.update(changes(List.of(all + 3), List.of()), 0); // by a request that was in flight
     assertThat(sessions.hasRoomFor(all)).isTrue();
   }
 
@@ -86,7 +86,7 @@ class FetchSessionsTest {
   }
 
   @Test
-  void follower_takesAConsumersPlace() {
+  void follower_evictsAConsumerSession() {
     sessions.create(Principal.ANONYMOUS, false, false, List.of(wish(0, 0)));
     sessions.create(Principal.ANONYMOUS, false, false, List.of(wish(0, 0)));
 
@@ -97,7 +97,7 @@ class FetchSessionsTest {
   }
 
   @Test
-  void followerThatCannotFit_evictsNobody() {
+  void followerThatCannotFit_evictsNoSession() {
     FetchSessions three = new FetchSessions(3, clock, new SplittableRandom(1));
     List<FetchWish> many = wishes(2 * FetchSessions.PARTITIONS_PER_SESSION);
     three.create(Principal.ANONYMOUS, false, true, many);
@@ -108,7 +108,7 @@ class FetchSessionsTest {
   }
 
   @Test
-  void epochOutOfTurn_isRefused() {
+  void unexpectedEpoch_isRejected() {
     FetchSession session = sessions.create(Principal.ANONYMOUS, false, false, List.of(wish(0, 0)));
 
     assertThat(session.advance(1, 0)).isTrue();

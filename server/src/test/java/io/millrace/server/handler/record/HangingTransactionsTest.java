@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A partition with a transaction that is open since a time when longer ones were allowed. */
+/** A partition with a transaction that was opened when a longer timeout was allowed. */
 class HangingTransactionsTest {
   private static final int MAX_TIMEOUT = 10_000;
 

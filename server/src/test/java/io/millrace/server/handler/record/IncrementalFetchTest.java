@@ -37,7 +37,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A client has a fetch session for the topics a, b and c. Each has one partition. */
-@NullUnmarked // a null where none may be fails the test
+@NullUnmarked // an unexpected null fails the test
 class IncrementalFetchTest {
 
   private static final int MAX_WAIT_MS = 500;
@@ -77,7 +77,7 @@ class IncrementalFetchTest {
   }
 
   @Test
-  void partitionsWithoutNews_areNotReadAgain_untilTheyGrow() {
+  void unchangedPartitions_areNotReadAgain_untilTheyGrow() {
     startSession();
     CompletableFuture<Reply> answer = send(request());
     assertThat(toRead()).isEmpty();
@@ -202,7 +202,7 @@ class IncrementalFetchTest {
   }
 
   @Test
-  void follower_hearsOfDeletedRecordsAtOnce() {
+  void follower_isNotifiedOfDeletedRecordsAtOnce() {
     produce("a");
     replicaId = 2;
     startSession();
@@ -215,7 +215,7 @@ class IncrementalFetchTest {
   }
 
   @Test
-  void follower_hearsOfRecordsThatWereDeletedBetweenTwoFetches_atOnce() {
+  void follower_isNotifiedAtOnceOfRecordsDeletedBetweenTwoFetches() {
     produce("a");
     replicaId = 2;
     startSession();

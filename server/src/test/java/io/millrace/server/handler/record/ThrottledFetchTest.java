@@ -101,7 +101,7 @@ class ThrottledFetchTest {
   }
 
   @Test
-  void throttledFollower_getsNoMoreThanAPartAtOnce() {
+  void throttledFollower_getsALimitedAmountPerFetch() {
     PartitionLookup partitions = partitionsAfterRestart(40, 5_000);
 
     CompletableFuture<Reply> answer = fetch(partitions, 0, 1 << 20);
@@ -111,7 +111,7 @@ class ThrottledFetchTest {
   }
 
   @Test
-  void throttledFollower_waitsWithoutReadingTheDisk_untilItMayHaveMore() {
+  void throttledFollower_waitsWithoutReadingTheDisk_untilTheThrottleAllowsMore() {
     PartitionLookup partitions = partitionsAfterRestart(2, 900);
     CompletableFuture<Reply> first = fetch(partitions, 0);
     ManualLoop.runAll(readers, connection);
@@ -134,7 +134,7 @@ class ThrottledFetchTest {
   }
 
   @Test
-  void followerWithAllRecords_hearsOfAPartitionOnlyIfItsHighWatermarkIsBehind() {
+  void caughtUpFollower_getsAPartitionOnlyIfItsHighWatermarkIsBehind() {
     PartitionLookup partitions = partitionsAfterRestart(2, 10);
 
     for (long known : List.of(1L, 2L)) {

@@ -77,7 +77,7 @@ class WriteTxnMarkersHandlerTest {
   }
 
   @Test
-  void markerAfterALongSilence_isWrittenWhenItIsRepeated() {
+  void markerAfterALongIdlePeriod_isWrittenWhenItIsRetried() {
     peer.wasSilentFor(MarkerWriter.TIMEOUT.toNanos());
     assertThat(write(SAME_EPOCH)).isEqualTo(MarkerWriter.MAY_BE_LATE);
 

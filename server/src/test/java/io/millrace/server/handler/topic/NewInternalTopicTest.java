@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class NewInternalTopicTest {
 
   @Test
-  void decisionsOfTransactions_areSafeWhateverTheDefaultsForTopicsAre() {
+  void transactionStateTopic_isDurableRegardlessOfTopicDefaults() {
     NewInternalTopic topic =
         new NewInternalTopic(
             new InternalTopicConfig(TransactionCoordinator.TOPIC, 50, 3, true, 1 << 20, 2),

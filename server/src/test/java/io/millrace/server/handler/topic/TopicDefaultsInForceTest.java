@@ -160,7 +160,7 @@ class TopicDefaultsInForceTest {
 
   @ParameterizedTest
   @MethodSource("rows")
-  void reportedDefault_isInForce(Row row) {
+  void reportedDefault_isInEffect(Row row) {
     // given
     Properties file = new Properties();
     for (String setting : row.file().split(" ")) {
@@ -207,7 +207,7 @@ class TopicDefaultsInForceTest {
 
   @ParameterizedTest
   @MethodSource("dynamicRows")
-  void dynamicDefault_isInForceBeforeTheFile(Row row) {
+  void dynamicDefault_overridesTheFile(Row row) {
     // given
     String nodeKey = row.file().split("=")[0];
     String value = row.file().split("=")[1];

@@ -36,7 +36,7 @@ class SecondAttemptTest {
   }
 
   @Test
-  void clientThatSaysItsName_repeatsTheRequestItself() {
+  void clientThatSendsItsSoftwareName_retriesTheRequestItself() {
     peer.callsItself("apache-kafka-java");
 
     assertThat(send(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, ErrorCode.NONE))

@@ -77,7 +77,7 @@ final class UniformAssignor implements Assignor {
               });
       free.forEach(partition -> assigned(leastLoaded(partition)).add(partition));
       while (evenOut()) {
-        // each round improves the balance, so this ends
+        // each round improves the balance, so the loop terminates
       }
       return assigned;
     }
@@ -160,7 +160,10 @@ final class UniformAssignor implements Assignor {
       return false;
     }
 
-    /** The partition to move: preferably one that is near the new owner, but not the old one. */
+    /**
+     * The partition to move: preferably one that is in the new owner's rack but not in the old
+     * owner's.
+     */
     private Partition choose(String from, String to, Uuid topic) {
       Partition chosen = null;
       for (Partition partition : assigned(from)) {
@@ -173,7 +176,7 @@ final class UniformAssignor implements Assignor {
         chosen = partition; // the last one, so that the first ones stay
       }
       if (chosen == null) {
-        throw new IllegalStateException("member " + from + " has nothing of " + topic);
+        throw new IllegalStateException("member " + from + " has no partition of " + topic);
       }
       return chosen;
     }

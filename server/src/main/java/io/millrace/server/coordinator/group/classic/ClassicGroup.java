@@ -97,7 +97,7 @@ public final class ClassicGroup implements Group {
   /** By how much the initial rebalance delay may still be extended. */
   private int delayLeftMs;
 
-  /** Whether the log ends before the assignment of this generation. */
+  /** Whether the log lacks the assignment of this generation. */
   private boolean isAssignmentMissing;
 
   ClassicGroup(String id, ClassicGroups rules) {
@@ -110,7 +110,7 @@ public final class ClassicGroup implements Group {
   @Override
   public boolean replay(GroupRecord record, boolean loading) {
     ClassicGroupValue value = ((ClassicGroupRecord) record).value();
-    if (value != null && loading) { // later, the state is ahead of the records
+    if (value != null && loading) { // after loading, the state is ahead of the records
       restore(value);
     }
     return value != null;
@@ -139,7 +139,7 @@ public final class ClassicGroup implements Group {
   }
 
   /**
-   * The group as it is now. While places are vacant, the record names no leader: only this
+   * The group as it is now. While there are vacancies, the record names no leader: only this
    * coordinator knows of them, and the next one must assign their partitions.
    */
   ClassicGroupValue snapshot() {
@@ -149,7 +149,7 @@ public final class ClassicGroup implements Group {
   /**
    * The group before the leader has assigned the partitions of the new generation. The record names
    * no leader, so that a coordinator that loads it starts a rebalance. Assignments are those of the
-   * generation before.
+   * previous generation.
    */
   ClassicGroupValue snapshotWithoutAssignment() {
     return snapshot(null);
@@ -229,7 +229,7 @@ public final class ClassicGroup implements Group {
     members.values().forEach(member -> member.setNew(false));
   }
 
-  /** Takes the assignment of the leader; the group is stable. */
+  /** Applies the leader's assignment; the group becomes stable. */
   void assign(Map<String, ByteBuffer> assignments, long wallMillis) {
     allAssigned = null;
     for (ClassicMember member : members.values()) {
@@ -287,7 +287,10 @@ public final class ClassicGroup implements Group {
     joinedDuringDelay |= isInitialJoin();
   }
 
-  /** Adds a member that continues with the assignment of another one, and leads if that one did. */
+  /**
+   * Adds a member that inherits another member's assignment, and its leadership if it was the
+   * leader.
+   */
   void addInPlaceOf(ClassicMember member, ClassicMember predecessor, boolean wasLeader) {
     member.assign(predecessor.assignment());
     add(member);
@@ -333,12 +336,12 @@ public final class ClassicGroup implements Group {
     return Collections.unmodifiableSet(pendingMembers);
   }
 
-  /** Places of members that left this generation, until a rebalance or a new member takes them. */
+  /** Vacancies left by members of this generation, until a rebalance or a new member fills them. */
   VacantPlaces vacant() {
     return vacant;
   }
 
-  /** What to remember about a member that sent a request. */
+  /** The state to keep for a member that sent a request. */
   Presence.Sender sender(ClassicMember member) {
     return new Presence.Sender(id, member.id(), mayReturn(member), member.sessionTimeoutMs());
   }
@@ -491,8 +494,8 @@ public final class ClassicGroup implements Group {
   }
 
   /**
-   * The protocol that most members prefer among those that all support. The leader's order decides
-   * between equals.
+   * The protocol that most members prefer among those that all support. The leader's order breaks
+   * ties.
    */
   String selectProtocol() {
     ClassicMember first = leaderId == null ? null : members.get(leaderId);
@@ -587,7 +590,7 @@ public final class ClassicGroup implements Group {
     turn.append(new ClassicGroupRecord(id, null));
   }
 
-  // ---- questions of the shard
+  // ---- queries from the shard
 
   @Override
   public String id() {
@@ -627,7 +630,7 @@ public final class ClassicGroup implements Group {
   @Override
   public ErrorCode checkCommit(short version, OffsetCommitRequest request) {
     int requestGeneration = request.generationIdOrMemberEpoch();
-    // From an administrator, or a consumer that assigns itself: only while there are no members.
+    // From an administrator, or a consumer with manual assignment: only while there are no members.
     if (requestGeneration < 0 && isIn(ClassicGroupState.EMPTY)) {
       return ErrorCode.NONE;
     }

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates the classic groups of a shard, and handles their requests and timers. The state is in
- * {@link ClassicGroup}. {@link ClassicJoin} handles JoinGroup, {@link ClassicRebalance} the way
- * from one generation to the next.
+ * {@link ClassicGroup}. {@link ClassicJoin} handles JoinGroup, {@link ClassicRebalance} the
+ * transition from one generation to the next.
  */
 public final class ClassicGroups {
   private static final Logger LOG = LoggerFactory.getLogger(ClassicGroups.class);
@@ -160,7 +160,7 @@ public final class ClassicGroups {
     return requested != null && actual != null && !requested.equals(actual);
   }
 
-  /** The leader has sent the assignment: every member that waits gets its part. */
+  /** The leader has sent the assignment: every waiting member gets its part. */
   private void assign(
       CoordinatorTurn<GroupRecord> turn,
       ClassicGroup group,
@@ -231,7 +231,7 @@ public final class ClassicGroups {
     held.release(turn, group, memberId, reason);
   }
 
-  /** A commit counts as a sign of life, like a heartbeat. */
+  /** A commit keeps the session alive, like a heartbeat. */
   void onCommit(CoordinatorTurn<GroupRecord> turn, ClassicGroup group, String memberId) {
     ClassicMember member = group.member(memberId);
     if (member != null) {
@@ -308,7 +308,7 @@ public final class ClassicGroups {
     }
     boolean waits = member.isWaitingForJoin() || member.isWaitingForSync();
     if (!member.isNew() && waits && !presence.isDisconnected(group.id(), memberId)) {
-      rebalance.startSession(turn, group, member); // it waits for our response
+      rebalance.startSession(turn, group, member); // the member is waiting for our response
       return;
     }
     rebalance.removeMember(turn, group, member, "session of member " + memberId + " timed out");

@@ -168,9 +168,9 @@ final class ClassicJoin {
   }
 
   /**
-   * Whether a cooperative member says that it owns partitions that are assigned to another member.
-   * This happens when the member missed a generation: it was static and did not join, or its join
-   * was delayed. After the next rebalance, both members would read these partitions until they have
+   * Whether a cooperative member claims to own partitions that are assigned to another member. This
+   * happens when the member missed a generation: it was static and did not join, or its join was
+   * delayed. After the next rebalance, both members would read these partitions until they have
    * received their assignments.
    */
   private static boolean claimsPartitionsOfAnother(

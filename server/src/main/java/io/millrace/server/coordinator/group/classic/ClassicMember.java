@@ -18,7 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A member of a {@link ClassicGroup}, and the requests of it that wait for an answer. */
+/** A member of a {@link ClassicGroup} and its pending requests. */
 @ConfinedTo("the shard's loop")
 public final class ClassicMember {
   static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0).asReadOnlyBuffer();
@@ -109,7 +109,7 @@ public final class ClassicMember {
         : request.rebalanceTimeoutMs();
   }
 
-  // ---- what is known of it
+  // ---- properties
 
   public String id() {
     return id;
@@ -184,7 +184,7 @@ public final class ClassicMember {
     isNew = value;
   }
 
-  /** Takes over what the member says when it joins again. */
+  /** Updates the member from its request when it rejoins. */
   void update(JoinGroupRequest request) {
     protocols = request.protocols();
     rebalanceTimeoutMs = rebalanceTimeout(request);
@@ -205,7 +205,7 @@ public final class ClassicMember {
     waitingJoin = answer;
   }
 
-  /** Answers the JoinGroup request that waits, if there is one. */
+  /** Answers the pending JoinGroup request, if there is one. */
   void answerJoin(CoordinatorTurn<GroupRecord> turn, JoinGroupResponse response) {
     Answer<JoinGroupResponse> waiting = waitingJoin;
     if (waiting != null) {
@@ -222,7 +222,7 @@ public final class ClassicMember {
     waitingSync = answer;
   }
 
-  /** Answers the SyncGroup request that waits, if there is one. */
+  /** Answers the pending SyncGroup request, if there is one. */
   void answerSync(CoordinatorTurn<GroupRecord> turn, SyncGroupResponse response) {
     Answer<SyncGroupResponse> waiting = waitingSync;
     if (waiting != null) {

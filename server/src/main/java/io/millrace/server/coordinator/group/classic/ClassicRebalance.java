@@ -19,7 +19,7 @@ import java.util.List;
  */
 final class ClassicRebalance {
   /**
-   * How long places stay vacant before a rebalance. Members often leave together, or return at
+   * How long vacancies stay open before a rebalance. Members often leave together, or return at
    * once: several consumers in one process, or a restart. And right after a rebalance the members
    * have no held heartbeats yet, so they could not be notified.
    */

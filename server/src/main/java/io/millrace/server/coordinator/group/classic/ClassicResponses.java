@@ -17,7 +17,7 @@ public final class ClassicResponses {
   private ClassicResponses() {}
 
   /**
-   * @param skipAssignment whether the leader is to leave the assignment as it is
+   * @param skipAssignment whether the leader must keep the current assignment
    */
   static JoinGroupResponse joined(
       ClassicGroup group, ClassicMember member, boolean skipAssignment) {

@@ -19,7 +19,7 @@ import io.millrace.server.coordinator.group.record.GroupRecord;
  * <p>A member that has just joined sends its first heartbeat an interval later, and cannot be
  * notified before. When a member has left, the rebalance therefore starts once all remaining
  * members can be notified, or when one of them can wait no longer. Until then they continue to
- * read, and a new member may take the vacant place.
+ * read, and a new member may fill the vacancy.
  *
  * <pre>
  *   heartbeat --nothing to report--> held --a rebalance starts--> REBALANCE_IN_PROGRESS

@@ -32,7 +32,7 @@ final class MemberReplacement {
     this.presence = presence;
   }
 
-  /** A new member takes a vacant place. */
+  /** A new member fills a vacancy. */
   void takePlace(
       CoordinatorTurn<GroupRecord> turn,
       ClassicGroup group,
@@ -40,7 +40,7 @@ final class MemberReplacement {
       VacantPlaces.Place place,
       Answer<JoinGroupResponse> answer) {
     LOG.info(
-        "member takes a vacant place group={} generation={} member={} replaces={}",
+        "member fills a vacancy group={} generation={} member={} replaces={}",
         group.id(),
         group.generation(),
         member.id(),
@@ -81,7 +81,7 @@ final class MemberReplacement {
     boolean canSkip = client.version() >= FIRST_WITH_SKIP_ASSIGNMENT;
     JoinGroupResponse response = ClassicResponses.joined(group, member, wasLeader && canSkip);
     if (wasLeader && !canSkip) {
-      // An old client would send a new assignment if it knew that it leads.
+      // An old client would send a new assignment if it knew that it is the leader.
       response = response.toBuilder().leader(oldId).members(List.of()).build();
     }
     turn.answer(answer, response);

@@ -13,8 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The places of members that left a stable generation, until the remaining members are notified. A
- * new member with the same subscription can take one, together with its assignment.
+ * The vacancies left by members of a stable generation, until the remaining members are notified. A
+ * new member with the same subscription can fill one and inherit its assignment.
  *
  * <p>This requires an assignor that treats identical members alike. Others may have assigned
  * partitions to a certain member: Kafka Streams has local state for them, and Connect writes member
@@ -50,12 +50,12 @@ final class VacantPlaces {
     due = false;
   }
 
-  /** The time for new members to take a place is over. */
+  /** The time for new members to fill a vacancy has expired. */
   void becomeDue() {
     due = !places.isEmpty();
   }
 
-  /** Whether a rebalance is to assign the partitions to the remaining members. */
+  /** Whether a rebalance must reassign the partitions to the remaining members. */
   boolean isDue() {
     return due;
   }
@@ -65,7 +65,7 @@ final class VacantPlaces {
     return reason;
   }
 
-  /** Removes and returns a place that the new member can take, or returns null. */
+  /** Removes and returns a vacancy that the new member can fill, or returns null. */
   @Nullable Place take(
       ClassicGroup group, ClassicMember newMember, short version, MetadataImage image) {
     String protocol = group.protocolName();

@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class ConsumerGroups {
   private static final Logger LOG = LoggerFactory.getLogger(ConsumerGroups.class);
 
-  /** How often a group checks the list of topics, at most. */
+  /** The minimum interval between a group's checks of the topic list. */
   private static final long TOPICS_CHECK_MILLIS = 500;
 
   /** The member epoch of a heartbeat with which a member leaves. */
@@ -82,7 +82,10 @@ public final class ConsumerGroups {
     return emulated;
   }
 
-  /** The error of an invalid request, whatever the state of its group; null for a valid one. */
+  /**
+   * Validates a request independently of its group's state. Returns the error, or null if it is
+   * valid.
+   */
   public @Nullable ConsumerGroupHeartbeatResponse checkRequest(
       ConsumerGroupHeartbeatRequest request) {
     return checks.checkRequest(request);
@@ -235,8 +238,7 @@ public final class ConsumerGroups {
     }
     Assignor chosen = assignors.get(best == null ? config.consumer().assignors().get(0) : best);
     if (chosen == null) {
-      throw new IllegalStateException(
-          "no assignor is called " + config.consumer().assignors().get(0));
+      throw new IllegalStateException("unknown assignor " + config.consumer().assignors().get(0));
     }
     return chosen;
   }
@@ -385,7 +387,7 @@ public final class ConsumerGroups {
     return GroupSettings.of(turn.image().configs(), group.id(), config);
   }
 
-  /** What to remember about a member that sent a request. */
+  /** The state to keep for a member that sent a request. */
   Presence.Sender sender(CoordinatorTurn<GroupRecord> turn, ConsumerGroup group, String memberId) {
     MemberValue member = group.members().get(memberId);
     boolean isStatic = member != null && member.instanceId() != null;

@@ -15,7 +15,10 @@ final class HeartbeatChecks {
     this.config = config;
   }
 
-  /** The error of an invalid request, whatever the state of its group; null for a valid one. */
+  /**
+   * Validates a request independently of its group's state. Returns the error, or null if it is
+   * valid.
+   */
   @Nullable ConsumerGroupHeartbeatResponse checkRequest(ConsumerGroupHeartbeatRequest request) {
     int epoch = request.memberEpoch();
     String problem = null;

@@ -138,7 +138,7 @@ final class RegexSize {
   }
 
   /**
-   * The highest number in {@code {n}}, {@code {n,}} or {@code {n,m}}; -1 if it is no repetition.
+   * The highest number in {@code {n}}, {@code {n,}} or {@code {n,m}}; -1 if it is not a repetition.
    */
   private long repetition() {
     int end = regex.indexOf('}', at);

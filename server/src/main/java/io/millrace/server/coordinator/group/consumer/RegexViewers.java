@@ -53,7 +53,9 @@ final class RegexViewers {
     return result;
   }
 
-  /** The topics that each expression may match, for those whose members have been heard. */
+  /**
+   * The topics that each expression may match, for expressions whose members have sent a heartbeat.
+   */
   SortedMap<String, Predicate<String>> visibleTopics() {
     SortedMap<String, Predicate<String>> visible = new TreeMap<>();
     for (Viewer viewer : new HashSet<>(byMember.values())) {

@@ -69,7 +69,7 @@ public record GroupConfig(
   }
 
   /**
-   * Groups whose assignment the coordinator makes (KIP-848).
+   * Groups whose assignment the coordinator computes (KIP-848).
    *
    * @param sessionTimeoutMs {@code group.consumer.session.timeout.ms}
    * @param heartbeatIntervalMs {@code group.consumer.heartbeat.interval.ms}
@@ -88,7 +88,7 @@ public record GroupConfig(
   }
 
   /**
-   * Groups of Kafka Streams programs (KIP-1071).
+   * Groups of Kafka Streams applications (KIP-1071).
    *
    * @param sessionTimeoutMs {@code group.streams.session.timeout.ms}
    * @param heartbeatIntervalMs {@code group.streams.heartbeat.interval.ms}

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The configs that a consumer group can have of its own. They take effect with the next heartbeat
- * of each member. Pure; any thread.
+ * The configs that can be set per consumer group. They take effect with the next heartbeat of each
+ * member. Pure; any thread.
  *
  * @param sessionTimeoutMs {@code consumer.session.timeout.ms}
  * @param heartbeatIntervalMs {@code consumer.heartbeat.interval.ms}
@@ -41,7 +41,7 @@ public record GroupSettings(int sessionTimeoutMs, int heartbeatIntervalMs) {
           .<ConfigKey<?>>flatMap(List::stream)
           .toList();
 
-  /** The settings of a group: its own, then those of the node. */
+  /** The settings of a group: its overrides, or else the node's defaults. */
   public static GroupSettings of(ConfigsImage configs, String groupId, GroupConfig config) {
     return new GroupSettings(
         get(configs, groupId, SESSION_TIMEOUT, config.consumer().sessionTimeoutMs()),

@@ -8,19 +8,19 @@ public sealed interface GroupTimer {
   /** The session timeout of a member, or of a client that has not joined with its new id yet. */
   record Session(String group, String memberId) implements GroupTimer {}
 
-  /** The end of the time for which a heartbeat is held. */
+  /** The deadline for answering a held heartbeat. */
   record Heartbeat(String group, String memberId) implements GroupTimer {}
 
   /** The time by which a disconnected member should have sent a request. */
   record Departure(String group, String memberId) implements GroupTimer {}
 
-  /** The end of the time for which new members may take a vacant place. */
+  /** The deadline for new members to fill a vacancy. */
   record Vacancy(String group) implements GroupTimer {}
 
-  /** The end of the time in which members must join the next generation. */
+  /** The deadline for members to join the next generation. */
   record JoinPhase(String group) implements GroupTimer {}
 
-  /** The end of the time in which members of a new generation must send SyncGroup. */
+  /** The deadline for members of a new generation to send SyncGroup. */
   record SyncPhase(String group) implements GroupTimer {}
 
   /** The same as {@link JoinPhase}, for a classic member of a consumer group. */
@@ -29,6 +29,6 @@ public sealed interface GroupTimer {
   /** The same as {@link SyncPhase}, for a classic member of a consumer group. */
   record MemberSync(String group, String memberId) implements GroupTimer {}
 
-  /** The end of the time in which a member of a consumer group must revoke partitions. */
+  /** The deadline for a member of a consumer group to revoke partitions. */
   record Revocation(String group, String memberId) implements GroupTimer {}
 }

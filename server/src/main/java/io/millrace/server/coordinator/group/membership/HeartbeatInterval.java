@@ -1,15 +1,15 @@
 package io.millrace.server.coordinator.group.membership;
 
 /**
- * When a member is to send its next heartbeat, in groups whose coordinator assigns the work. Pure.
+ * When a member should send its next heartbeat, in groups whose coordinator assigns the work. Pure.
  *
- * <p>The coordinator cannot notify a member that has to give something up, or that can have more. A
- * member that waits for others therefore sends a heartbeat every half second. After a change, all
- * members send them more often for a while, because changes often come in series: members are
- * restarted one after another.
+ * <p>The coordinator cannot notify a member that its assignment has changed. A member that waits
+ * for others therefore sends a heartbeat every half second. After a change, all members send them
+ * more often for a while, because changes often come in series: members are restarted one after
+ * another.
  */
 public final class HeartbeatInterval {
-  /** For members that wait for what others have not given up yet. */
+  /** For members that are waiting for others to revoke partitions or tasks. */
   private static final int WAITING_MILLIS = 500;
 
   /** How long after a change another one is likely. */

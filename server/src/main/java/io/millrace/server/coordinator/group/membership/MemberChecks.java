@@ -106,7 +106,7 @@ public final class MemberChecks {
     }
     return new Refusal(
         ErrorCode.FENCED_MEMBER_EPOCH,
-        "The member's epoch " + epoch + " is not the group's: " + current);
+        "The member's epoch " + epoch + " does not match its current epoch " + current);
   }
 
   /**

@@ -16,7 +16,7 @@ public final class RecentChanges {
   private boolean changed;
   private long changedMillis;
 
-  /** When the last member left, in milliseconds since the epoch; -1 if unknown. */
+  /** The time at which the last member left, in milliseconds since the epoch; -1 if unknown. */
   public long emptySince() {
     return emptySince;
   }
@@ -41,7 +41,7 @@ public final class RecentChanges {
    * Whether it is time to check if the group's topics have changed. If so, the next check is at
    * least an interval later.
    */
-  @SuppressWarnings("ReferenceEquality") // another object is another image
+  @SuppressWarnings("ReferenceEquality") // a different object means a different image
   public boolean startTopicsCheck(TopicsImage topics, long nowMillis, long intervalMillis) {
     boolean due =
         checkedTopics == null

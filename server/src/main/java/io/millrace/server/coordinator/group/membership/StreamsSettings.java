@@ -5,8 +5,8 @@ import io.millrace.metadata.image.ConfigsImage;
 import java.util.List;
 
 /**
- * The configs that a streams group can have of its own. They take effect with the next heartbeat of
- * each member. Pure; any thread.
+ * The configs that can be set per streams group. They take effect with the next heartbeat of each
+ * member. Pure; any thread.
  *
  * @param sessionTimeoutMs {@code streams.session.timeout.ms}
  * @param heartbeatIntervalMs {@code streams.heartbeat.interval.ms}
@@ -21,7 +21,7 @@ public record StreamsSettings(
     int initialRebalanceDelayMs,
     int assignmentIntervalMs) {
 
-  /** More copies of all state than this are more likely a mistake. */
+  /** More standby replicas than this are probably a mistake. */
   private static final int MAX_STANDBY_REPLICAS = 10;
 
   private static final GroupConfig.Streams DEFAULT = GroupConfig.DEFAULT.streams();
@@ -70,7 +70,7 @@ public record StreamsSettings(
           INITIAL_REBALANCE_DELAY,
           ASSIGNMENT_INTERVAL);
 
-  /** The settings of a group: its own, then those of the node. */
+  /** The settings of a group: its overrides, or else the node's defaults. */
   public static StreamsSettings of(ConfigsImage configs, String groupId, GroupConfig config) {
     GroupConfig.Streams node = config.streams();
     return new StreamsSettings(

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes groups read partitions that were added to a topic from the beginning, whatever the reset
- * policy of their members is ({@code docs/decisions/094}).
+ * Makes groups read newly added partitions from the beginning, regardless of their members' reset
+ * policy ({@code docs/decisions/094}).
  *
  * <p>For each group and topic with committed offsets, the log has the number of partitions that the
  * group knows. When the topic has more, offset 0 is committed for the new ones, and the number is
@@ -122,7 +122,7 @@ final class AddedPartitions {
     }
   }
 
-  /** The topics have more partitions than before. */
+  /** Called when partitions were added to the topics. */
   void onPartitionsAdded(CoordinatorTurn<GroupRecord> turn, Set<Uuid> topics) {
     for (Uuid topic : topics) {
       for (String group : List.copyOf(groups.getOrDefault(topic, Set.of()))) {
@@ -159,7 +159,7 @@ final class AddedPartitions {
   }
 
   /**
-   * Whether the group will read a partition from the beginning that this broker does not know yet.
+   * Whether the group will read from the beginning a partition that this broker does not know yet.
    */
   boolean isUpcoming(String group, @Nullable TopicImage topic, int partition) {
     return topic != null

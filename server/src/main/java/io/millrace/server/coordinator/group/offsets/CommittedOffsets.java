@@ -103,21 +103,21 @@ public final class CommittedOffsets {
     return byGroup.getOrDefault(group, new TreeMap<>());
   }
 
-  /** The groups that have offsets, also pending ones. */
+  /** The groups that have committed or pending offsets. */
   public Set<String> groups() {
     Set<String> groups = new HashSet<>(byGroup.keySet());
     groups.addAll(pending.groups());
     return groups;
   }
 
-  /** Whether the group has offsets, also pending ones. */
+  /** Whether the group has committed or pending offsets. */
   public boolean has(String group) {
     return byGroup.containsKey(group) || pending.has(group);
   }
 
   // ---- commit
 
-  /** Stores offsets. What is pending for the same partitions is dropped. */
+  /** Stores offsets. Pending offsets for the same partitions are dropped. */
   public OffsetCommitResponse commit(
       CoordinatorTurn<GroupRecord> turn, short version, OffsetCommitRequest request) {
     return commit(
@@ -265,9 +265,9 @@ public final class CommittedOffsets {
   /**
    * The offsets of the requested partitions, or of all.
    *
-   * @param mayRetry whether the client is to ask again for a partition that this broker does not
-   *     know yet, if the group would read it from the beginning
-   * @param requireStable whether the client is to ask again for a partition with a pending offset
+   * @param mayRetry whether the client should retry for a partition that this broker does not know
+   *     yet, if the group would read it from the beginning
+   * @param requireStable whether the client should retry for a partition with a pending offset
    */
   public List<OffsetFetchResponseTopics> fetch(
       CoordinatorTurn<GroupRecord> turn,
@@ -362,7 +362,7 @@ public final class CommittedOffsets {
 
   // ---- delete
 
-  /** Deletes all offsets of a group, also pending ones. */
+  /** Deletes all offsets of a group, including pending ones. */
   public void deleteAll(CoordinatorTurn<GroupRecord> turn, String group) {
     pending.dropAll(turn, group);
     for (Key key : List.copyOf(of(group).keySet())) {
@@ -370,7 +370,7 @@ public final class CommittedOffsets {
     }
   }
 
-  /** Deletes the offset of a partition, also a pending one. */
+  /** Deletes the offset of a partition, including a pending one. */
   public void delete(CoordinatorTurn<GroupRecord> turn, String group, Key key) {
     pending.drop(turn, group, key);
     CommittedOffset gone = of(group).get(key);
@@ -389,7 +389,7 @@ public final class CommittedOffsets {
     added.onLoaded(turn);
   }
 
-  /** The topics have more partitions than before. */
+  /** Called when partitions were added to the topics. */
   public void onPartitionsAdded(CoordinatorTurn<GroupRecord> turn, Set<Uuid> topics) {
     added.onPartitionsAdded(turn, topics);
   }

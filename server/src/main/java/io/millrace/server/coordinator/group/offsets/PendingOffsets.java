@@ -108,7 +108,7 @@ final class PendingOffsets {
     return records;
   }
 
-  /** Drops what is pending for a partition, because a newer commit or a deletion replaces it. */
+  /** Drops the pending offsets of a partition, because a newer commit or a deletion replaces it. */
   void drop(CoordinatorTurn<GroupRecord> turn, String group, Key key) {
     dropUpTo(turn, new Place(group, key), Long.MAX_VALUE);
   }
@@ -121,7 +121,7 @@ final class PendingOffsets {
     Place place = new Place(committed.group(), new Key(committed.topic(), committed.partition()));
     Stored offset = byProducer.getOrDefault(committed.producerId(), Map.of()).get(place);
     if (offset != null && producers(place) == 1) {
-      turn.append(committed.deletion()); // no other producer has to be looked at
+      turn.append(committed.deletion()); // no other producer needs to be checked
     } else if (offset != null) {
       dropUpTo(turn, place, offset.order());
     }

@@ -47,7 +47,7 @@ public final class GroupRecordCodec implements RecordCodec<GroupRecord> {
   private static final short CURRENT = 8;
   private static final short REGEX = 16;
 
-  /** Not types of Kafka, which ignores them. */
+  /** Not Kafka record types; Kafka ignores them. */
   private static final short SEEN = 30_001;
 
   private static final short PENDING = 30_002;

@@ -8,7 +8,7 @@ public enum GroupType {
   /** The coordinator assigns the partitions (KIP-848). */
   CONSUMER("consumer"),
 
-  /** The coordinator assigns the tasks of a Kafka Streams program (KIP-1071). */
+  /** The coordinator assigns the tasks of a Kafka Streams application (KIP-1071). */
   STREAMS("streams"),
   /** The members share partitions, and acknowledge each record (KIP-932). */
   SHARE("share");

@@ -96,7 +96,7 @@ public record PartitionSet(SortedMap<Uuid, SortedSet<Integer>> byTopic) {
     return new PartitionSet(kept);
   }
 
-  /** A question about a partition. */
+  /** A predicate on a partition. */
   @FunctionalInterface
   public interface Rule {
     boolean accepts(Uuid topic, int partition);

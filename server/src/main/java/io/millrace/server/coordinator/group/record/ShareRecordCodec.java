@@ -94,7 +94,7 @@ final class ShareRecordCodec {
 
   /**
    * @param in the value after its version; null for a deletion
-   * @return null if the type is none of these records
+   * @return null if the type is not a share group record
    */
   static @Nullable GroupRecord decode(short type, RecordBytes key, @Nullable RecordBytes in) {
     return switch (type) {

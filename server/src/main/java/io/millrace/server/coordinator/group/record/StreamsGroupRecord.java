@@ -24,18 +24,18 @@ public sealed interface StreamsGroupRecord extends GroupRecord.StateRecord {
   record StreamsEpochRecord(String group, @Nullable EpochValue value)
       implements StreamsGroupRecord {}
 
-  /** The topology of the group's program. */
+  /** The topology of the group's application. */
   record TopologyRecord(String group, @Nullable Topology value) implements StreamsGroupRecord {}
 
   record StreamsMemberRecord(String group, String memberId, @Nullable StreamsMemberValue value)
       implements StreamsGroupRecord {}
 
   /**
-   * A member: one thread of a program.
+   * A member: one thread of an application.
    *
    * @param topologyEpoch of the topology that the member has
    * @param processId the same for all threads of a process, which share a state directory
-   * @param endpoint where the program answers queries of its state; null if nowhere
+   * @param endpoint where the application serves interactive queries; null if none
    */
   record StreamsMemberValue(
       @Nullable String instanceId,
@@ -66,7 +66,7 @@ public sealed interface StreamsGroupRecord extends GroupRecord.StateRecord {
 
   /**
    * @param active each with the member epoch at which the member got it
-   * @param revokingActive the same for tasks that the member has not confirmed to have given up
+   * @param revokingActive the same for tasks whose revocation the member has not confirmed
    */
   record StreamsCurrentValue(
       int epoch,

@@ -3,8 +3,8 @@ package io.millrace.server.coordinator.group.record;
 import java.util.Comparator;
 
 /**
- * A task of a Kafka Streams program: one of its subtopologies, reading this partition of each of
- * the subtopology's topics.
+ * A task of a Kafka Streams application: one of its subtopologies, reading this partition of each
+ * of the subtopology's topics.
  */
 public record Task(String subtopology, int partition) implements Comparable<Task> {
   private static final Comparator<Task> ORDER =

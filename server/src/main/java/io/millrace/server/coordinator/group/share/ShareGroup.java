@@ -241,7 +241,7 @@ public final class ShareGroup implements WithoutClassicMembers, MemberChecks.Mem
     return members.isEmpty();
   }
 
-  /** A group with topics never expires: its records wait for as long as they have to. */
+  /** A group with topics never expires, so its records can wait indefinitely. */
   @Override
   public boolean isUnused() {
     return members.isEmpty() && topics.isEmpty() && !closed;

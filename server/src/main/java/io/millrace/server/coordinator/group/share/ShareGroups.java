@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class ShareGroups {
   private static final Logger LOG = LoggerFactory.getLogger(ShareGroups.class);
 
-  /** How often a group checks the list of topics, at most. */
+  /** The minimum interval between a group's checks of the topic list. */
   private static final long TOPICS_CHECK_MILLIS = 500;
 
   /** The member epoch of a heartbeat with which a member leaves. */
@@ -58,7 +58,10 @@ public final class ShareGroups {
     return new ShareGroup(id, this);
   }
 
-  /** Why a request is invalid, whatever the state of its group; null for a valid one. */
+  /**
+   * Validates a request independently of its group's state. Returns the problem, or null if it is
+   * valid.
+   */
   public @Nullable String problem(ShareGroupHeartbeatRequest request) {
     List<String> topics = request.subscribedTopicNames();
     String rack = request.rackId();

@@ -9,8 +9,7 @@ import io.millrace.protocol.message.StreamsGroupHeartbeatRequest.Topology;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the coordinator knows about a streams group without storing it. A new coordinator starts
- * with an empty one.
+ * The coordinator's in-memory state of a streams group. A new coordinator starts with an empty one.
  */
 @ConfinedTo("the shard's loop")
 final class GroupMemory {
@@ -23,18 +22,18 @@ final class GroupMemory {
   private @Nullable String shutdownRequester;
   private int endpointEpoch;
 
-  /** The group has another program. */
+  /** Called when the group's topology has changed. */
   void onNewTopology() {
     description = null;
     describable = true;
   }
 
-  /** The processors of the program; null if no member has described them yet. */
+  /** The processors of the topology; null if no member has described them yet. */
   @Nullable TopologyDescription description() {
     return description;
   }
 
-  /** Whether members should describe the program. */
+  /** Whether members should describe the topology. */
   boolean wantsDescription() {
     return description == null && describable;
   }
@@ -85,7 +84,7 @@ final class GroupMemory {
     return 0;
   }
 
-  /** The member that wants the whole program to stop, or null. */
+  /** The member that requested a shutdown of the application, or null. */
   @Nullable String shutdownRequester() {
     return shutdownRequester;
   }

@@ -5,7 +5,7 @@ import io.millrace.server.coordinator.group.membership.StreamsHeartbeat;
 
 /** What a heartbeat response tells a member about its group besides its tasks. */
 enum Status {
-  /** The member's program is older than that of the group. */
+  /** The member's topology is older than the group's. */
   STALE_TOPOLOGY(0),
   /** Kafka Streams waits for a while, and then fails. */
   MISSING_SOURCE_TOPICS(1),

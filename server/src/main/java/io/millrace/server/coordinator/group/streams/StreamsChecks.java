@@ -30,7 +30,10 @@ final class StreamsChecks {
 
   private StreamsChecks() {}
 
-  /** The error of an invalid request, whatever the state of its group; null for a valid one. */
+  /**
+   * Validates a request independently of its group's state. Returns the error, or null if it is
+   * valid.
+   */
   static @Nullable Refusal check(StreamsGroupHeartbeatRequest request, int maxRecordBytes) {
     String problem = problemOfMember(request);
     if (problem == null && request.memberEpoch() == 0) {

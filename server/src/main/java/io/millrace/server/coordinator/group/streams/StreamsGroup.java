@@ -61,7 +61,7 @@ final class StreamsGroup implements WithoutClassicMembers, MemberChecks.Members 
   private final Map<String, Tasks> targets = new HashMap<>();
   private final Map<String, String> staticMembers = new HashMap<>();
 
-  /** The member that has each task active, or has not confirmed that it has given it up. */
+  /** The member that has each task active, or has not yet confirmed its revocation. */
   private final Map<Task, String> activeIn = new HashMap<>();
 
   private final RecentChanges changes = new RecentChanges();
@@ -186,7 +186,7 @@ final class StreamsGroup implements WithoutClassicMembers, MemberChecks.Members 
     return memory;
   }
 
-  /** The tasks that other members have, as far as they concern this one. */
+  /** The other members' tasks that restrict this member's assignment. */
   TaskReconciliation.Others others(String memberId) {
     StreamsMemberValue self = members.get(memberId);
     Set<Task> inProcess = new TreeSet<>();

@@ -44,14 +44,15 @@ import org.slf4j.LoggerFactory;
  * Creates the streams groups of a shard (KIP-1071), and handles their requests and timers. The
  * state is in {@link StreamsGroup}. Stateless.
  *
- * <p>A heartbeat adds the member or finds it, compares the program's topology with the topics of
- * the cluster, advances the group epoch if anything changed, computes a new target assignment for a
- * new epoch, and takes the member one step towards its target. Each of these steps writes a record.
+ * <p>A heartbeat adds the member or finds it, compares the application's topology with the topics
+ * of the cluster, advances the group epoch if anything changed, computes a new target assignment
+ * for a new epoch, and takes the member one step towards its target. Each of these steps writes a
+ * record.
  */
 public final class StreamsGroups {
   private static final Logger LOG = LoggerFactory.getLogger(StreamsGroups.class);
 
-  /** How often a group checks its topics while it has all of them, at most. */
+  /** The minimum interval between a group's topic checks while all its topics exist. */
   private static final long TOPICS_CHECK_MILLIS = 500;
 
   /** The threads of a process join together, and get one assignment. */
@@ -75,7 +76,10 @@ public final class StreamsGroups {
     return new StreamsGroup(id, this);
   }
 
-  /** The error of an invalid request, whatever the state of its group; null for a valid one. */
+  /**
+   * Validates a request independently of its group's state. Returns the error, or null if it is
+   * valid.
+   */
   public @Nullable StreamsHeartbeat checkRequest(StreamsGroupHeartbeatRequest request) {
     Refusal refusal = StreamsChecks.check(request, config.maxRecordBytes());
     return refusal == null ? null : StreamsHeartbeat.failed(refusal.error(), refusal.message());
@@ -180,10 +184,10 @@ public final class StreamsGroups {
                   + " of the topology, the group has "
                   + topology.epoch()));
     }
-    if (assigning && after.assigned().equals(Tasks.NONE)) { // others would stop meanwhile
+    if (assigning && after.assigned().equals(Tasks.NONE)) { // would stop members with tasks
       status.add(
           Status.ASSIGNMENT_DELAYED.with(
-              "Tasks are assigned in " + delayMs + " ms, for all who join until then."));
+              "Tasks are assigned in " + delayMs + " ms, to all members that join by then."));
     }
     if (plan != null && plan.problem() != null) {
       status.add(plan.problem());
@@ -211,10 +215,10 @@ public final class StreamsGroups {
     if (wanted == null || wanted.equals(known)) {
       return null;
     }
-    // A process has one topology, so it has started again with another one.
+    // A process has only one topology, so it must have restarted with a new one.
     for (Map.Entry<String, StreamsMemberValue> member : List.copyOf(group.members().entrySet())) {
       if (member.getValue().processId().equals(request.processId())) {
-        remove(turn, group, member.getKey(), "its process has started again");
+        remove(turn, group, member.getKey(), "its process has restarted");
       }
     }
     if (known == null || group.isEmpty()) {
@@ -246,7 +250,7 @@ public final class StreamsGroups {
                 + ". Stop them before you start a changed program, or change its application.id.");
   }
 
-  /** Remembers the processors of the program, unless the description is too large. */
+  /** Remembers the processors of the topology, unless the description is too large. */
   StreamsGroupTopologyDescriptionUpdateResponse describeTopology(
       StreamsGroup group, StreamsGroupTopologyDescriptionUpdateRequest request) {
     Topology topology = group.topology();
@@ -311,7 +315,7 @@ public final class StreamsGroups {
           && member.processId().equals(request.processId())
           && member.clientId().equals(client.clientId())) {
         target = group.target(other.getKey());
-        remove(turn, group, other.getKey(), "its process has started again");
+        remove(turn, group, other.getKey(), "its process has restarted");
       }
     }
     return target;
@@ -554,7 +558,7 @@ public final class StreamsGroups {
   /** Every member gets a full session timeout to find the new coordinator. */
   void onLoaded(CoordinatorTurn<GroupRecord> turn, StreamsGroup group) {
     group.changes().onEmpty(turn.wallMillis());
-    // So that clients cannot know an equal epoch from the coordinator before.
+    // So that clients never see an epoch that the previous coordinator already used.
     group.memory().endpointEpoch(turn.leaderEpoch() << 16);
     Topology topology = group.topology();
     if (topology != null) {

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns the tasks of a Kafka Streams program to its threads. Pure.
+ * Assigns the tasks of a Kafka Streams application to its threads. Pure.
  *
  * <ul>
  *   <li>Each task is active in one thread. The numbers of active tasks differ by one at most. A
@@ -144,7 +144,7 @@ final class TaskAssignor {
 
   // ---- active tasks
 
-  /** Where a share is not a whole number, those with more tasks than the others keep one more. */
+  /** Where a share is fractional, those that already have more tasks keep the extra one. */
   private void setQuotas() {
     List<ProcessState> fractional = new ArrayList<>();
     int left = tasks.size();
@@ -235,7 +235,7 @@ final class TaskAssignor {
     int quota = (all + workers.size() - 1) / workers.size();
     Map<Task, Integer> missing = new TreeMap<>();
     stateful.forEach(task -> missing.put(task, each));
-    // First where the state is: as a standby task, or as an active one that has moved away.
+    // First prefer threads that have the state, from a standby task or a former active task.
     for (Worker worker : workers.values()) {
       for (Collection<Task> had : List.of(worker.last.standby(), worker.last.active())) {
         for (Task task : had) {

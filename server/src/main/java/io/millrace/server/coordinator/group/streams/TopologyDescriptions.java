@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The processors of a Kafka Streams program and how they are connected (KIP-1331), for people who
- * look at a group. Pure.
+ * The processors of a Kafka Streams application and how they are connected (KIP-1331), for group
+ * descriptions. Pure.
  */
 final class TopologyDescriptions {
   private static final int NODE_CHARS = 50;

@@ -23,14 +23,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the topology of a Kafka Streams program means in this cluster: how many tasks it has, and
- * which internal topics must be created. Pure.
+ * What the topology of a Kafka Streams application means in this cluster: how many tasks it has,
+ * and which internal topics must be created. Pure.
  *
  * @param tasks all tasks; empty if there is a problem
  * @param stateful the subtopologies whose tasks have state
  * @param problem why no tasks can be assigned now; null if they can
  * @param missing the internal topics to create, with their numbers of partitions
- * @param partitions the number of partitions of each topic that the program reads, where known
+ * @param partitions the number of partitions of each topic that the application reads, where known
  * @param hash changes when one of the topics is created or deleted, or gets more partitions
  */
 record TopologyPlan(
@@ -129,8 +129,8 @@ record TopologyPlan(
     }
 
     /**
-     * A repartition topic has the partitions that it already has, or that the program demands, or
-     * as many as the largest topic that the subtopologies read which write to it.
+     * A repartition topic keeps its current partition count. Otherwise it gets the count that the
+     * topology specifies, or that of the largest input of the subtopologies that write to it.
      */
     private @Nullable String planRepartitionTopics() {
       SortedMap<String, TopicInfo> open = new TreeMap<>();
@@ -193,8 +193,8 @@ record TopologyPlan(
     }
 
     /**
-     * A repartition topic that is joined with a topic whose partitions are fixed has as many. What
-     * depends on it must be computed from that.
+     * A repartition topic that is co-partitioned with a topic of fixed size gets the same partition
+     * count. Dependent topics must be computed from that count.
      *
      * @return whether there was one
      */
@@ -229,7 +229,7 @@ record TopologyPlan(
       return joined;
     }
 
-    /** Topics that are joined need equal numbers of partitions. */
+    /** Co-partitioned topics need the same number of partitions. */
     private @Nullable String checkCopartitioning() {
       for (Subtopology subtopology : topology.subtopologies()) {
         for (CopartitionGroup group : subtopology.copartitionGroups()) {

@@ -1,5 +1,5 @@
 /**
- * Groups of Kafka Streams programs, whose tasks the coordinator assigns (KIP-1071). Runs on the
+ * Groups of Kafka Streams applications, whose tasks the coordinator assigns (KIP-1071). Runs on the
  * loop of the group's shard.
  */
 @NullMarked

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * For each reader, the batch in which its last selection ended. Members that take a few records at
- * a time would otherwise have it read and decompressed for every fetch. One per broker; any thread.
+ * a time would otherwise cause it to be read and decompressed for every fetch. One per broker; any
+ * thread.
  */
 public final class OpenBatches {
   static final long MAX_BYTES = 16 << 20;

@@ -27,7 +27,7 @@ public final class RecordReader {
   private static final int MAX_SCAN_RECORDS = 20_000;
   private static final int MAX_RECORDS_TO_SCAN_AT_ONCE = 1_000;
 
-  /** Each range may need a batch of its own to be decompressed. */
+  /** Each range may require decompressing a separate batch. */
   private static final int MAX_RANGES_TO_SELECT_AT_ONCE = 16;
 
   // 64-bit FNV-1a
@@ -40,7 +40,7 @@ public final class RecordReader {
   private final OpenBatches openBatches;
   private final EventLoop loop;
 
-  /** From the last batch seen. Only sizes reads and buffers, so races do no harm. */
+  /** From the last batch seen. Used only to size reads and buffers, so races are harmless. */
   private volatile int bytesPerRecord = 128;
 
   public RecordReader(SourceLog log, DeliveryRules rules, OpenBatches openBatches, EventLoop loop) {
@@ -173,7 +173,7 @@ public final class RecordReader {
     return done;
   }
 
-  /** Reads, and returns the step that tells the outcome. */
+  /** Reads, and returns a task that reports the outcome. */
   private <T> Runnable attempt(Supplier<T> read, CompletableFuture<T> done) {
     try {
       T result = read.get();

@@ -53,7 +53,7 @@ public record ReplicatedSourceLog(
 
   @Override
   public long offsetAt(long timestamp, boolean committed) {
-    long latest = latest(committed); // first, so that no record slips in between
+    long latest = latest(committed); // read first, so that no new record is missed
     OffsetLookup found = partition.lookupOffset(timestamp, isolation(committed), leaderEpoch);
     return found.error() == ErrorCode.NONE && found.offset() < 0 ? latest : found.offset();
   }

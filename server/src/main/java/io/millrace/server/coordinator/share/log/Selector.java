@@ -12,7 +12,7 @@ import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
 
-/** Builds a {@link Selection} from the batches that it is shown in order. Confined to its user. */
+/** Builds a {@link Selection} from batches that are passed to it in order. Not thread-safe. */
 final class Selector {
   private final Iterator<OffsetRange> wanted;
   private final int maxBytes;

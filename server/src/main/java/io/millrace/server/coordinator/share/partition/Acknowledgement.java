@@ -1,6 +1,8 @@
 package io.millrace.server.coordinator.share.partition;
 
-/** A member's verdict on the offsets from {@code from} up to, but not including, {@code to}. */
+/**
+ * A member's acknowledgement of the offsets from {@code from} up to, but not including, {@code to}.
+ */
 public record Acknowledgement(long from, long to, Type type) {
   /** In the order of their numbers on the wire. */
   public enum Type {
@@ -9,7 +11,7 @@ public record Acknowledgement(long from, long to, Type type) {
     ACCEPT,
     RELEASE,
     REJECT,
-    /** Starts the lock again (KIP-1222). */
+    /** Renews the lock (KIP-1222). */
     RENEW
   }
 }

@@ -58,7 +58,7 @@ final class Backlog {
     }
   }
 
-  // ---- records come in
+  // ---- adding records
 
   long nextToScan() {
     scanned = ledger.nextOpen(scanned);
@@ -88,7 +88,10 @@ final class Backlog {
     scanned = Math.max(scanned, scan.end());
   }
 
-  /** Adds the next offsets before a limit, for a queue in which the content decides nothing. */
+  /**
+   * Adds the next offsets before a limit, for a queue whose order does not depend on record
+   * content.
+   */
   void addUnread(long limit) {
     long from = nextToScan();
     long to =
@@ -101,7 +104,7 @@ final class Backlog {
     scanned = Math.max(scanned, Math.max(to, from + 1));
   }
 
-  /** Takes back a record that was taken. */
+  /** Returns a taken record to the backlog. */
   void putBack(long offset, int priority) {
     // After a change of the rules, the scan may not have reached it, or found it to be blocked.
     if (isScanned(offset) && !keys.isBlocked(offset)) {
@@ -129,9 +132,9 @@ final class Backlog {
     }
   }
 
-  /** Makes the records ready whose time has come. */
+  /** Marks the records that are due as ready. */
   void advanceTo(long nowWallMillis, long logStart) {
-    // Records that owe a dead letter can be open before the start of the log.
+    // Records with a pending dead letter can be open before the log start offset.
     scanned = Math.max(scanned, logStart);
     wallMillis = nowWallMillis;
     for (int i = 0; i < MAX_DUE_AT_ONCE && delays.firstDueMillis() <= wallMillis; i++) {
@@ -142,7 +145,7 @@ final class Backlog {
     }
   }
 
-  // ---- records go out
+  // ---- removing records
 
   /**
    * Takes ready records of the highest priority, retries first.
@@ -195,7 +198,10 @@ final class Backlog {
     return ledger.attemptsOf(lane.retries.first()).count() + 1;
   }
 
-  /** Forgets records that will not be delivered any more. The next ones of their keys move up. */
+  /**
+   * Forgets records that will not be delivered any more. This unblocks the next records with the
+   * same keys.
+   */
   void remove(long from, long to) {
     for (Lane lane : lanes) {
       lane.untried.remove(from, to);
@@ -206,7 +212,7 @@ final class Backlog {
     keys.leave(from, to, this::offer);
   }
 
-  // ---- questions
+  // ---- queries
 
   boolean hasTooManyFailures() {
     return ledger.attempts().size() >= MAX_FAILED_RECORDS;

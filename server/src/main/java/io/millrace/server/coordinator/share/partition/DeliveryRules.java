@@ -3,7 +3,7 @@ package io.millrace.server.coordinator.share.partition;
 import io.millrace.server.coordinator.share.settings.ShareSettings;
 
 /**
- * What the group and the topic ask of a share partition. Attempts count from 1.
+ * The group and topic settings that apply to a share partition. Attempts count from 1.
  *
  * @param headers the topic's {@code share.headers.enable}
  */
@@ -40,8 +40,8 @@ public record DeliveryRules(ShareSettings group, boolean headers) {
   }
 
   /**
-   * Half as many with each attempt, and one in the last, so that a bad record takes no others
-   * along.
+   * Halves with each attempt, down to one in the last, so that a poison record does not fail
+   * others.
    */
   int suspectsAtOnce(int attempt, int candidates) {
     int halvings = Math.min(Integer.SIZE - 1, attempt - firstSuspect() + 1);

@@ -8,15 +8,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open records of each key, in line. Only the head of a line may be delivered. Keys are known
- * by their hashes: two with the same hash share a line, which keeps the order of both.
+ * A queue ("line") of open records for each key. Only the head of a line may be delivered. Keys are
+ * identified by their hashes: colliding keys share a line, which preserves the order of both.
  */
 final class KeyLines {
   // Estimates, with the entries in the maps.
   private static final int LINE_BYTES = 160;
   private static final int FOLLOWER_BYTES = 32;
 
-  /** Takes a record that has become the head of its line. */
+  /** Receives a record that has become the head of its line. */
   interface NextInLine {
     void accept(long ticket, long dueMillis);
   }
@@ -45,7 +45,10 @@ final class KeyLines {
   private final Map<Long, Line> byKey = new HashMap<>();
   private final TreeMap<Long, Line> byHead = new TreeMap<>();
 
-  /** The followers. One that is missing here has left, and is skipped when its turn comes. */
+  /**
+   * The records behind the heads. One that is missing here was removed, and is skipped when it is
+   * reached.
+   */
   private final OffsetSet blocked = new OffsetSet();
 
   /** Puts a record at the end of its line. Returns whether it is the head. */

@@ -51,7 +51,7 @@ final class Locks {
     return removed;
   }
 
-  /** Ends the locks whose time is over, and returns them. */
+  /** Removes and returns the expired locks. */
   List<Lock> removeExpired(long nowMillis) {
     List<Lock> expired = new ArrayList<>();
     if (nowMillis >= nextExpiryMillis) {

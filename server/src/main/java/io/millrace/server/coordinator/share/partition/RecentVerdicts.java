@@ -21,7 +21,7 @@ final class RecentVerdicts {
     newestFirst.addFirst(new Verdict(member, from, to, type));
   }
 
-  /** Whether the member has given all of these verdicts before. */
+  /** Whether the member has already sent all of these acknowledgements. */
   boolean containsAll(String member, List<Acknowledgement> repeated) {
     return repeated.size() <= MAX_RANGES
         && repeated.stream().allMatch(one -> contains(member, one));

@@ -11,7 +11,7 @@ import java.util.List;
 public record Redrive(DeadLetterSource source, List<Letter> letters) {
   public static final int MAX_LETTERS = 10_000;
 
-  /** The offset of a dead letter, and that of the record that it stands for. */
+  /** The offset of a dead letter, and that of its original record. */
   public record Letter(long offset, long originalOffset) {}
 
   /**

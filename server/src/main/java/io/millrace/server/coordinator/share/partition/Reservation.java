@@ -8,7 +8,8 @@ import java.util.List;
  * Records that are set aside for a fetch while their bytes are read.
  *
  * @param runs in the order of their offsets
- * @param suspect whether they have failed so often that no other records may travel with them
+ * @param suspect whether they have failed so often that they must be delivered without other
+ *     records
  * @param lastAttempt whether the journal must be committed before they are read
  */
 public record Reservation(List<Run> runs, int priority, boolean suspect, boolean lastAttempt) {

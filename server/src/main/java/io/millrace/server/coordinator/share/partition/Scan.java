@@ -4,10 +4,10 @@ import io.millrace.server.coordinator.share.state.OffsetRange;
 import java.util.List;
 
 /**
- * What a share partition needs to know about a stretch of the log to put its records in order.
+ * What a share partition needs to know about a range of the log to put its records in order.
  *
- * @param absent offsets in the stretch without a record for the group
- * @param end the offset after the stretch
+ * @param absent offsets in the range without a record for the group
+ * @param end the offset after the range
  */
 public record Scan(List<Entry> records, List<OffsetRange> absent, long end) {
   /** The key hash of a record that need not wait for any other. */

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What a broker counts about its share partitions, after KIP-1103. */
+/** The metrics of a broker's share partitions, based on KIP-1103. */
 public enum ShareMetric {
   RECORDS_ACQUIRED,
   RECORDS_ACCEPTED,
@@ -21,7 +21,7 @@ public enum ShareMetric {
   PARTITION_LOADS,
   PARTITION_LOAD_MS,
 
-  // The others describe the present, and also go down.
+  // The remaining metrics are gauges.
   SESSIONS,
   PARTITIONS,
   PARTITIONS_WITH_PROBLEMS,

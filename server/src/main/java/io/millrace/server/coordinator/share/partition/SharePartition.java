@@ -83,7 +83,7 @@ public final class SharePartition {
     return rules;
   }
 
-  /** Takes new rules. Locks stay as they are. A scan that is in progress must be dropped. */
+  /** Applies new rules. Locks stay as they are. A scan that is in progress must be dropped. */
   public void reconfigure(DeliveryRules newRules) {
     if (!newRules.scansLike(rules)) {
       backlog = new Backlog(ledger, taken);
@@ -128,7 +128,7 @@ public final class SharePartition {
 
   // ---- the log
 
-  /** The end of what the group may read. */
+  /** The end of the offsets that the group may read. */
   public long logEnd() {
     return logEnd;
   }
@@ -141,13 +141,13 @@ public final class SharePartition {
     return wanted ? next : OffsetSet.NONE;
   }
 
-  /** Takes a scan that began at {@link #nextToScan}. */
+  /** Applies a scan that began at {@link #nextToScan}. */
   public void onScanned(Scan scan) {
     scan.absent().forEach(this::skip);
     backlog.add(scan);
   }
 
-  /** Settles offsets that have no record for the group. Dead letters that are owed stay owed. */
+  /** Settles offsets that have no record for the group. Pending dead letters stay pending. */
   public void skip(OffsetRange absent) {
     if (ledger.nextOpen(absent.from()) >= absent.to()) {
       return;
@@ -160,7 +160,7 @@ public final class SharePartition {
       }
     }
     journal.record(new Change.Settle(from, absent.to()));
-    // A record that is taken keeps its key until it comes back.
+    // A taken record keeps blocking its key until it is returned.
     for (long at = absent.from(); at < absent.to(); ) {
       long to = Math.min(absent.to(), taken.next(at));
       backlog.remove(at, to);
@@ -242,12 +242,12 @@ public final class SharePartition {
   // ---- acknowledge
 
   /**
-   * Applies a member's verdicts on the records that it holds. Tell the result only when the journal
-   * is committed.
+   * Applies a member's acknowledgements to the records that it holds. Report the result only when
+   * the journal is committed.
    *
    * @return {@code INVALID_RECORD_STATE} if it does not hold some of the records, unless it repeats
-   *     its verdict on them; {@code INVALID_REQUEST}, with nothing applied, if a range reaches from
-   *     its records to some that were never handed out
+   *     an earlier acknowledgement; {@code INVALID_REQUEST}, with nothing applied, if a range
+   *     reaches from its records to some that were never handed out
    */
   public ErrorCode acknowledge(String member, List<Acknowledgement> acknowledgements) {
     for (Acknowledgement one : acknowledgements) {
@@ -305,7 +305,7 @@ public final class SharePartition {
    * Ends all locks of a member.
    *
    * @param clean whether it closed its session. Otherwise the attempt counts, because one of the
-   *     records may have killed it.
+   *     records may have crashed it.
    */
   public void release(String member, boolean clean) {
     locks.remove(member, 0, Long.MAX_VALUE).forEach(clean ? this::giveBack : this::fail);
@@ -377,7 +377,7 @@ public final class SharePartition {
   }
 
   /**
-   * Records whose dead letters are owed, from an offset on, or from the start if there are none.
+   * Records whose dead letters are pending, from an offset on, or from the start if there are none.
    */
   public NavigableMap<Long, Attempts> owedDeadLetters(long from, int most) {
     NavigableMap<Long, Attempts> owed = new TreeMap<>();
@@ -447,7 +447,7 @@ public final class SharePartition {
         : "";
   }
 
-  /** This partition's part of the metrics that describe the present. */
+  /** This partition's contribution to the gauges. */
   public Map<ShareMetric, Long> gauges() {
     return Map.of(
         ShareMetric.RECORDS_OPEN,

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A share partition in numbers. Transaction markers and aborted records count as open until a fetch
- * passes them.
+ * Statistics of a share partition. Transaction markers and aborted records count as open until a
+ * fetch passes them.
  *
  * @param startOffset the first offset that is not settled
- * @param endOffset the end of what the group may read
+ * @param endOffset the end of the offsets that the group may read
  * @param depth all open records, whatever their state: the lag of KIP-1226
  * @param inFlight records that members hold
- * @param delayed records that wait for their time or for the end of a backoff
+ * @param delayed records that are not due yet or are in backoff
  * @param blocked records that are known to wait for an earlier one with the same key
  * @param archiving records whose dead letters are not written yet
  * @param attempts the number of open records by delivery count, for counts above 0

@@ -3,8 +3,8 @@ package io.millrace.server.coordinator.share.state;
 import io.millrace.server.coordinator.RecordBytes;
 
 /**
- * A change of a {@link Ledger}. Changes are absolute, so applying a list of them twice does no
- * harm. Ranges exclude their end.
+ * A change of a {@link Ledger}. Changes are absolute, so applying a list of them is idempotent.
+ * Ranges exclude their end.
  */
 public sealed interface Change {
   void applyTo(Ledger ledger);

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The leader's ledger, with the changes that are not committed yet. One update is in flight at a
- * time; later changes share the next one. Confined to its user.
+ * time; later changes share the next one. Not thread-safe.
  */
 public final class Journal {
   private static final class Pending {

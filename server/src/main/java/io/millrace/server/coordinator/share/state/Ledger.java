@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Which records of a share partition are open, and how often they were delivered. It has nothing
- * that the log can tell: no due times of headers, no priorities and no keys.
+ * Which records of a share partition are open, and how often they were delivered. It stores nothing
+ * that can be derived from the log: no due times of headers, no priorities and no keys.
  *
  * <pre>
  *   settled ... | open and settled, mixed | open, never delivered ...
@@ -39,7 +39,7 @@ public final class Ledger {
 
   private long end = NOT_STARTED;
 
-  /** Whether a start offset has been chosen. Nothing else has a meaning before that. */
+  /** Whether a start offset has been chosen. The other values are undefined until then. */
   public boolean isStarted() {
     return end != NOT_STARTED;
   }

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 
 /**
  * A sorted set of offsets, in pages of bits. Neighbouring offsets take less than two bits each.
- * Ranges exclude their end. Confined to its user.
+ * Ranges exclude their end. Not thread-safe.
  */
 public final class OffsetSet {
   /** The result of a search that finds nothing. Greater than every offset. */

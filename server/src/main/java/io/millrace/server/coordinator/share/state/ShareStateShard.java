@@ -97,7 +97,8 @@ public final class ShareStateShard implements CoordinatorShard<StateRecord> {
     if (load.leaderEpoch() < state.leaderEpoch()) {
       return Result.of(ErrorCode.FENCED_LEADER_EPOCH);
     }
-    // The time keeps epochs unique after the log has forgotten a deleted share partition.
+    // Using the clock keeps epochs unique after a deleted share partition's records are gone from
+    // the log.
     long stateEpoch = Math.max(lastStateEpoch + 1, turn.wallMillis());
     ByteBuffer snapshot = state.loaded(stateEpoch, load.leaderEpoch()).encode();
     appendSnapshot(load.key(), snapshot, turn);

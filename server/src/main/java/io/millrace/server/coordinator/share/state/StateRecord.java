@@ -11,7 +11,7 @@ public sealed interface StateRecord {
   SharePartitionKey key();
 
   /**
-   * Asks for the state, and fences everybody who loaded it before.
+   * Requests the state, and fences all leaders that loaded it earlier.
    *
    * @param create whether to create the state if there is none
    * @param partitions how many the topic has now

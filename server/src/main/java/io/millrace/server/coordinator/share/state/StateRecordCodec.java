@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The format of {@link StateRecord}s, in the log and between brokers. The key has the type and the
- * share partition, the value the other components in order. The types lie far above Kafka's.
+ * share partition, the value the other components in order. The types are far higher than Kafka's.
  */
 public final class StateRecordCodec implements RecordCodec<StateRecord> {
   private static final short SNAPSHOT_PART = 10_000;

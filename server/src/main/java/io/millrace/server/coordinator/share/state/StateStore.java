@@ -6,7 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The way from a share partition to the shard that stores its state. Any thread. */
+/** Connects a share partition to the shard that stores its state. Any thread. */
 @FunctionalInterface
 public interface StateStore {
   /**
@@ -25,7 +25,7 @@ public interface StateStore {
       return new Result(error, ByteBuffer.allocate(0));
     }
 
-    /** Whether the state belongs to somebody else now, or has been deleted. */
+    /** Whether the state belongs to another leader now, or has been deleted. */
     public boolean isFenced() {
       return error == ErrorCode.FENCED_LEADER_EPOCH || error == ErrorCode.FENCED_STATE_EPOCH;
     }

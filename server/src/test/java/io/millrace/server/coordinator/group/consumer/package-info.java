@@ -1,4 +1,4 @@
-/** Tests of the group coordinator: single rules, and a simulation of many groups. */
+/** Tests of the group coordinator: individual rules, and a simulation of many groups. */
 @NullMarked
 package io.millrace.server.coordinator.group.consumer;
 

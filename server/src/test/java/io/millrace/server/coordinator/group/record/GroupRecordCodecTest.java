@@ -312,7 +312,7 @@ class GroupRecordCodecTest {
 
   @ParameterizedTest
   @MethodSource({"records", "streamsRecords", "shareRecords"})
-  void record_isTheSameToKafka(
+  void record_hasTheSameBytesAsInKafka(
       GroupRecord record, Supplier<Message> keyOf, Supplier<Message> valueOf) {
     StoredRecord stored = CODEC.encode(record);
 

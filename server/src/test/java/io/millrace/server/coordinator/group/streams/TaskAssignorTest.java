@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class TaskAssignorTest {
 
-  /** A program whose processes and threads come and go. */
+  /** An application whose processes and threads come and go. */
   private static final class Program {
     final SplittableRandom random;
     final SortedSet<Task> tasks = new TreeSet<>();
@@ -79,7 +79,7 @@ class TaskAssignorTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void everyChange_keepsTasksBalancedAndApart(long seed) {
+  void everyChange_keepsTasksBalancedAndStandbysInOtherProcesses(long seed) {
     Program program = new Program(seed);
     check(program, program.assign());
     program.startProcess("new");

@@ -86,7 +86,7 @@ class TopologyPlanTest {
 
     assertThat(problem(plan)).isEqualTo((byte) 2);
     assertThat(String.valueOf(plan.problem())).contains("log has 3 partitions");
-    assertThat(plan.missing()).isEmpty(); // or it would exist when the program is corrected
+    assertThat(plan.missing()).isEmpty(); // or it would exist once the topology is fixed
   }
 
   @Test
@@ -102,7 +102,7 @@ class TopologyPlanTest {
   }
 
   @Test
-  void repartitionTopic_takesThePartitionsOfTheTopicThatItIsJoinedWith() {
+  void repartitionTopic_getsThePartitionCountOfItsCopartitionedTopic() {
     CopartitionGroup both = new CopartitionGroup(List.of((short) 0), List.of(), List.of((short) 0));
     Subtopology join =
         new Subtopology(
