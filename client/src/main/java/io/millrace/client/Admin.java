@@ -163,7 +163,7 @@ public interface Admin extends AutoCloseable {
   CompletableFuture<List<Acl>> describeAcls(AclFilter filter);
 
   /**
-   * Adds up to 10,000 ACLs. One that exists already is no error. Completes when all live brokers
+   * Adds up to 10,000 ACLs. Adding an existing ACL is not an error. Completes when all live brokers
    * enforce them. Needs Alter on the cluster.
    *
    * @throws IllegalArgumentException if an ACL is not valid; nothing is sent then
@@ -182,14 +182,15 @@ public interface Admin extends AutoCloseable {
 
   /**
    * Adds an observer to the voters of the metadata quorum. Completes when it has copied the
-   * metadata and votes. Fails with {@code DUPLICATE_VOTER} if it is one already.
+   * metadata and votes. Fails with {@code DUPLICATE_VOTER} if it is already a voter.
    *
    * @param directoryId see {@link QuorumDescription.Replica#directoryId}
    */
   CompletableFuture<Void> addVoter(int nodeId, Uuid directoryId);
 
   /**
-   * Removes a voter from the metadata quorum. Fails with {@code VOTER_NOT_FOUND} if it is none.
+   * Removes a voter from the metadata quorum. Fails with {@code VOTER_NOT_FOUND} if it is not a
+   * voter.
    *
    * @param directoryId see {@link QuorumDescription.Replica#directoryId}
    */
@@ -200,14 +201,14 @@ public interface Admin extends AutoCloseable {
 
   /**
    * Creates a user or changes the password, for both SCRAM mechanisms. The password is salted on
-   * the calling thread, which takes some milliseconds. Open connections of the user stay. Fails
-   * with {@code UNACCEPTABLE_CREDENTIAL} for an empty password or an invalid name.
+   * the calling thread, which takes a few milliseconds. Open connections of the user stay open.
+   * Fails with {@code UNACCEPTABLE_CREDENTIAL} for an empty password or an invalid name.
    */
   CompletableFuture<Void> setPassword(String user, String password);
 
   /**
-   * Removes a user's credentials, but not the ACLs. Millrace also ends the user's connections and
-   * delegation tokens. Fails with {@code RESOURCE_NOT_FOUND}.
+   * Removes a user's credentials, but not the ACLs. Millrace also closes the user's connections and
+   * expires their delegation tokens. Fails with {@code RESOURCE_NOT_FOUND}.
    */
   CompletableFuture<Void> removeUser(String user);
 
@@ -234,7 +235,7 @@ public interface Admin extends AutoCloseable {
   CompletableFuture<Instant> renewDelegationToken(String hmac);
 
   /**
-   * Ends a token at once. Fails with {@code DELEGATION_TOKEN_NOT_FOUND}, or with {@code
+   * Expires a token immediately. Fails with {@code DELEGATION_TOKEN_NOT_FOUND}, or with {@code
    * DELEGATION_TOKEN_OWNER_MISMATCH} unless this client's user is its owner or a renewer.
    */
   CompletableFuture<Void> expireDelegationToken(String hmac);
@@ -330,9 +331,9 @@ public interface Admin extends AutoCloseable {
       String groupId, Collection<MemberToRemove> members, String reason);
 
   /**
-   * Makes an existing topic a queue of a share group (KIP-932) before the first receiver does:
-   * creates the group, and stores where it starts by its {@code share.auto.offset.reset}. Changes
-   * nothing in an existing queue. Needs Millrace brokers.
+   * Sets up an existing topic as a queue of a share group (KIP-932) before the first receiver
+   * joins: creates the group and stores its start offsets according to {@code
+   * share.auto.offset.reset}. Changes nothing in an existing queue. Needs Millrace brokers.
    *
    * <p>Fails with {@code GROUP_ID_NOT_FOUND} if a group of another type has this id.
    */
@@ -355,8 +356,8 @@ public interface Admin extends AutoCloseable {
       TopicPartition partition, String groupId, long fromOffset, int maxMessages);
 
   /**
-   * Settles all messages of a queue, also those that are delayed or in flight. Receivers may keep
-   * running. The records stay in the topic for other groups. Needs Millrace brokers.
+   * Settles all messages of a queue, including those that are delayed or in flight. Receivers may
+   * keep running. The records stay in the topic for other groups. Needs Millrace brokers.
    */
   CompletableFuture<Void> purgeQueue(String topic, String groupId);
 
@@ -391,8 +392,8 @@ public interface Admin extends AutoCloseable {
   CompletableFuture<Void> alterShareGroupOffsets(String groupId, Map<TopicPartition, Long> offsets);
 
   /**
-   * Deletes all that a share group knows about a topic. Fails with {@code NON_EMPTY_GROUP} if the
-   * group has members.
+   * Deletes a share group's state for a topic. Fails with {@code NON_EMPTY_GROUP} if the group has
+   * members.
    */
   CompletableFuture<Void> deleteShareGroupOffsets(String groupId, String topic);
 
@@ -414,13 +415,13 @@ public interface Admin extends AutoCloseable {
    */
   CompletableFuture<Void> abortTransaction(String transactionalId);
 
-  /** Returns the producers that partitions remember, with their open transactions. */
+  /** Returns the active producers of partitions, with their open transactions. */
   Map<TopicPartition, CompletableFuture<List<PartitionProducer>>> describeProducers(
       Collection<TopicPartition> partitions);
 
   /**
    * Aborts a transaction in one partition, without its coordinator. Only for transactions that no
-   * coordinator knows; others would be torn apart.
+   * coordinator knows; any other transaction would lose its atomicity.
    *
    * @param producer from {@link #describeProducers}
    */

@@ -24,7 +24,7 @@ public record BrokerInfo(
     CORDONED,
     /** Its replicas move to other brokers. */
     DRAINING,
-    /** It is away for so long that its replicas are rebuilt on other brokers. */
+    /** It has been down for so long that its replicas are rebuilt on other brokers. */
     LOST;
 
     /** The condition with this name in the protocol; {@link #NORMAL} if it is empty or unknown. */
@@ -62,7 +62,7 @@ public record BrokerInfo(
     return !fenced && (condition == Condition.NORMAL || condition == Condition.JOINING);
   }
 
-  /** The state for people, such as "alive", "fenced" or "fenced, draining". */
+  /** The human-readable state, such as "alive", "fenced" or "fenced, draining". */
   public String state() {
     return switch (condition) {
       case NORMAL -> fenced ? "fenced" : "alive";

@@ -44,7 +44,7 @@ public abstract sealed class ClientBuilder<B extends ClientBuilder<B>>
 
   abstract B self();
 
-  /** Applies a setting that only this kind of client has; false if it does not know the key. */
+  /** Applies a setting specific to this kind of client; false if the key is unknown. */
   abstract boolean applyOwn(String key, PropertyText value);
 
   /**

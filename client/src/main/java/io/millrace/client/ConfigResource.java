@@ -11,9 +11,9 @@ public record ConfigResource(Type type, String name) {
   public enum Type {
     TOPIC((byte) 2),
     BROKER((byte) 4),
-    /** The log levels of a broker, by logger. They hold until the broker stops. */
+    /** The log levels of a broker, by logger. They apply until the broker stops. */
     BROKER_LOGGER((byte) 8),
-    /** A subscription to metrics of clients. */
+    /** A client metrics subscription. */
     CLIENT_METRICS((byte) 16),
     GROUP((byte) 32);
 

@@ -8,8 +8,8 @@ import java.util.Map;
  * @param failed whether it is out of service; then {@code sizes} is empty
  * @param totalBytes size of the file system; -1 if unknown
  * @param usableBytes free space of the file system; -1 if unknown
- * @param scrubPercent how much of it the present round of the background check for damaged data has
- *     read, 0 to 100; -1 if the check is off or the broker does not tell
+ * @param scrubPercent the progress of the current background check for corrupt data, 0 to 100; -1
+ *     if the check is off or the broker does not report it
  * @param sizes size in bytes of each replica in the directory
  */
 public record LogDirectory(
@@ -20,10 +20,10 @@ public record LogDirectory(
     int scrubPercent,
     Map<TopicPartition, Long> sizes) {
 
-  /** A node uses a full directory again when this much is free... */
+  /** The free space at which a node uses a full directory again. */
   private static final long ROOM_TO_GO_ON = 64L << 20;
 
-  /** ...or this fraction of the file system, if that is less. */
+  /** The same threshold as a fraction of the file system; the lower one applies. */
   private static final int PART_TO_GO_ON = 20;
 
   public LogDirectory {

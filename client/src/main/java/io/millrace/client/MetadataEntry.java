@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param value the value as JSON; null after a deletion
  * @param before the value before the change, as JSON; null if there was none
  * @param revision the revision of the metadata that wrote the value
- * @param timeMs when it changed, in milliseconds since the epoch; 0 for present entries
+ * @param timeMs when it changed, in milliseconds since the epoch; 0 for current entries
  * @param actor who asked for the change: a client's address, id and principal, or a node
  * @param operation what was asked for
  * @param difference what the change did, in short

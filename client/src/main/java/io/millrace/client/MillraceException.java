@@ -22,7 +22,7 @@ public class MillraceException extends RuntimeException {
     this.error = error;
   }
 
-  /** Many responses have no text for a refusal, so the message must say what the client needs. */
+  /** Adds the required permission to the message, because many responses have no error text. */
   private static String withPermissions(ErrorCode error, String message) {
     String needed =
         switch (error) {

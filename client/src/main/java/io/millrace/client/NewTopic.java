@@ -53,7 +53,7 @@ public record NewTopic(
   }
 
   /**
-   * A topic for a {@link Queue} on Millrace, in which delays and priorities count. It has one
+   * A topic for a {@link Queue} on Millrace, with delays and priorities enabled. It has one
    * partition, so that priorities are strict. That does not limit the number of receivers.
    */
   public static NewTopic queue(String name) {

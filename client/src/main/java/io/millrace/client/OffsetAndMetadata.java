@@ -6,7 +6,7 @@ package io.millrace.client;
  * @param offset the offset of the next record to read
  * @param leaderEpoch the leader epoch of the last record that was read, to detect a truncated log;
  *     -1 if unknown
- * @param metadata any text of the application; brokers limit its length
+ * @param metadata application-defined text; brokers limit its length
  */
 public record OffsetAndMetadata(long offset, int leaderEpoch, String metadata) {
 

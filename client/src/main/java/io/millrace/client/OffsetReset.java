@@ -9,6 +9,6 @@ public enum OffsetReset {
   EARLIEST,
   /** At the end of the log, with new records. */
   LATEST,
-  /** Nowhere: {@link Consumer#poll} fails. */
+  /** No reset: {@link Consumer#poll} fails. */
   NONE
 }

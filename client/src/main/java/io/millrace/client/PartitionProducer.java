@@ -1,9 +1,9 @@
 package io.millrace.client;
 
 /**
- * An idempotent or transactional producer that a partition remembers.
+ * An idempotent or transactional producer that is active in a partition.
  *
- * @param lastTimestamp of its last batch, in milliseconds since 1970
+ * @param lastTimestamp of its last batch, in milliseconds since the Unix epoch
  * @param coordinatorEpoch the epoch of the coordinator that ended its last transaction; -1 if none
  *     did
  * @param transactionStart the first offset of its open transaction; -1 if none is open

@@ -16,17 +16,17 @@ public record PeekedMessage(
     int deliveryCount,
     @Nullable Instant due,
     @Nullable String memberId) {
-  /** What a message waits for. */
+  /** The delivery state of a message. */
   public enum State {
-    /** For a receiver. */
+    /** Waiting for a receiver. */
     AVAILABLE,
-    /** For the acknowledgement of the receiver that holds it. */
+    /** Waiting for the acknowledgement of the receiver that holds it. */
     IN_FLIGHT,
-    /** For its time, or for the next attempt. */
+    /** Waiting for its delivery time, or for the next attempt. */
     DELAYED,
-    /** For an earlier message with the same key. */
+    /** Waiting for an earlier message with the same key. */
     BLOCKED,
-    /** For its dead letter to be written. */
+    /** Waiting for its dead letter to be written. */
     ARCHIVING,
     /** A state that this client does not know. */
     UNKNOWN

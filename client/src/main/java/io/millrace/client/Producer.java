@@ -80,8 +80,8 @@ public interface Producer<K, V> extends AutoCloseable {
    * <p>Waits as {@link Transaction#commit} does. Costs nothing if the block sends nothing.
    *
    * @return whether the transaction was committed. False if the consumer has lost its partitions to
-   *     other members of its group, which will process these records: go on with the next poll. All
-   *     other failures are exceptions
+   *     other members of its group, which will process these records: continue with the next poll.
+   *     All other failures are exceptions
    * @throws X if the block throws it
    * @throws TransactionAbortedException if the transaction could not be committed
    * @throws ProducerFencedException if another producer with the same transactional id has started

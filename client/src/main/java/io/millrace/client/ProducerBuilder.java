@@ -103,7 +103,7 @@ public final class ProducerBuilder<K, V> extends ClientBuilder<ProducerBuilder<K
   /**
    * Makes the producer send all records in transactions; see {@link Producer#transaction}. The id
    * names an instance of the application. When the instance starts again, the new producer aborts
-   * the open transaction of the former one, which can write no more.
+   * the open transaction of the previous one, which is fenced.
    */
   public ProducerBuilder<K, V> transactionalId(String id) {
     transactionalId = id;

@@ -3,9 +3,9 @@ package io.millrace.client;
 import io.millrace.protocol.ErrorCode;
 
 /**
- * This producer can write no more, because another one with the same {@code transactional.id} has
+ * This producer can no longer write, because another one with the same {@code transactional.id} has
  * started. Its open transaction was aborted. Close this producer. If the other one was not meant to
- * replace it, give each of them an id of its own.
+ * replace it, give each of them its own id.
  */
 public final class ProducerFencedException extends MillraceException {
 

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
  *     .receive(job -> System.out.println(job.value()));
  * }</pre>
  *
- * <p>Delivery is at least once: a message comes again if the receiver or the partition's leader
+ * <p>Delivery is at least once: a message is redelivered if the receiver or the partition's leader
  * fails before the message is acknowledged. The queue renews the lock of a message while the
  * handler works on it (KIP-1222).
  *
@@ -46,7 +46,7 @@ public interface Queue<K, V> {
    *
    * @throws MillraceException if no broker answers at the start, or after a permanent error such as
    *     a missing permission
-   * @throws IllegalStateException if this queue has received before
+   * @throws IllegalStateException if this queue was already started
    */
   default void receive(QueueHandler<K, V> handler) {
     receiveWithOutcome(

@@ -10,14 +10,14 @@ import java.util.Map;
  *
  * @param startOffset the first message that is not settled
  * @param endOffset the end of what the group may read
- * @param depth all messages that are not settled, whatever they wait for
+ * @param depth all messages that are not settled, in any state
  * @param inFlight messages that receivers hold
- * @param delayed messages that are known to wait for their time, or for the next attempt
+ * @param delayed messages that are known to wait for their delivery time, or for the next attempt
  * @param blocked messages that are known to wait for an earlier one with the same key
  * @param archiving messages whose dead letters are not written yet
  * @param oldestTimestamp of the first message, in milliseconds since the epoch; -1 if there is none
  * @param attempts the number of messages by how often they were delivered, for counts above 0
- * @param problem why the partition makes no progress; empty if all is well
+ * @param problem why the partition makes no progress; empty if there is no problem
  */
 public record QueuePartition(
     int partition,

@@ -25,11 +25,11 @@ public record QuorumDescription(
   }
 
   /**
-   * Whether a voter has answered the leader in the last three seconds. True when the answer does
-   * not tell.
+   * Whether a voter has answered the leader in the last three seconds. True if the response has no
+   * fetch times.
    */
   public boolean isAlive(Replica voter) {
-    // Both times are of one clock, which need not be this machine's.
+    // Both timestamps come from the same clock, which may not be this machine's.
     long now =
         voters.stream()
             .filter(other -> other.id() == leaderId)

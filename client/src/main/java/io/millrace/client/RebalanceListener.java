@@ -3,7 +3,7 @@ package io.millrace.client;
 import java.util.Collection;
 
 /**
- * Is told when the group assigns partitions to this consumer or revokes them. Runs inside {@link
+ * Notified when the group assigns partitions to this consumer or revokes them. Runs inside {@link
  * Consumer#poll} and {@link Consumer#close()}, or on the executor of {@link Consumer#publisher} and
  * {@link Consumer#process}; never concurrently. It can use the consumer, for example to commit or
  * to seek. If it throws an exception, the rebalance is completed first, and then the poll fails.

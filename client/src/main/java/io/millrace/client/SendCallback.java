@@ -2,9 +2,7 @@ package io.millrace.client;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * Is called once for each record that was sent. Runs on the producer's event loop; must not block.
- */
+/** Called once for each record that was sent. Runs on the producer's event loop; must not block. */
 @FunctionalInterface
 public interface SendCallback {
 

@@ -9,8 +9,8 @@ import java.util.List;
  * @param hmac the token's password, in Base64; {@link #toString} leaves it out
  * @param owner the name of a user
  * @param renewers users who may renew and expire it, besides the owner
- * @param expiry when it ends unless it is renewed
- * @param maxExpiry when it ends at the latest
+ * @param expiry when it expires unless it is renewed
+ * @param maxExpiry the latest possible expiry
  */
 public record TokenDescription(
     String id,

@@ -23,8 +23,8 @@ public interface Transaction<K, V> {
 
   /**
    * Adds the offsets of all records that the consumer has returned from {@link Consumer#poll}. If
-   * the transaction is aborted, the consumer goes back, so that the next polls return these records
-   * again. Call this first, so that the consumer also goes back if a later statement fails.
+   * the transaction is aborted, the consumer rewinds, so that the next polls return these records
+   * again. Call this first, so that the consumer also rewinds if a later statement fails.
    *
    * <p>The consumer cannot poll until the transaction has ended. It must be in a group, and be
    * built with {@code autoCommit(false)}. Does not wait for brokers; {@link #commit} reports
@@ -37,7 +37,7 @@ public interface Transaction<K, V> {
 
   /**
    * Adds these offsets of a consumer group. For applications that keep track of offsets themselves:
-   * no consumer goes back after an abort.
+   * no consumer is rewound after an abort.
    *
    * @param offsets the offset of the next record to read in each partition
    * @param member the consumer that has read the records, from {@link Consumer#memberIdentity}. If

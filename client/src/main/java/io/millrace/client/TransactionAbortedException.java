@@ -4,7 +4,7 @@ import io.millrace.protocol.ErrorCode;
 
 /**
  * A transaction was aborted instead of committed. None of its records and offsets took effect. The
- * producer can begin another transaction. {@link #error} and the message tell the reason.
+ * producer can begin another transaction. {@link #error} and the message give the reason.
  */
 public final class TransactionAbortedException extends MillraceException {
 

@@ -6,10 +6,10 @@ import java.util.Set;
  * A transactional id and its last transaction.
  *
  * @param timeoutMillis how long a transaction can be open
- * @param startMillis when the open transaction began, in milliseconds since 1970; -1 if none is
- *     open
- * @param partitions of the open transaction. While it is being committed or aborted, those that do
- *     not know it yet
+ * @param startMillis when the open transaction began, in milliseconds since the Unix epoch; -1 if
+ *     none is open
+ * @param partitions of the open transaction. While it is being committed or aborted, those that
+ *     have no marker yet
  * @param clientId the client id of the producer; empty if unknown, as always with Apache Kafka
  * @param clientHost the address of the producer; empty if unknown
  */

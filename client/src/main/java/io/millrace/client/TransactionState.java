@@ -8,9 +8,9 @@ public enum TransactionState {
   EMPTY("Empty"),
   /** A transaction is open. */
   ONGOING("Ongoing"),
-  /** The transaction is committed. Some partitions do not know it yet. */
+  /** The transaction is committed. Some partitions have no commit marker yet. */
   PREPARE_COMMIT("PrepareCommit"),
-  /** The transaction is aborted. Some partitions do not know it yet. */
+  /** The transaction is aborted. Some partitions have no abort marker yet. */
   PREPARE_ABORT("PrepareAbort"),
   /** The last transaction was committed. */
   COMPLETE_COMMIT("CompleteCommit"),

@@ -16,14 +16,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The admin client beside brokers that are older than it. */
+/** The admin client against older brokers. */
 @Timeout(60)
 class AdminFallbackTest {
 
   @ParameterizedTest(name = "DescribeCluster up to version {0}")
   @ValueSource(ints = {0, 1, 2})
-  void describeCluster_asksWithoutFencedBrokers_whereTheBrokerCannotTell(int version)
-      throws Exception {
+  void describeCluster_omitsFencedBrokers_onOlderBrokers(int version) throws Exception {
     try (FakeCluster cluster = new FakeCluster(1);
         Admin admin = Admin.builder().bootstrapServers(cluster.bootstrap()).build()) {
       // given
@@ -51,7 +50,7 @@ class AdminFallbackTest {
   }
 
   @Test
-  void describeGroup_asksTheClassicWay_whereTheBrokerKnowsNoOther() throws Exception {
+  void describeGroup_fallsBackToTheClassicRequest_onOlderBrokers() throws Exception {
     try (FakeCluster cluster = new FakeCluster(1);
         Admin admin = Admin.builder().bootstrapServers(cluster.bootstrap()).build()) {
       // given

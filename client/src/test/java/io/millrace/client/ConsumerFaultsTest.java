@@ -64,7 +64,7 @@ class ConsumerFaultsTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {31, 32, 33})
-  void lostConnectionsAndMovingLeaders_leaveNoGapAndNoRepeat(long seed) {
+  void lostConnectionsAndLeaderChanges_causeNoGapsOrDuplicates(long seed) {
     // given
     fill(2_000, 400);
     SplittableRandom random = new SplittableRandom(seed);
@@ -149,7 +149,7 @@ class ConsumerFaultsTest {
   }
 
   @Test
-  void corruptBatch_isReportedWithItsPlace_andCanBePassed() {
+  void corruptBatch_isReportedWithItsOffset_andCanBeSkipped() {
     // given
     fill(200, 100);
     cluster.locked(

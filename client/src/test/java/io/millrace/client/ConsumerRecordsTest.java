@@ -22,7 +22,7 @@ class ConsumerRecordsTest {
   }
 
   @Test
-  void records_printThemselves_butNotThousands() {
+  void toString_showsOnlyTheFirstTenRecords() {
     assertThat(ConsumerRecords.empty()).hasToString("0 records []");
     assertThat(records(1)).asString().startsWith("1 record [").contains("orders", "value=v0");
     assertThat(records(500))

@@ -57,18 +57,18 @@ final class FakeCluster implements AutoCloseable {
     NONE,
     /** The connection ends before the broker has done anything. */
     DROP_BEFORE,
-    /** The broker does what was asked, and the connection ends before the answer. */
+    /** The broker handles the request, and the connection closes before the response. */
     DROP_AFTER,
     /** The broker reads it and never answers. */
     SILENCE
   }
 
-  /** Decides the fate of a request. */
+  /** Decides what happens to a request. */
   interface FaultPlan {
     Fault faultOf(int node, RequestMessage request);
   }
 
-  /** Answers an API that is not the log's. */
+  /** Handles an API that the log does not implement. */
   interface ForeignHandler {
     Message answer(int node, RequestMessage request);
   }
@@ -111,7 +111,7 @@ final class FakeCluster implements AutoCloseable {
     faults = plan;
   }
 
-  /** Both brokers speak this API too, up to this version. */
+  /** Makes both brokers support this API, up to this version. */
   synchronized void speak(ApiKey key, int upTo, ForeignHandler handler) {
     highest.put(key, (short) upTo);
     foreign.put(key, handler);
@@ -126,7 +126,7 @@ final class FakeCluster implements AutoCloseable {
     return listeners.get(node).getLocalPort();
   }
 
-  /** The other node leads from now on, under the next epoch. */
+  /** Moves the leadership to the other node, with the next epoch. */
   synchronized void moveLeader() {
     leader = 1 - leader;
     leaderEpoch++;
@@ -174,7 +174,7 @@ final class FakeCluster implements AutoCloseable {
     }
   }
 
-  /** Null: end the connection. Empty: no answer. */
+  /** Handles a request. Null closes the connection; empty sends no response. */
   private byte @Nullable [] handle(int node, ByteBuf frame) {
     ApiKey key = Objects.requireNonNull(ApiKey.forId(frame.getShort(0)));
     short version = frame.getShort(2);

@@ -23,7 +23,7 @@ final class FakeLog {
 
   private static final int REMEMBERED_BATCHES = 5;
 
-  /** What an append gave. */
+  /** The result of an append. */
   record Appended(ErrorCode error, long baseOffset) {}
 
   private record Remembered(int baseSequence, long baseOffset) {}
@@ -42,7 +42,7 @@ final class FakeLog {
     return endOffset;
   }
 
-  /** What a broker does whose producer state has expired, or was lost. */
+  /** Drops the producer state, as if it had expired or been lost. */
   void forgetProducers() {
     producers.clear();
   }
@@ -100,7 +100,7 @@ final class FakeLog {
     return null;
   }
 
-  /** At most so many batches from the one that holds the offset. */
+  /** Reads at most this many batches, starting with the one that contains the offset. */
   MemoryRecords read(long offset, int mostBatches) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     int taken = 0;
@@ -116,7 +116,7 @@ final class FakeLog {
     return MemoryRecords.wrap(ByteBuffer.wrap(out.toByteArray()));
   }
 
-  /** Cuts the tail: what an unclean election does. */
+  /** Truncates the log, as an unclean election does. */
   void truncateTo(long offset) {
     while (!batches.isEmpty() && new RecordBatch(lastBatch(), 0).lastOffset() >= offset) {
       batches.remove(batches.size() - 1);

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The coordinator of one transactional id, with Kafka's rules: an epoch for each transaction, and
- * the repeated end of the last transaction gets the same answer. Guarded by the cluster.
+ * The coordinator of one transactional id, with Kafka's rules: an epoch for each transaction, and a
+ * retried EndTxn gets the same response. Guarded by the cluster.
  */
 final class FakeTransactions {
 
@@ -48,7 +48,7 @@ final class FakeTransactions {
     return batch.isTransactional() && committed.getOrDefault(batch.producerEpoch(), false);
   }
 
-  /** The coordinator aborts the open transaction, because its time is over. */
+  /** Aborts the open transaction as if it had timed out. */
   void timeOut() {
     committed.put(epoch++, false);
   }

@@ -56,7 +56,8 @@ class ProducerFaultsTest {
    */
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {21, 22, 23, 24})
-  void lostConnectionsAndMovingLeaders_neitherLoseNorRepeatNorReorder(long seed) throws Exception {
+  void lostConnectionsAndLeaderChanges_causeNoLossDuplicatesOrReordering(long seed)
+      throws Exception {
     // given
     SplittableRandom random = new SplittableRandom(seed);
     AtomicBoolean calm = new AtomicBoolean();
@@ -195,7 +196,7 @@ class ProducerFaultsTest {
   }
 
   @Test
-  void forgottenProducer_restartsItsSequence() throws Exception {
+  void producerWithExpiredState_restartsItsSequence() throws Exception {
     // given
     try (Producer<String, String> producer = builder().build()) {
       for (int i = 0; i < 10; i++) {
@@ -273,7 +274,7 @@ class ProducerFaultsTest {
   }
 
   @Test
-  void fullMemory_refusesOrWaits_untilBrokersTakeRecords() throws Exception {
+  void fullBuffer_rejectsOrBlocks_untilRecordsAreAcknowledged() throws Exception {
     // given
     AtomicBoolean silent = new AtomicBoolean();
     cluster.faults(
@@ -315,7 +316,7 @@ class ProducerFaultsTest {
   }
 
   @Test
-  void withoutAcknowledgement_recordsEndWithoutOffset() throws Exception {
+  void acksZero_completesRecordsWithoutOffsets() throws Exception {
     try (Producer<String, String> producer = builder().acks(Acks.NONE).build()) {
       RecordMetadata where =
           producer
@@ -327,7 +328,7 @@ class ProducerFaultsTest {
   }
 
   @Test
-  void close_failsWhatItCannotSend_andRefusesWhatComesAfter() {
+  void close_failsUnsentRecords_andRejectsNewOnes() {
     // given
     cluster.faults(
         (node, request) -> request instanceof ProduceRequest ? Fault.SILENCE : Fault.NONE);

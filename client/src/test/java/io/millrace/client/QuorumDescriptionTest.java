@@ -21,7 +21,7 @@ class QuorumDescriptionTest {
   }
 
   @Test
-  void voterOfAClusterThatTellsNoTimes_isNotCalledDead() {
+  void voterWithoutFetchTimestamps_isConsideredAlive() {
     Replica leader = replica(1, 9, -1, -1);
     Replica other = replica(2, 9, -1, -1);
     QuorumDescription quorum = new QuorumDescription(1, 2, 9, List.of(leader, other), List.of());

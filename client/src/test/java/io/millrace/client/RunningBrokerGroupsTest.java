@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The administration of groups against a broker that runs already, Apache Kafka or Millrace: {@code
+ * The administration of groups against an already running broker, Apache Kafka or Millrace: {@code
  * -Dmillrace.bootstrap=host:port}, with Kafka's own consumers as members. Not part of an ordinary
  * build.
  */
@@ -113,7 +113,7 @@ class RunningBrokerGroupsTest {
   }
 
   @Test
-  void groupWithoutMembers_isMadeChangedAndDeleted() {
+  void emptyGroup_isCreatedAlteredAndDeleted() {
     // when
     Map<TopicPartition, CompletableFuture<Void>> altered =
         admin.alterGroupOffsets(
@@ -165,7 +165,7 @@ class RunningBrokerGroupsTest {
   @ParameterizedTest
   @EnumSource(CompressionType.class)
   void recordTimestamps_areThoseOfTheFirstUnreadRecords(CompressionType compression) {
-    // given: batches of several records, one larger than a look at a partition, one partition empty
+    // given: multi-record batches, one larger than the first fetch, and one empty partition
     long base = 1_700_000_000_000L;
     try (Producer<byte[], byte[]> producer =
         Producer.builder(Serializers.bytes(), Serializers.bytes())

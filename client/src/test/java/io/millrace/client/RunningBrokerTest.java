@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The client against a broker that runs already, Apache Kafka or Millrace: {@code
+ * The client against an already running broker, Apache Kafka or Millrace: {@code
  * -Dmillrace.bootstrap=host:port}. Not part of an ordinary build; the same cases run against our
  * own node in tools.
  */
@@ -63,7 +63,7 @@ class RunningBrokerTest {
   }
 
   @Test
-  void admin_namesWhatIsWrong() {
+  void admin_reportsDescriptiveErrors() {
     assertThatThrownBy(() -> get(admin.createTopic(NewTopic.of(topic, 1, 1))))
         .hasRootCauseInstanceOf(MillraceException.class)
         .hasMessageContaining(topic);
@@ -153,7 +153,7 @@ class RunningBrokerTest {
   }
 
   @Test
-  void pausedPartition_isSilentUntilResumed() {
+  void pausedPartition_returnsNoRecordsUntilResumed() {
     // given
     send(300);
     List<TopicPartition> both = List.of(new TopicPartition(topic, 0), new TopicPartition(topic, 1));
@@ -173,7 +173,7 @@ class RunningBrokerTest {
   }
 
   @Test
-  void subscriber_getsWhatItDemands() throws Exception {
+  void subscriber_receivesOnlyRequestedRecords() throws Exception {
     // given
     send(300);
     LinkedBlockingQueue<Long> offsets = new LinkedBlockingQueue<>();

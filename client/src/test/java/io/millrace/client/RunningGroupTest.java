@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Groups against a broker that runs already, Apache Kafka or Millrace: {@code
+ * Groups against an already running broker, Apache Kafka or Millrace: {@code
  * -Dmillrace.bootstrap=host:port}. Not part of an ordinary build.
  */
 @EnabledIfSystemProperty(named = "millrace.bootstrap", matches = ".+")
@@ -94,7 +94,7 @@ class RunningGroupTest {
   }
 
   @Test
-  void firstMember_readsEverything_andTheNextGoesOnWhereItCommitted() {
+  void firstMember_readsEverything_andTheNextResumesAtItsCommit() {
     // given
     send(0, 600);
     Consumer<String, String> warm = member(builder -> builder);
@@ -176,7 +176,7 @@ class RunningGroupTest {
   }
 
   @Test
-  void offsetsWithNotes_comeBack() {
+  void offsetsWithMetadata_roundTrip() {
     // given
     send(0, 60);
     Consumer<String, String> consumer = member(builder -> builder.autoCommit(false));
@@ -222,7 +222,7 @@ class RunningGroupTest {
   }
 
   @Test
-  void memberThatDoesNotPoll_givesItsPartitionsUp_andComesBack() {
+  void memberThatDoesNotPoll_releasesItsPartitions_andRejoins() {
     // given
     Map<String, Set<TopicPartition>> owned = new ConcurrentHashMap<>();
     Set<String> lost = ConcurrentHashMap.newKeySet();
@@ -261,7 +261,7 @@ class RunningGroupTest {
   }
 
   @Test
-  void staticMember_comesBackToItsPartitions() {
+  void staticMember_regainsItsPartitions() {
     // given
     Map<String, Set<TopicPartition>> owned = new ConcurrentHashMap<>();
     Consumer<String, String> first = member(builder -> builder.groupInstanceId("a"));
@@ -283,7 +283,7 @@ class RunningGroupTest {
   }
 
   @Test
-  void handler_getsPartitionsInOrder_andOnlyWhatItDidIsCommitted() throws Exception {
+  void handler_getsRecordsInOrder_andOnlyHandledOnesAreCommitted() throws Exception {
     // given
     send(0, 3_000);
     ExecutorService threads = Executors.newFixedThreadPool(4);

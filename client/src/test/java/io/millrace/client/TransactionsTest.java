@@ -62,10 +62,12 @@ class TransactionsTest {
                 .toList());
   }
 
-  /** A transaction is visible as a whole if it was reported as committed, and else not at all. */
+  /**
+   * A transaction is visible as a whole if it was reported as committed, and otherwise not at all.
+   */
   @ParameterizedTest(name = "seed {0}, epoch per transaction {1}")
   @CsvSource({"31,true", "32,true", "33,true", "34,false", "35,false"})
-  void lostRequestsAndAnswers_neitherLoseNorTearNorRepeatTransactions(
+  void lostRequestsAndResponses_keepTransactionsAtomicAndExactlyOnce(
       long seed, boolean epochPerTransaction) {
     // given
     FakeTransactions coordinator = new FakeTransactions(cluster, epochPerTransaction);
@@ -111,7 +113,7 @@ class TransactionsTest {
   }
 
   @Test
-  void blockThatThrows_abortsAndPassesTheExceptionOn() {
+  void blockThatThrows_abortsAndRethrows() {
     // given
     FakeTransactions coordinator = new FakeTransactions(cluster, true);
     try (Producer<String, String> producer = producer()) {

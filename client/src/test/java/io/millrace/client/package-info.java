@@ -1,4 +1,4 @@
-/** Specifications of the client as an application sees it. */
+/** Tests of the client's public API. */
 @NullMarked
 package io.millrace.client;
 

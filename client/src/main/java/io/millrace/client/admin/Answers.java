@@ -4,7 +4,7 @@ import io.millrace.client.MillraceException;
 import io.millrace.protocol.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the errors in answers. Pure. */
+/** Converts the error codes in responses to exceptions. Pure. */
 final class Answers {
 
   private Answers() {}

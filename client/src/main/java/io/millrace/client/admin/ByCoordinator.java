@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One operation on several groups or transactional ids: finds their coordinators with one request,
- * asks each coordinator once for all keys it has, and goes another round with those whose failure
- * may pass (a coordinator moves, loads, or does not exist yet), until the time is over. Runs on the
- * client's loop.
+ * sends each coordinator one request for all its keys, and retries keys with a retriable error (the
+ * coordinator has moved, is loading, or does not exist yet) until the timeout. Runs on the client's
+ * loop.
  *
  * @param <T> a key's result
  */
@@ -71,7 +71,7 @@ final class ByCoordinator<T> {
   }
 
   /**
-   * Starts for groups; any thread.
+   * Starts the operation for groups. Any thread.
    *
    * @param operation for messages
    */

@@ -48,7 +48,7 @@ final class ConfigOperations {
   }
 
   CompletableFuture<List<ConfigResource>> list() {
-    // Every broker has log levels, so that they need not be listed.
+    // Every broker has log levels, so they need not be listed.
     List<Byte> types =
         Arrays.stream(Type.values())
             .filter(type -> type != Type.BROKER_LOGGER)
@@ -224,8 +224,8 @@ final class ConfigOperations {
   }
 
   /**
-   * Sends changes of a broker that is down to another one, so that it can be drained. Only Millrace
-   * accepts that.
+   * Sends config changes for a broker that is down to another broker, so that it can be drained.
+   * Only Millrace accepts this.
    */
   private CompletableFuture<ResponseMessage> change(int broker, RequestMessage request) {
     Set<Integer> alive = cluster.view().brokers().keySet();

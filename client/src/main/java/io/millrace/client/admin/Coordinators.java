@@ -30,7 +30,7 @@ final class Coordinators {
    */
   record Found(@Nullable BrokerInfo coordinator, @Nullable MillraceException failure) {}
 
-  /** Looks all keys up with one request; every key is in the answer. */
+  /** Looks up all keys with one request; the result has an entry for every key. */
   static CompletableFuture<Map<String, Found>> find(
       ClusterClient cluster, CoordinatorKind kind, Collection<String> keys, long timeoutNanos) {
     List<String> asked = List.copyOf(keys);

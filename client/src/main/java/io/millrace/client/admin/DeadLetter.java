@@ -21,7 +21,7 @@ record DeadLetter(ConsumerRecord<byte[], byte[]> record, int partition, long off
     }
     String topicId = header(record, "topic.id");
     if (!topicId.isEmpty() && !topicId.equals(topic.topicId().toString())) {
-      return new DeadLetter(record, 0, -1); // any partition can note that it was passed
+      return new DeadLetter(record, 0, -1); // any partition can advance its cursor past it
     }
     try {
       int partition = Integer.parseInt(header(record, "partition"));
@@ -33,7 +33,7 @@ record DeadLetter(ConsumerRecord<byte[], byte[]> record, int partition, long off
     }
   }
 
-  /** The last value counts: the broker adds its headers after those of the original. */
+  /** The last value wins: the broker adds its headers after those of the original. */
   private static String header(ConsumerRecord<?, ?> record, String name) {
     String key = "__dlq.errors." + name;
     String value = "";

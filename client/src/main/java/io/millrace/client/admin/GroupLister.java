@@ -29,8 +29,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Lists the groups of all brokers. The result also names the brokers that did not answer and the
- * partitions of offsets without a leader, because their groups are missing. Any thread; continues
- * on the loop.
+ * partitions of the offsets topic without a leader, because their groups are missing. Any thread;
+ * continues on the loop.
  */
 final class GroupLister {
 

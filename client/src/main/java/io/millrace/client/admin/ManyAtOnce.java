@@ -50,7 +50,7 @@ final class ManyAtOnce<K, T> {
   }
 
   /**
-   * Starts; any thread.
+   * Starts the operation. Any thread.
    *
    * @param send sends the request for these resources
    * @param read calls {@link #succeeded} or {@link #failed} for each resource in the answer

@@ -21,8 +21,8 @@ final class MetadataReader {
   private MetadataReader() {}
 
   /**
-   * @param historyAfter asks for the changes after this revision; -1 for the present entries
-   * @param from where to continue with the present entries; empty to begin
+   * @param historyAfter asks for the changes after this revision; -1 for the current entries
+   * @param from where to continue with the current entries; empty to start at the first
    */
   static CompletableFuture<MetadataEntries> read(
       ClusterClient cluster, String prefix, long historyAfter, String from, long timeoutNanos) {

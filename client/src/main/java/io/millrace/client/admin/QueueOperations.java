@@ -48,7 +48,10 @@ import org.jspecify.annotations.Nullable;
  * Any thread; continues on the loop.
  */
 final class QueueOperations {
-  /** The most records of one {@link #read}. A broker takes this many dead letters at a time. */
+  /**
+   * The maximum number of records per {@link #read}. A broker accepts this many dead letters at a
+   * time.
+   */
   private static final int PAGE_RECORDS = 10_000;
 
   private final ClusterClient cluster;
@@ -117,7 +120,7 @@ final class QueueOperations {
         Duration.ofMillis(held.remainingMs()));
   }
 
-  // ---- steps; the results are in the order of the partitions, which are of one topic
+  // ---- steps; each works on partitions of one topic and returns results in their order
 
   CompletableFuture<TopicDescription> topic(String name) {
     return Objects.requireNonNull(
@@ -166,7 +169,7 @@ final class QueueOperations {
           Answers.require(group.errorCode(), group.errorMessage(), ShareOffsets.name(groupId));
           return group.topics().stream()
               .flatMap(topic -> topic.partitions().stream())
-              .filter(one -> one.startOffset() < 0 || one.endOffset() >= 0) // else it is Kafka
+              .filter(one -> one.startOffset() < 0 || one.endOffset() >= 0) // otherwise Kafka
               .map(
                   one -> new Part<>(one.partitionIndex(), one.errorCode(), one.errorMessage(), one))
               .toList();

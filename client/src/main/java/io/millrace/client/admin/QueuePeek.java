@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One look into a queue: asks the leader which records are open, and reads them like a consumer.
- * Its steps run one after another.
+ * One peek at a queue: asks the leader which records are open, and reads them like a consumer. Its
+ * steps run one after another.
  */
 final class QueuePeek {
   private final QueueOperations queues;
@@ -33,7 +33,10 @@ final class QueuePeek {
     this.maxMessages = maxMessages;
   }
 
-  /** An open offset may have no record, such as a transaction marker, so this may take rounds. */
+  /**
+   * An open offset may have no record, such as a transaction marker, so this may take several
+   * rounds.
+   */
   CompletableFuture<List<PeekedMessage>> from(long offset) {
     if (messages.size() >= maxMessages) {
       return CompletableFuture.completedFuture(messages);

@@ -29,11 +29,11 @@ import java.util.function.Function;
  * One redrive: reads the dead-letter topic page by page, and has the leaders reopen the originals.
  * Its steps run one after another.
  *
- * <p>A share partition stores how far it has got in each partition of dead letters, in the same
- * record that reopens them. So any step can be repeated, by this client or another.
+ * <p>A share partition stores its position in each dead-letter partition, in the same record that
+ * reopens them. So any step can be repeated, by this client or another.
  */
 final class QueueRedrive {
-  /** The original offset of a letter that only moves the cursor. */
+  /** The original offset of a dead letter that only advances the cursor. */
   private static final long NONE = -1;
 
   /** A broker that crashes may write a dead letter again, soon after the first. */
@@ -116,7 +116,9 @@ final class QueueRedrive {
     private final Uuid sourceId;
     private final long endOffset;
 
-    /** For each partition of the queue, the first dead letter that it has not had. */
+    /**
+     * For each partition of the queue, the offset of the first dead letter it has not processed.
+     */
     private final List<Long> cursors;
 
     Scan(
@@ -164,7 +166,7 @@ final class QueueRedrive {
               });
     }
 
-    /** Letters of deleted messages are reported before the cursors pass them. */
+    /** Dead letters of deleted messages are reported before the cursors pass them. */
     private CompletableFuture<Void> redrive(List<ConsumerRecord<byte[], byte[]>> page) {
       Map<Integer, List<RedrivenLetter>> byPartition = new TreeMap<>();
       Map<Long, DeadLetter> reopened = new HashMap<>();

@@ -55,8 +55,8 @@ final class RecordLookup {
   }
 
   /**
-   * Starts; any thread. Each partition has its own result: the time of the first record at the
-   * offset or behind it, -1 where there is none.
+   * Starts the lookup. Any thread. Each partition has its own result: the timestamp of the first
+   * record at or after the offset, or -1 if there is none.
    */
   static Map<TopicPartition, CompletableFuture<Long>> timestamps(
       ClusterClient cluster, Map<TopicPartition, Long> offsets, long timeoutNanos) {
@@ -71,7 +71,10 @@ final class RecordLookup {
     return times;
   }
 
-  /** The same for the records that one response has from each offset on: at least one, if any. */
+  /**
+   * Like the timestamp lookup, but returns the records of one response from each offset on: at
+   * least one, if any exist.
+   */
   static Map<TopicPartition, CompletableFuture<List<ConsumerRecord<byte[], byte[]>>>> find(
       ClusterClient cluster, Map<TopicPartition, Long> offsets, int maxRecords, long timeoutNanos) {
     RecordLookup lookup = new RecordLookup(cluster, offsets, maxRecords);

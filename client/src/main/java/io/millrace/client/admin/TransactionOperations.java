@@ -38,7 +38,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class TransactionOperations {
 
-  /** The timeout for one broker, as for lists of groups. */
+  /** The timeout for one broker, the same as for listing groups. */
   private static final long BROKER_NANOS = Duration.ofSeconds(3).toNanos();
 
   private final ClusterClient cluster;
@@ -89,7 +89,7 @@ final class TransactionOperations {
         .toList();
   }
 
-  /** Fails if the brokers do not know the request. */
+  /** Fails if the brokers do not support the request. */
   private static TransactionListings collect(
       Map<BrokerInfo, CompletableFuture<List<TransactionListing>>> answers) {
     // An id can be listed twice if its coordinator changes.

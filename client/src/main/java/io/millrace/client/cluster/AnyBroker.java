@@ -59,7 +59,7 @@ final class AnyBroker {
             .toList();
   }
 
-  /** A broker that probably answers, or any other. */
+  /** Prefers a broker that is likely to respond; otherwise returns any other. */
   BrokerInfo choose() {
     BrokerInfo answers = chooseBeside(Set.of());
     return answers != null ? answers : bootstrap.get(random.nextInt(bootstrap.size()));
@@ -69,7 +69,7 @@ final class AnyBroker {
     BrokerInfo known =
         pick(
             view.get().brokers().values().stream()
-                .sorted(Comparator.comparingInt(BrokerInfo::id)) // the seed decides, not the map
+                .sorted(Comparator.comparingInt(BrokerInfo::id)) // deterministic for a seed
                 .toList(),
             asked);
     return known != null ? known : pick(bootstrap, asked);
@@ -86,7 +86,7 @@ final class AnyBroker {
   }
 
   /**
-   * Asks one broker, and another one after each second without an answer. The first answer counts.
+   * Asks one broker, and another one after each second without an answer. The first answer wins.
    */
   CompletableFuture<ResponseMessage> ask(RequestMessage request, long timeoutNanos) {
     Question question = new Question(request, clock.monotonicNanos() + timeoutNanos);
@@ -94,7 +94,7 @@ final class AnyBroker {
     return question.answer;
   }
 
-  /** A request and the brokers that got it, each once. */
+  /** A request and the brokers it was sent to, each at most once. */
   private final class Question {
     private final RequestMessage request;
     private final long deadlineNanos;

@@ -38,7 +38,7 @@ public final class Attempts<T> {
   }
 
   /**
-   * Starts. Any thread.
+   * Starts the first attempt. Any thread.
    *
    * @param operation for messages
    * @param attempt one attempt; called again after a retriable {@link MillraceException}

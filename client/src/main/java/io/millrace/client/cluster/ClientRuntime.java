@@ -24,7 +24,7 @@ public final class ClientRuntime {
   private final SplittableRandom random;
   private final ClusterClient cluster;
 
-  /** Uses a loop, a clock and a network of the caller, who also closes the loop. */
+  /** Uses the caller's loop, clock and network. The caller closes the loop. */
   public ClientRuntime(
       ClientConfig config,
       EventLoop loop,
@@ -44,7 +44,7 @@ public final class ClientRuntime {
    * @param autoCreateTopics whether brokers may create topics that this client asks about
    */
   public static ClientRuntime start(ClientConfig config, boolean autoCreateTopics) {
-    BrokerLinks links = NettyLinks.shared(config); // first, because it can refuse the settings
+    BrokerLinks links = NettyLinks.shared(config); // first, because it can reject the settings
     Clock clock = Clock.system();
     EventLoop loop =
         new ThreadEventLoop(
@@ -77,14 +77,14 @@ public final class ClientRuntime {
     }
   }
 
-  /** Ends the loop after its current tasks. */
+  /** Stops the loop after its current tasks. */
   public void end() {
     if (loop instanceof ThreadEventLoop thread) {
       thread.shutdown();
     }
   }
 
-  /** Waits for the loop's end; not on the loop. */
+  /** Waits for the loop to stop. Must not be called on the loop. */
   public void awaitEnd() {
     if (loop instanceof ThreadEventLoop thread
         && !thread.awaitTermination(Duration.ofSeconds(10))) {

@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends requests to the cluster, and keeps its metadata. Updates the metadata when they turn out to
+ * Sends requests to the cluster, and keeps its metadata. Updates the metadata when it turns out to
  * be wrong ({@link #refresh}), and every {@code metadata.max.age.ms} while it tracks topics; with
  * one request at a time, and not more often than the retry backoff allows.
  *
@@ -146,8 +146,8 @@ public final class ClusterClient {
   }
 
   /**
-   * Calls an action on the loop whenever no metadata arrives because TLS or the login was refused.
-   * Waiting does not help then, so the application must learn of it.
+   * Calls an action on the loop whenever a metadata request fails because of TLS or authentication.
+   * Retrying does not help, so the application must be notified.
    */
   public void whenRefused(Consumer<MillraceException> action) {
     assert loop.owns("whenRefused");
@@ -169,7 +169,7 @@ public final class ClusterClient {
     topics.forEach(this::track);
   }
 
-  /** The metadata are wrong. Requests new ones as soon as the backoff allows. */
+  /** Marks the metadata as stale and requests an update as soon as the backoff allows. */
   public void refresh() {
     assert loop.owns("refresh");
     if (closed) {
@@ -228,7 +228,7 @@ public final class ClusterClient {
 
   /**
    * Sends an idempotent request to any broker. After each second without an answer, another broker
-   * gets it as well. The first answer counts.
+   * gets it as well. The first answer wins.
    */
   public CompletableFuture<ResponseMessage> askAny(RequestMessage question, long timeoutNanos) {
     assert loop.owns("askAny");
@@ -253,7 +253,7 @@ public final class ClusterClient {
   }
 
   /** Fails the future when the client is closed before it is done. */
-  @SuppressWarnings("CollectionUndefinedEquality") // a future equals only itself, as is meant here
+  @SuppressWarnings("CollectionUndefinedEquality") // identity comparison is intended
   public void failOnClose(CompletableFuture<?> future) {
     assert loop.owns("failOnClose");
     if (closed) {

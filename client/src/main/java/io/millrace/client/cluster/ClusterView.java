@@ -41,7 +41,7 @@ public record ClusterView(
         : topic.partitions().get(partition.partition());
   }
 
-  /** The broker that leads; null when none is known. */
+  /** The partition's leader; null if unknown. */
   public @Nullable BrokerInfo leaderOf(TopicPartition partition) {
     PartitionView view = partition(partition);
     return view == null ? null : brokers.get(view.leader());
@@ -67,7 +67,8 @@ public record ClusterView(
   }
 
   /**
-   * The next view: new metadata for the topics in the response, and the old ones for the others.
+   * The next view: new metadata for the topics in the response, and the old metadata for the
+   * others.
    */
   ClusterView with(ClusterView answer) {
     Map<String, TopicView> merged = new HashMap<>(topics);

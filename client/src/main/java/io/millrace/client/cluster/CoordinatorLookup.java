@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  *           .send(groupId, request, Short.MAX_VALUE, cluster.config().requestTimeout().toNanos())
  *           .thenApply(answer -&gt; {
  *             ErrorCode error = ErrorCode.forCode(((XResponse) answer).errorCode());
- *             coordinators.note(groupId, error);      // forgets who moved, or is not it
+ *             coordinators.note(groupId, error);      // evicts a stale coordinator
  *             if (error != ErrorCode.NONE) {
  *               throw new MillraceException(error, "...");  // retriable ones are tried again
  *             }
@@ -83,8 +83,8 @@ public final class CoordinatorLookup {
   }
 
   /**
-   * Sends a request to the key's coordinator in the highest version that both sides speak, at most
-   * {@code maxVersion}. Removes the coordinator from the cache if the request fails.
+   * Sends a request to the key's coordinator in the highest version that both sides support, at
+   * most {@code maxVersion}. Removes the coordinator from the cache if the request fails.
    */
   public CompletableFuture<ResponseMessage> send(
       String key, RequestMessage request, short maxVersion, long timeoutNanos) {

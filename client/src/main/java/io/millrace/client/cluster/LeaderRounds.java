@@ -58,7 +58,7 @@ public final class LeaderRounds<T> {
     partitions.forEach(partition -> results.put(partition, new CompletableFuture<>()));
   }
 
-  /** Starts; any thread. Each partition has its own result. */
+  /** Starts the first round. Any thread. Each partition has its own result. */
   public static <T> Map<TopicPartition, CompletableFuture<T>> run(
       ClusterClient cluster,
       Collection<TopicPartition> partitions,
@@ -157,9 +157,9 @@ public final class LeaderRounds<T> {
     }
   }
 
-  // what a question tells
+  // results reported by a Question
 
-  /** What was asked is known. */
+  /** Completes the partition with its result. */
   public void complete(TopicPartition partition, T value) {
     CompletableFuture<T> result = results.get(partition);
     if (result != null) {

@@ -40,7 +40,7 @@ public final class MetadataCodec {
     return MetadataRequest.builder().topics(asked).allowAutoTopicCreation(autoCreate).build();
   }
 
-  /** What the answer says. */
+  /** Converts the response to a view. */
   public static ClusterView view(MetadataResponse answer) {
     Map<Integer, BrokerInfo> brokers = new HashMap<>();
     for (MetadataResponseBroker broker : answer.brokers()) {

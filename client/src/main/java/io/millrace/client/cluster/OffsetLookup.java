@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Asks leaders for offsets by timestamp or by one of the wire's special timestamps. Runs on the
+ * Asks leaders for offsets by timestamp or by one of the protocol's special timestamps. Runs on the
  * client's loop.
  */
 public final class OffsetLookup {
@@ -33,8 +33,8 @@ public final class OffsetLookup {
   }
 
   /**
-   * Starts; any thread. Each partition has its own result, offset -1 where no record has the
-   * timestamp.
+   * Starts the lookup. Any thread. Each partition has its own result, offset -1 where no record has
+   * the timestamp.
    */
   public static Map<TopicPartition, CompletableFuture<OffsetAndTimestamp>> list(
       ClusterClient cluster,
@@ -56,7 +56,7 @@ public final class OffsetLookup {
         .thenApply(
             answer -> {
               take(rounds, (ListOffsetsResponse) answer, partitions);
-              return false; // who is not settled has another leader, or none
+              return false; // the remaining partitions have another leader, or none
             });
   }
 

@@ -21,7 +21,7 @@ public record TopicView(
     partitions = List.copyOf(partitions);
   }
 
-  /** Who leads a partition. */
+  /** The leader of a partition. */
   public record PartitionView(
       int partition,
       ErrorCode error,

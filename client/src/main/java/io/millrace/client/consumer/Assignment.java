@@ -65,9 +65,7 @@ final class Assignment {
     publish();
   }
 
-  /**
-   * Whether partitions were removed, after records of them had been returned, since the last call.
-   */
+  /** Whether, since the last call, partitions were removed whose records had been returned. */
   boolean takeLostReturned() {
     boolean lost = lostReturned;
     lostReturned = false;

@@ -51,11 +51,11 @@ final class ChunkReader {
     return position;
   }
 
-  /** The batch of the record that {@link #peek} shows. */
+  /** The batch of the record that {@link #peek} returns. */
   RecordBatch batch() {
     RecordBatch current = batch;
     if (current == null) {
-      throw new IllegalStateException("no record is shown");
+      throw new IllegalStateException("no record was peeked");
     }
     return current;
   }
@@ -89,7 +89,7 @@ final class ChunkReader {
     }
   }
 
-  /** Moves on after the record from {@link #peek}. */
+  /** Advances past the record from {@link #peek}. */
   void take(Record record) {
     position = record.offset() + 1;
     at++;
@@ -108,9 +108,9 @@ final class ChunkReader {
       }
       if (checkCrcs && !next.isCrcValid()) {
         throw new CorruptRecordsException(
-            "the batch's checksum is "
+            "the batch's computed checksum is "
                 + Integer.toHexString(next.computeCrc())
-                + ", it says "
+                + ", but the stored one is "
                 + Integer.toHexString(next.crc()));
       }
       records = isVisible(next) ? next.recordList() : List.of();

@@ -82,7 +82,7 @@ class EventQueue {
     }
   }
 
-  /** Ends the wait under way, or the next one. */
+  /** Ends the current or the next wait. */
   void wake() {
     lock.lock();
     try {
@@ -93,7 +93,7 @@ class EventQueue {
     }
   }
 
-  /** Runs, on the loop, after each event; null for none. */
+  /** Sets a listener that runs on the loop after each event; null for none. */
   void listen(@Nullable Runnable whenChanged) {
     lock.lock();
     try {

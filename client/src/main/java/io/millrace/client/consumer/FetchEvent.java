@@ -31,7 +31,7 @@ sealed interface FetchEvent {
   }
 
   /**
-   * Batches, on the heap. They may begin before the position: a fetch answers whole batches.
+   * Batches, on the heap. They may begin before the position: a fetch returns whole batches.
    *
    * @param aborted transactions whose records are to be left out, by first offset
    */

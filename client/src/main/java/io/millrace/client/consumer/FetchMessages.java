@@ -28,7 +28,7 @@ final class FetchMessages {
 
   private FetchMessages() {}
 
-  /** One fetch without a session; names go into older versions, ids into newer ones. */
+  /** Builds a sessionless fetch request. Older versions use topic names, newer ones topic ids. */
   static FetchRequest request(
       Collection<FetchTarget> targets, ClusterView view, ConsumerConfig config) {
     Map<String, List<FetchPartition>> byTopic = new LinkedHashMap<>();
@@ -77,7 +77,7 @@ final class FetchMessages {
     return answers;
   }
 
-  /** By first offset, as the reader needs them. */
+  /** The aborted transactions, sorted by first offset as the reader needs them. */
   static List<Aborted> aborted(PartitionData data) {
     List<AbortedTransaction> transactions = data.abortedTransactions();
     return transactions == null

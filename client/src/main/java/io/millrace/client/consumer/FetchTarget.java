@@ -12,23 +12,23 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   COMMITTED ---> ASKED_GROUP ---> LOOKUP or FETCHING       (in a group)
  *   LOOKUP ---> LOOKING_UP ---> FETCHING <---> VALIDATING
- *      ^____________|________________|______________|        (lost position, failure that may pass)
- *   any ---> SUSPENDED ---> the state before                 (failure; the reader asks for another try)
+ *      ^____________|________________|______________|        (lost position, retriable failure)
+ *   any ---> SUSPENDED ---> the state before                 (failure; the reader requests a retry)
  * </pre>
  */
 @ConfinedTo("the consumer's loop")
 final class FetchTarget {
 
   enum State {
-    /** The group must be asked where it stands. */
+    /** The committed offset must be fetched. */
     COMMITTED,
-    /** The group was asked where it stands. */
+    /** The committed offset was requested. */
     ASKED_GROUP,
     /** The position must be looked up. */
     LOOKUP,
     /** A leader was asked for the position. */
     LOOKING_UP,
-    /** There is a position; fetches go out. */
+    /** The position is known and records are being fetched. */
     FETCHING,
     /** There is a new leader. It was asked for the end of the last epoch. */
     VALIDATING,
@@ -86,7 +86,7 @@ final class FetchTarget {
     readReplica = -1;
   }
 
-  /** Something came. */
+  /** Records a successful fetch. */
   void fetched(long nextOffset, int epoch, int bytes) {
     offset = nextOffset;
     lastEpoch = epoch;
@@ -94,14 +94,14 @@ final class FetchTarget {
     failures = 0;
   }
 
-  /** The position is gone; look it up. */
+  /** Discards the position and schedules a lookup. */
   void lose(OffsetSpec spec) {
     state = State.LOOKUP;
     lookup = spec;
     lastEpoch = -1;
   }
 
-  /** Goes on where the group stands; a log that was truncated since is noticed by the epoch. */
+  /** Resumes at the committed offset. Its leader epoch is used to detect log truncation. */
   void goOnFrom(OffsetAndMetadata committed) {
     settle(committed.offset());
     lastEpoch = committed.leaderEpoch();

@@ -56,7 +56,7 @@ final class Fetcher {
   private EventLoop.@Nullable Timer timer;
 
   /**
-   * @param group null without one
+   * @param group null if the consumer has no group
    */
   Fetcher(
       ConsumerConfig config,
@@ -74,7 +74,7 @@ final class Fetcher {
             : new GroupPositions(config, cluster, group, events, this::current, this::turn);
   }
 
-  /** Begins to listen for changes of the cluster. */
+  /** Starts listening for metadata updates. */
   void start() {
     cluster.addListener(view -> turn());
     cluster.whenRefused(
@@ -96,7 +96,7 @@ final class Fetcher {
     turn();
   }
 
-  /** Topics that may be assigned soon; learns of them now. */
+  /** Tracks the metadata of the subscribed topics before their partitions are assigned. */
   void subscribed(Set<String> topics) {
     assert loop.owns("subscribed");
     subscribed = topics;
@@ -110,7 +110,7 @@ final class Fetcher {
     cluster.trackOnly(topics);
   }
 
-  /** Goes on elsewhere. */
+  /** Moves a partition to a new fetch position. */
   void seek(FetchTarget target) {
     assert loop.owns("seek");
     place(target.partition, target);
@@ -152,7 +152,7 @@ final class Fetcher {
     }
   }
 
-  /** The reader has reported the failure and wants another try. */
+  /** Retries after the reader has reported a failure. */
   void retry(TopicPartition partition, long generation) {
     assert loop.owns("retry");
     FetchTarget target = current(partition, generation);
@@ -223,7 +223,7 @@ final class Fetcher {
     for (FetchTarget target : wanted) {
       asked.put(target.partition, target);
       offsets.put(target.partition, target.offset);
-      targets.remove(target.partition); // to the end: the next answer begins with the others
+      targets.remove(target.partition); // move to the end, so that others come first next time
       targets.put(target.partition, target);
     }
     Map<Uuid, String> names = view.namesById();
@@ -332,7 +332,7 @@ final class Fetcher {
 
   private void positionLost(FetchTarget target, PartitionData data) {
     if (target.readReplica >= 0) {
-      target.readReplica = -1; // it may lag behind the leader, who is asked next
+      target.readReplica = -1; // the follower may be lagging, so ask the leader next
       return;
     }
     StartAt reset = StartAt.reset(config.offsetReset());

@@ -49,7 +49,7 @@ final class GroupPositions {
     this.changed = changed;
   }
 
-  /** Asks for every position that needs it. */
+  /** Fetches the committed offsets of all partitions that need one. */
   void settle(Collection<FetchTarget> all, long now) {
     Map<TopicPartition, Long> asked = new HashMap<>();
     for (FetchTarget target : List.copyOf(all)) {
@@ -102,8 +102,8 @@ final class GroupPositions {
   }
 
   /**
-   * Retries unless that cannot help. A removed member learns of it from its heartbeat, and then
-   * loses this partition.
+   * Retries unless the error is permanent. A removed member learns of it from its heartbeat, and
+   * then loses this partition.
    */
   private void notFound(FetchTarget target, MillraceException reason) {
     boolean isAboutTheMember =

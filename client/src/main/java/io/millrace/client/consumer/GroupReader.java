@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * never waits; a rebalance that must wait continues in a later step.
  *
  * <pre>
- *   revoked: no more records -> none is worked on -> commit -> onRevoked -> forgotten
+ *   revoked: no more records -> none in progress -> commit -> onRevoked -> removed
  *   added:   positions from the group -> onAssigned -> acknowledged, with the smaller or larger set
  * </pre>
  *
@@ -95,7 +95,7 @@ final class GroupReader {
     group.subscribe(wanted);
   }
 
-  /** Who knows how far the application is; null for the next call's. */
+  /** Sets the source of the application's progress; null for the default that polls use. */
   void progress(@Nullable Progress source) {
     progress = source == null ? Progress.HANDED_OVER : source;
   }
@@ -105,18 +105,18 @@ final class GroupReader {
     return telling;
   }
 
-  /** Whether a call is leaving the group: a stream, which asks all the same, gets nothing then. */
+  /** Whether a call is leaving the group. A stream that reads meanwhile gets no records. */
   boolean isLeaving() {
     return leaving;
   }
 
-  /** Whether records may be handed over now. */
+  /** Whether records may be returned now. */
   boolean mayRead() {
     return !group.isLost() && !telling;
   }
 
   /**
-   * Carries out what can be carried out now.
+   * Advances the rebalance and auto-commit as far as possible without waiting.
    *
    * @throws MillraceException when the membership has ended, or the listener has thrown
    */
@@ -129,7 +129,7 @@ final class GroupReader {
           "a transaction has the offsets of this consumer; it must end before the next poll");
     }
     while (proceed()) {
-      // until nothing is left, or it must wait
+      // until it is done or has to wait
     }
     RuntimeException thrown = listenerFailure;
     listenerFailure = null;
@@ -182,7 +182,7 @@ final class GroupReader {
     }
   }
 
-  // what a round needs
+  // used by RebalanceRound
 
   long now() {
     return runtime.clock().monotonicNanos();
@@ -265,7 +265,7 @@ final class GroupReader {
     return found;
   }
 
-  /** Where the group may go on, of all partitions. */
+  /** The offsets to commit, for all assigned partitions. */
   Map<TopicPartition, OffsetAndMetadata> positions() {
     Map<TopicPartition, OffsetAndMetadata> found = new HashMap<>();
     for (PartitionCursor cursor : assignment.cursors()) {
@@ -330,7 +330,7 @@ final class GroupReader {
     }
   }
 
-  /** Goes back to the records after the last committed transaction. */
+  /** Rewinds to the first records after the last committed transaction. */
   private void rewind() {
     for (PartitionCursor cursor : List.copyOf(assignment.cursors())) {
       if (cursor.isSettled() && cursor.position != cursor.restart) {
@@ -349,7 +349,7 @@ final class GroupReader {
     }
     long left = nextCommitNanos - now();
     if (committing != null) {
-      return; // its end calls us
+      return; // checked again when the commit completes
     }
     if (left > 0) {
       lookAgainIn(left);
@@ -384,7 +384,7 @@ final class GroupReader {
     }
   }
 
-  // the end
+  // leaving the group
 
   /**
    * Leaves the group: waits for records that are being handled, commits, calls the listener and
@@ -430,10 +430,10 @@ final class GroupReader {
     committing = null;
   }
 
-  /** Events that came meanwhile end waits; their time is over. */
+  /** Discards pending events, which are obsolete and would interrupt waits. */
   private void drain() {
     while (events.poll() != null) {
-      // of partitions that are given up
+      // they refer to partitions that are being released
     }
   }
 }

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** Questions about logs that touch no position. Any thread. */
+/** Offset queries that do not affect the consumer's positions. Any thread. */
 final class OffsetQueries {
 
   private final ConsumerConfig config;

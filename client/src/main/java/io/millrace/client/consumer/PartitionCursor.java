@@ -42,7 +42,7 @@ final class PartitionCursor {
     this.paused = paused;
   }
 
-  /** Whether records may be handed over. */
+  /** Whether records may be returned. */
   boolean isOpen() {
     return !paused && !revoking;
   }
@@ -66,7 +66,7 @@ final class PartitionCursor {
     }
   }
 
-  /** The next chunk to read; null when none is here. */
+  /** The next chunk to read; null if there is none. */
   @Nullable Fetched nextChunk() {
     for (FetchEvent event = coming.poll(); event != null; event = coming.poll()) {
       if (event instanceof Fetched chunk) {

@@ -60,7 +60,7 @@ final class PositionFinder {
     this.changed = changed;
   }
 
-  /** Asks for every position that needs it. */
+  /** Looks up or validates all positions that need it. */
   void settle(Collection<FetchTarget> all, ClusterView view, long now) {
     Map<TopicPartition, Long> asked = new HashMap<>();
     Map<TopicPartition, Long> generations = new HashMap<>();
@@ -161,7 +161,7 @@ final class PositionFinder {
     EpochEndOffset end = endOf(answer);
     ErrorCode error = end == null ? errorOf(failure) : ErrorCode.forCode(end.errorCode());
     if (error == ErrorCode.UNSUPPORTED_VERSION) {
-      LOG.debug("broker cannot tell about truncation partition={}", target.partition);
+      LOG.debug("broker cannot check for truncation partition={}", target.partition);
     } else if (end == null || error != ErrorCode.NONE) {
       target.leaderEpoch--; // ask again
       target.retryAt(cluster.clock().monotonicNanos() + cluster.backoffNanos(target.failures + 1));

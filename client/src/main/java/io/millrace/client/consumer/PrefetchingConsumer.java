@@ -89,7 +89,7 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
     return consumer;
   }
 
-  // what is read
+  // subscription and assignment
 
   @Override
   public void assign(Collection<TopicPartition> partitions) {
@@ -413,7 +413,7 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
     }
   }
 
-  // questions about logs
+  // offset queries
 
   @Override
   public CompletableFuture<Map<TopicPartition, OffsetAndTimestamp>> offsetsForTimes(
@@ -438,7 +438,7 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
     return queries.describe(topic);
   }
 
-  // the end
+  // closing
 
   @Override
   public void wakeup() {

@@ -33,14 +33,14 @@ final class ProcessingLane<K, V> {
   private final Consumer<Throwable> failed;
   private final AtomicInteger work = new AtomicInteger();
   private final CompletableFuture<Void> quiet = new CompletableFuture<>();
-  private volatile @Nullable OffsetAndMetadata done; // the task writes, any thread reads
+  private volatile @Nullable OffsetAndMetadata done; // written by the task, read by any thread
   private volatile boolean stopped;
-  private long handedOver; // the pump's
+  private long handedOver; // used only by the pump
 
   /**
    * @param begin the position before the first record
-   * @param roomAgain there is room for more; any thread
-   * @param failed the handler threw; the lane has stopped itself
+   * @param roomAgain called when the queue has space again; any thread
+   * @param failed called when the handler has thrown and the lane has stopped
    */
   ProcessingLane(
       PartitionCursor cursor,
@@ -61,12 +61,12 @@ final class ProcessingLane<K, V> {
     this.handedOver = begin.offset();
   }
 
-  /** Whether one more record may be offered. The pump. */
+  /** Whether another record may be offered. Called by the pump. */
   boolean hasRoom() {
     return !stopped && queue.size() < capacity;
   }
 
-  /** Takes a record, for which there was room; {@link #start} follows. The pump. */
+  /** Queues a record after {@link #hasRoom}. The pump calls this, and then {@link #start}. */
   void offer(ConsumerRecord<K, V> record) {
     if (!queue.offer(record)) {
       throw new IllegalStateException("no room in the lane of " + cursor.partition);
@@ -74,7 +74,7 @@ final class ProcessingLane<K, V> {
     handedOver = record.offset() + 1;
   }
 
-  /** There is work. Any thread. */
+  /** Schedules the task that handles the queued records. Any thread. */
   void start() {
     if (work.getAndIncrement() == 0) {
       try {
@@ -87,7 +87,7 @@ final class ProcessingLane<K, V> {
     }
   }
 
-  /** Begins no more records. Any thread. */
+  /** Stops handling further records. Any thread. */
   void stop() {
     stopped = true;
     start();
@@ -102,13 +102,13 @@ final class ProcessingLane<K, V> {
     return quiet;
   }
 
-  /** Behind the last record that was handled; the leader epoch is that record's. Any thread. */
+  /** The offset after the last handled record, with that record's leader epoch. Any thread. */
   OffsetAndMetadata processed() {
     OffsetAndMetadata last = done;
     return last == null ? begin : last;
   }
 
-  /** Whether all that was handed over has been handled. The pump, or under the lock. */
+  /** Whether all offered records have been handled. Called by the pump, or under the lock. */
   boolean isIdle() {
     return processed().offset() >= handedOver;
   }
@@ -130,7 +130,7 @@ final class ProcessingLane<K, V> {
         quiet.complete(null);
       } else if (left == 0) {
         again();
-        return; // others get their turn; the count of work stays up
+        return; // yield to other tasks; the work counter stays positive
       }
       if (work.addAndGet(-seen) == 0) {
         return;
@@ -151,7 +151,7 @@ final class ProcessingLane<K, V> {
   private void handle(ConsumerRecord<K, V> record) {
     try {
       handler.handle(record);
-    } catch (Throwable broken) { // whatever it is, the record is not done
+    } catch (Throwable broken) { // after any failure, the record counts as unprocessed
       stopped = true;
       failed.accept(broken);
       if (broken instanceof InterruptedException) {

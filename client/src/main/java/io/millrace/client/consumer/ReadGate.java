@@ -53,7 +53,7 @@ final class ReadGate {
     lock.unlock();
   }
 
-  /** For a stream's next record: takes the lock, not the place of the one caller. */
+  /** Takes the lock for a stream's next record, without registering as the current caller. */
   void lock() {
     lock.lock();
   }
@@ -66,7 +66,7 @@ final class ReadGate {
     return lock.isHeldByCurrentThread();
   }
 
-  /** Whether somebody is in a call. Under the lock. */
+  /** Whether a call is in progress. Under the lock. */
   boolean isBusy() {
     return caller != null;
   }
@@ -113,14 +113,15 @@ final class ReadGate {
   /**
    * Waits for a future, up to a timeout, without the lock.
    *
-   * @param meanwhile runs between waits, under the lock: takes the events that end a wait
+   * @param meanwhile runs between waits, under the lock: consumes the events that would end the
+   *     next wait
    * @param interruptible whether {@link #wakeup} ends it
    * @return whether it is done
    */
   boolean await(
       CompletableFuture<?> future, long nanos, Runnable meanwhile, boolean interruptible) {
     long deadline = clock.monotonicNanos() + nanos;
-    future.whenComplete((value, failure) -> events.nudge()); // done before it is told
+    future.whenComplete((value, failure) -> events.nudge()); // wakes after completion
     while (!future.isDone()) {
       long left = deadline - clock.monotonicNanos();
       if (left <= 0) {
@@ -135,7 +136,7 @@ final class ReadGate {
     return true;
   }
 
-  /** What a future that is done says; throws its failure. */
+  /** Returns the result of a completed future, or throws its failure. */
   static <T> T resultOf(CompletableFuture<T> done) {
     try {
       return done.join();
@@ -172,7 +173,7 @@ final class ReadGate {
         "a consumer can be used by one thread at a time; it is in use by " + caller);
   }
 
-  /** Whether the one caller is another thread. Under the lock. */
+  /** Whether another thread has a call in progress. Under the lock. */
   boolean isTakenByAnother() {
     return caller != null && caller != Thread.currentThread();
   }

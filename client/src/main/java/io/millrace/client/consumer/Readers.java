@@ -54,7 +54,7 @@ final class Readers<K, V> {
     }
   }
 
-  /** Looks after the group, and takes what was fetched. */
+  /** Handles group events and takes the fetched records. */
   void attend() {
     if (group != null) {
       group.step();
@@ -66,14 +66,14 @@ final class Readers<K, V> {
     return group == null || group.mayRead();
   }
 
-  /** The application asks for records. */
+  /** Notes that the application is asking for records. */
   void back() {
     if (group != null) {
       group.group().back();
     }
   }
 
-  /** The application has what it wanted. */
+  /** Notes that control returns to the application. */
   void away() {
     if (group != null) {
       group.group().away();
@@ -96,14 +96,14 @@ final class Readers<K, V> {
       if (count == 0) {
         reader.reported(failure);
         throw failure;
-      } // else the next poll meets it again, first
+      } // otherwise the next poll hits the failure again before any record
     } finally {
       reader.rotate();
     }
     return new ConsumerRecords<>(found);
   }
 
-  /** A seek or a resume, for which a stream or a handler may be waiting. */
+  /** Wakes a stream or a handler after a seek or a resume. */
   void somethingChanged() {
     RecordSubscription<K, V> stream = subscription;
     if (stream != null) {
@@ -167,7 +167,7 @@ final class Readers<K, V> {
     return fresh;
   }
 
-  /** Ends the processing, within the time; a stream gets no more records. */
+  /** Stops the processing within the timeout; a stream gets no more records. */
   void stop(long nanos) {
     RecordProcessing<K, V> handlers = processing;
     if (handlers != null) {
@@ -176,7 +176,7 @@ final class Readers<K, V> {
     }
   }
 
-  /** The consumer is closed: tells the stream. Without the lock. */
+  /** Notifies the stream that the consumer is closed. Called without the lock. */
   void closed() {
     gate.lock();
     RecordSubscription<K, V> former = subscription;
@@ -193,7 +193,7 @@ final class Readers<K, V> {
 
   /** One record after another; asking for the next one completes the previous one. */
   private final class Stream implements RecordSubscription.Source<K, V> {
-    /** Another thread closes the consumer, or is about to leave the group. */
+    /** Whether the consumer is being closed or is leaving the group. */
     private boolean isOver() {
       return gate.isClosed() || (group != null && group.isLeaving());
     }

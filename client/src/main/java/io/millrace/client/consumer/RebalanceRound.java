@@ -54,7 +54,7 @@ final class RebalanceRound {
       reader.tell(listener -> listener.onRevoked(revoked));
     }
     if (reader.isLost()) {
-      return true; // everything is gone, and the event that says so comes next
+      return true; // all partitions are lost; the next event reports it
     }
     Set<TopicPartition> added = names(wanted.added());
     reader.assignment().change(revoked, added);
@@ -90,7 +90,7 @@ final class RebalanceRound {
       commit = under;
       reader.lookAgainAfter(under);
     }
-    if (!isOver(under, most, "the commit is not answered")) {
+    if (!isOver(under, most, "the commit was not answered")) {
       return false;
     }
     if (under.isCompletedExceptionally()) {

@@ -29,16 +29,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecordProcessing<K, V> implements Processing, Progress {
 
-  /** What the processing needs of its consumer; all under the lock, which the pump takes. */
+  /**
+   * The consumer operations that the processing uses. All run under the lock, which the pump takes.
+   */
   interface Host<K, V> {
     void lock();
 
     void unlock();
 
-    /** Looks after the group and takes what was fetched. */
+    /** Handles group events and takes the fetched records. */
     void attend();
 
-    /** Whether records may be handed over now. */
+    /** Whether records may be returned now. */
     boolean mayRead();
 
     Collection<PartitionCursor> cursors();
@@ -48,7 +50,7 @@ final class RecordProcessing<K, V> implements Processing, Progress {
 
     void rewind(PartitionCursor cursor, OffsetAndMetadata to);
 
-    /** The processing is over; the consumer is free for another reader. */
+    /** Called when the processing has ended, so that the consumer can be read in another way. */
     void ended(RecordProcessing<K, V> former);
   }
 
@@ -71,7 +73,9 @@ final class RecordProcessing<K, V> implements Processing, Progress {
     this.handler = handler;
   }
 
-  /** There may be records, room, or something to look after. Any thread. */
+  /**
+   * Schedules the pump, because there may be new records, free space or group events. Any thread.
+   */
   void somethingChanged() {
     if (work.getAndIncrement() == 0) {
       try {
@@ -135,7 +139,10 @@ final class RecordProcessing<K, V> implements Processing, Progress {
     }
   }
 
-  /** Null while the one before, of an earlier seek or assignment, still handles a record. */
+  /**
+   * The cursor's lane; null while the lane of an earlier seek or assignment is still handling a
+   * record.
+   */
   private @Nullable ProcessingLane<K, V> laneOf(PartitionCursor cursor) {
     ProcessingLane<K, V> lane = lanes.get(cursor.partition);
     if (lane != null && lane.cursor == cursor && !lane.isStopped()) {

@@ -28,7 +28,7 @@ final class RecordReader<K, V> {
   private final Map<TopicPartition, PartitionCursor> cursors = new LinkedHashMap<>();
   private final List<TopicPartition> finished = new ArrayList<>();
 
-  /** What the reader tells the fetching loop. */
+  /** Calls from the reader to the fetching loop. */
   interface Backchannel {
     void consumed(TopicPartition partition, long generation, int bytes);
 
@@ -56,7 +56,7 @@ final class RecordReader<K, V> {
     for (FetchEvent event = events.poll(); event != null; event = events.poll()) {
       PartitionCursor cursor = cursors.get(event.partition());
       if (cursor == null || cursor.generation != event.generation()) {
-        continue; // of an earlier assignment or seek
+        continue; // belongs to an earlier assignment or seek
       }
       if (event instanceof Fetched fetched) {
         cursor.coming.add(fetched);

@@ -35,7 +35,7 @@ final class RecordSubscription<K, V> implements Flow.Subscription {
 
   /** Where records come from. Both methods throw {@link MillraceException} when reading fails. */
   interface Source<K, V> {
-    /** Looks after what must not wait for demand. */
+    /** Does the work that must happen even without demand. */
     default void attend() {}
 
     /** The next record, or null. */
@@ -57,14 +57,14 @@ final class RecordSubscription<K, V> implements Flow.Subscription {
     this.onEnd = onEnd;
   }
 
-  /** Introduces itself to the subscriber; records come after that. */
+  /** Calls {@code onSubscribe}; records are delivered after that. */
   void begin() {
     subscriber.onSubscribe(this);
     begun = true;
     somethingChanged();
   }
 
-  /** Introduces itself and ends at once. */
+  /** Calls {@code onSubscribe} and then {@code onError}. */
   void refuse(RuntimeException reason) {
     cancelled.set(true);
     subscriber.onSubscribe(this);
@@ -88,13 +88,13 @@ final class RecordSubscription<K, V> implements Flow.Subscription {
     }
   }
 
-  /** No more records come; says so to the subscriber. */
+  /** Signals to the subscriber that there are no more records. */
   void complete() {
     completed = true;
     somethingChanged();
   }
 
-  /** There may be records, or demand. */
+  /** Schedules delivery, because there may be new records or demand. */
   void somethingChanged() {
     if (begun && work.getAndIncrement() == 0) {
       execute();
@@ -115,7 +115,7 @@ final class RecordSubscription<K, V> implements Flow.Subscription {
     while (true) {
       left = deliver(left);
       if (left == 0) {
-        execute(); // others get their turn; the count of work stays up
+        execute(); // yield to other tasks; the work counter stays positive
         return;
       }
       seen = work.addAndGet(-seen);
@@ -126,9 +126,9 @@ final class RecordSubscription<K, V> implements Flow.Subscription {
   }
 
   /**
-   * Hands over what demand allows.
+   * Delivers as many records as the demand allows.
    *
-   * @return how many more this task may hand over
+   * @return how many more this task may deliver
    */
   private int deliver(int most) {
     int left = most;

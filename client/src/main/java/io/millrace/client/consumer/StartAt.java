@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param offset 0 or more, or -1 when it must be looked up
  * @param lookup what to look up when the offset is -1; null if none was given and there is no reset
- * @param fromGroup the group's committed offset goes before the lookup
+ * @param fromGroup whether the group's committed offset takes precedence over the lookup
  */
 record StartAt(long offset, @Nullable OffsetSpec lookup, boolean fromGroup) {
 

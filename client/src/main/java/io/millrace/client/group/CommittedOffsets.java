@@ -39,7 +39,7 @@ final class CommittedOffsets {
     this.identity = identity;
   }
 
-  /** What is committed; partitions without a commit are absent. Any thread. */
+  /** Fetches the committed offsets; partitions without one are absent. Any thread. */
   CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> fetch(
       Collection<TopicPartition> partitions, long timeoutNanos) {
     if (partitions.isEmpty()) {
@@ -90,7 +90,7 @@ final class CommittedOffsets {
     coordinators.note(groupId, error);
     if (error == ErrorCode.STALE_MEMBER_EPOCH) {
       throw new PassingFailure(
-          error, message(groupId, error, what)); // the next heartbeat brings the new
+          error, message(groupId, error, what)); // the next heartbeat returns the new epoch
     }
     if (error != ErrorCode.NONE) {
       throw new MillraceException(error, message(groupId, error, what));

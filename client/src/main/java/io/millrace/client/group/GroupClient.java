@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupClient {
 
-  /** The application is not busy with records: it waits for us. */
+  /** Marks that the application is waiting in the consumer, not processing records. */
   private static final long WITH_US = Long.MIN_VALUE;
 
   private final GroupConfig config;
@@ -36,11 +36,11 @@ public final class GroupClient {
   private final Queue<GroupEvent> events = new ConcurrentLinkedQueue<>();
   private final Runnable nudge;
   private final AtomicLong awaySince = new AtomicLong(WITH_US);
-  private volatile boolean lost; // written on the loop: nothing may be handed over any more
+  private volatile boolean lost; // written on the loop; no more records may be returned
   private boolean subscribed; // confined to the loop
 
   /**
-   * @param memberId for the consumer's whole life
+   * @param memberId stays the same for the consumer's lifetime
    * @param nudge wakes the reading thread after each event; runs on the loop
    */
   public GroupClient(
@@ -70,7 +70,7 @@ public final class GroupClient {
   }
 
   /**
-   * Same as {@link #member}, for as long as the application's partitions are its own.
+   * Same as {@link #member}, but only while this member still owns its partitions.
    *
    * @throws MillraceException with {@code UNKNOWN_MEMBER_ID} if the group has removed this member
    */
@@ -100,8 +100,8 @@ public final class GroupClient {
   }
 
   /**
-   * Whether everything is gone although the application has not been told yet. A volatile read:
-   * asked before each record.
+   * Whether all partitions are lost and the application has not been notified yet. A volatile read,
+   * checked before each record.
    */
   public boolean isLost() {
     return lost;
@@ -112,7 +112,7 @@ public final class GroupClient {
     onLoop(() -> membership.reconciled(round));
   }
 
-  /** The application knows that all partitions are lost. */
+  /** Confirms that the application was notified of the lost partitions. */
   public void told() {
     onLoop(
         () -> {
@@ -139,7 +139,7 @@ public final class GroupClient {
     return left;
   }
 
-  /** Commits offsets, after all that was to be committed before. Completes on the loop. */
+  /** Commits offsets after all earlier commits. Completes on the loop. */
   public CompletableFuture<Void> commit(
       Map<TopicPartition, OffsetAndMetadata> offsets, long timeoutNanos) {
     CompletableFuture<Void> result = new CompletableFuture<>();
@@ -149,7 +149,7 @@ public final class GroupClient {
     return result;
   }
 
-  /** What is committed; partitions without a commit are absent. Completes on the loop. */
+  /** Fetches the committed offsets; partitions without one are absent. Completes on the loop. */
   public CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> committed(
       Collection<TopicPartition> partitions, long timeoutNanos) {
     return committed.fetch(partitions, timeoutNanos);

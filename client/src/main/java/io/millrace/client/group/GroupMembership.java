@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps this member in its group. Sends one heartbeat at a time, at the coordinator's interval,
- * when there is news, and after a failure as the backoff allows. {@link MemberState} determines the
- * content. Changes go to the application as {@link GroupEvent}s, one at a time.
+ * when there are changes to report, and after a failure as the backoff allows. {@link MemberState}
+ * determines the content. Changes go to the application as {@link GroupEvent}s, one at a time.
  *
  * <p>After losing the coordinator, looks for it at once, then five times a second for about two
  * seconds, the usual time of a failover, and then less often.
@@ -65,9 +65,9 @@ final class GroupMembership {
   private EventLoop.@Nullable Timer timer;
 
   /**
-   * @param events where changes go; called on the loop
-   * @param awayNanos for how long the application has not come back for records
-   * @param onLost runs before the application hears that everything is gone
+   * @param events receives the changes; called on the loop
+   * @param awayNanos the time since the application last asked for records
+   * @param onLost runs before the application is notified that all partitions are lost
    */
   GroupMembership(
       GroupConfig config,
@@ -91,7 +91,7 @@ final class GroupMembership {
     return state;
   }
 
-  /** Joins, or says in the next heartbeat what is wanted instead. */
+  /** Joins the group, or sends the new subscription with the next heartbeat. */
   void subscribe(Subscription subscription) {
     assert cluster.loop().owns("subscribe");
     boolean begins = !state.isBeating();
@@ -119,7 +119,7 @@ final class GroupMembership {
     }
   }
 
-  /** The application knows that all partitions are lost. */
+  /** Confirms that the application was notified of the lost partitions. */
   void told() {
     assert cluster.loop().owns("told");
     state.told();
@@ -166,7 +166,7 @@ final class GroupMembership {
                 LOG.info("left the group, group={} member={}", config.groupId(), state.memberId());
               } else {
                 LOG.info(
-                    "left the group, but its coordinator does not know, group={} member={}"
+                    "left the group without notifying the coordinator, group={} member={}"
                         + " reason={}",
                     config.groupId(),
                     state.memberId(),
@@ -176,7 +176,7 @@ final class GroupMembership {
             });
   }
 
-  /** Something says that this member may be out: asks. */
+  /** Sends a heartbeat now, because the member may have been removed. */
   void beatNow() {
     if (state.isBeating() && !underWay && failures == 0) {
       schedule(0);
@@ -289,7 +289,10 @@ final class GroupMembership {
         reason);
   }
 
-  /** A process that was killed holds its name until its session is over: waits for that. */
+  /**
+   * Whether to keep waiting for the instance id, which a killed process holds until its session
+   * expires.
+   */
   private boolean mayStillBeReleased() {
     long now = cluster.clock().monotonicNanos();
     if (!waitsForInstance) {
@@ -305,7 +308,7 @@ final class GroupMembership {
     boolean isNews = failures == 3 || failures % 50 == 0;
     if (isNews) {
       LOG.warn(
-          "heartbeat fails group={} attempts={} error={} reason={}",
+          "heartbeat failed group={} attempts={} error={} reason={}",
           config.groupId(),
           failures,
           error,
@@ -317,7 +320,7 @@ final class GroupMembership {
 
   private void lose(String reason, boolean evenWithoutPartitions) {
     LOG.warn(
-        "lost group={} member={} epoch={} partitions={} reason={}",
+        "membership lost group={} member={} epoch={} partitions={} reason={}",
         config.groupId(),
         state.memberId(),
         state.epoch(),
@@ -357,7 +360,7 @@ final class GroupMembership {
     }
   }
 
-  /** The next heartbeat; looks earlier whether the application has been away for too long. */
+  /** Schedules the next heartbeat. The poll interval may be checked earlier. */
   private void schedule(long nanos) {
     dueNanos = cluster.clock().monotonicNanos() + Math.max(0, nanos);
     watch(Math.max(0, nanos));
@@ -387,7 +390,10 @@ final class GroupMembership {
     }
   }
 
-  /** Opens a round when what is owned differs from what should be, as far as names are known. */
+  /**
+   * Starts a round if the owned partitions differ from the target, for topics whose names are
+   * known.
+   */
   private void reconcile() {
     if (state.phase() != MemberState.Phase.MEMBER || roundOpen) {
       return;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   OUT --subscribe--> JOINING --answer--> MEMBER --subscribe--> MEMBER
  *                        ^  ^                |
  *                        |  '---told---- LOST &lt;-- fenced, unknown, or the application was too slow
- *   any --leave--> OUT   any --an error that stays--> FAILED --subscribe--> JOINING
+ *   any --leave--> OUT   any --a permanent error--> FAILED --subscribe--> JOINING
  * </pre>
  *
  * <p>A heartbeat contains only the changes since the last answered one. After a failure it contains
@@ -52,7 +52,7 @@ final class MemberState {
   private final @Nullable String rack;
   private final String memberId;
   private Phase phase = Phase.OUT;
-  private volatile int epoch = JOIN_EPOCH; // the loop writes, others may look
+  private volatile int epoch = JOIN_EPOCH; // written on the loop, read by any thread
   private Subscription wanted = new Subscription(Set.of(), null);
   private @Nullable Subscription sent;
   private Set<GroupPartition> owned = Set.of();
@@ -84,7 +84,7 @@ final class MemberState {
     return owned;
   }
 
-  /** What the coordinator wants this member to have. */
+  /** The target assignment from the coordinator. */
   Map<Uuid, Set<Integer>> target() {
     return target;
   }
@@ -100,13 +100,13 @@ final class MemberState {
     }
   }
 
-  /** Whether the next heartbeat should not wait for its time. */
+  /** Whether the next heartbeat should be sent before the interval has passed. */
   boolean isUrgent() {
     return phase == Phase.JOINING
         || (phase == Phase.MEMBER && (sayAll || hasLetGo() || !wanted.equals(sent)));
   }
 
-  /** Whether something was reported that this member does not have any more. */
+  /** Whether this member has released a partition that it last reported as owned. */
   private boolean hasLetGo() {
     Map<Uuid, Set<Integer>> now = held();
     return reported.entrySet().stream()
@@ -114,7 +114,7 @@ final class MemberState {
             topic -> !now.getOrDefault(topic.getKey(), Set.of()).containsAll(topic.getValue()));
   }
 
-  /** What the application may read without a further word from the coordinator. */
+  /** The partitions that the application may read without a new assignment from the coordinator. */
   private Map<Uuid, Set<Integer>> held() {
     Map<Uuid, Set<Integer>> held = new TreeMap<>();
     target.forEach((id, numbers) -> held.put(id, new TreeSet<>(numbers)));
@@ -131,7 +131,9 @@ final class MemberState {
     return phase == Phase.JOINING || phase == Phase.MEMBER;
   }
 
-  /** The next heartbeat; what it reports counts as said until {@link #failed}. */
+  /**
+   * Builds the next heartbeat. Its content counts as delivered unless {@link #failed} is called.
+   */
   ConsumerGroupHeartbeatRequest heartbeat() {
     boolean everything = phase == Phase.JOINING || sayAll;
     ConsumerGroupHeartbeatRequest.Builder request = base(epoch);
@@ -160,7 +162,7 @@ final class MemberState {
     return request.build();
   }
 
-  /** The heartbeat by which this member leaves; a static one says that it will be back. */
+  /** The heartbeat that leaves the group; a static member leaves only temporarily. */
   ConsumerGroupHeartbeatRequest farewell() {
     return base(config.instanceId() == null ? LEAVE_EPOCH : STATIC_LEAVE_EPOCH).build();
   }
@@ -204,12 +206,12 @@ final class MemberState {
     sayAll = true;
   }
 
-  /** The application is asked to take these, and may have done so at any moment from now on. */
+  /** Notes the partitions offered to the application, which may start reading them at any time. */
   void takes(Set<GroupPartition> partitions) {
     taking = Set.copyOf(partitions);
   }
 
-  /** The application has given up and taken what it was asked to. */
+  /** Notes the partitions that the application owns after a completed round. */
   void nowOwns(Set<GroupPartition> partitions) {
     if (phase == Phase.MEMBER) {
       owned = Set.copyOf(partitions);
@@ -218,9 +220,9 @@ final class MemberState {
   }
 
   /**
-   * The coordinator no longer counts this member in, or it has just left.
+   * Handles the loss of the membership, after the member was removed or has left.
    *
-   * @return whether the application has something to be told; else it joins again at once
+   * @return whether the application must be notified; otherwise the member rejoins immediately
    */
   boolean lost(boolean evenWithoutPartitions) {
     boolean mustTell = evenWithoutPartitions || !owned.isEmpty();
@@ -233,7 +235,7 @@ final class MemberState {
     return mustTell;
   }
 
-  /** The application knows that everything is gone: begins again. */
+  /** Rejoins after the application was notified of the lost partitions. */
   void told() {
     if (phase == Phase.LOST) {
       join();
@@ -265,7 +267,7 @@ final class MemberState {
     sayAll = false;
   }
 
-  /** What is owned and no longer wanted by the coordinator. */
+  /** The owned partitions that are no longer in the target assignment. */
   Set<GroupPartition> toRevoke() {
     Set<GroupPartition> gone = new HashSet<>();
     for (GroupPartition each : owned) {

@@ -48,8 +48,8 @@ final class OffsetCommitter {
       CompletableFuture<Void> result) {}
 
   /**
-   * @param identity who commits, as of now; throws when no commit is allowed
-   * @param onDoubt the coordinator says that this member is not who it thinks it is
+   * @param identity supplies the current member id and epoch; throws when no commit is allowed
+   * @param onDoubt runs when the coordinator rejects the member id or epoch
    */
   OffsetCommitter(
       ClusterClient cluster,
@@ -78,7 +78,7 @@ final class OffsetCommitter {
     next();
   }
 
-  /** The membership in whose name these were is over: they fail, and are never repeated. */
+  /** Fails all pending commits without retrying them, because their membership has ended. */
   void membershipLost(MillraceException reason) {
     membership++;
     List<Commit> all = new ArrayList<>(underWay);
@@ -161,7 +161,9 @@ final class OffsetCommitter {
     settle(failed);
   }
 
-  /** Completes what is decided; the rest goes before all that waits. */
+  /**
+   * Completes the commits that have a final result, and retries the others before any queued ones.
+   */
   private void settle(Map<TopicPartition, MillraceException> failed) {
     if (failed.isEmpty()) {
       succeed();
@@ -192,7 +194,7 @@ final class OffsetCommitter {
       failures = 0;
       return;
     }
-    LOG.debug("commit again attempts={} reason={}", failures, failed.values().iterator().next());
+    LOG.debug("retrying commit attempts={} reason={}", failures, failed.values().iterator().next());
     pausing = true;
     cluster
         .loop()
@@ -224,7 +226,9 @@ final class OffsetCommitter {
     return worst;
   }
 
-  /** A stale epoch passes: the next heartbeat brings the new one. */
+  /**
+   * Whether to retry. A stale epoch is retriable, because the next heartbeat returns the new one.
+   */
   private static boolean mayPass(MillraceException reason) {
     return reason.isRetriable() || reason.error() == ErrorCode.STALE_MEMBER_EPOCH;
   }

@@ -35,10 +35,10 @@ final class OffsetMessages {
 
   private OffsetMessages() {}
 
-  /** What a broker said of one partition. */
+  /** The broker's result for one partition. */
   record Fetched(ErrorCode error, @Nullable OffsetAndMetadata offset) {}
 
-  /** The highest version that can say these topics. */
+  /** The highest usable version; newer versions need the ids of all topics. */
   static short maxVersion(Collection<TopicPartition> partitions, ClusterView view) {
     boolean allKnown =
         partitions.stream().noneMatch(each -> view.topicId(each.topic()).equals(Uuid.ZERO));
@@ -158,7 +158,7 @@ final class OffsetMessages {
                 each.committedOffset(), each.committedLeaderEpoch(), note == null ? "" : note));
   }
 
-  /** The ids that a request sends, to read the answer by. */
+  /** The topic names by id, for decoding the response. */
   static Map<Uuid, String> names(Collection<TopicPartition> partitions, ClusterView view) {
     Map<Uuid, String> names = new HashMap<>();
     Set<String> topics = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());

@@ -6,7 +6,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member wants to read.
+ * The topics that a member subscribes to.
  *
  * @param topics by name; empty with a pattern
  * @param pattern RE2 syntax, evaluated by the broker; null for names

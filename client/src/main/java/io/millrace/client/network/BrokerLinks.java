@@ -6,10 +6,10 @@ import java.util.concurrent.CompletableFuture;
 public interface BrokerLinks {
 
   /**
-   * Connects and agrees on versions; fails after the connect timeout. May complete on any thread.
+   * Connects and negotiates versions; fails after the connect timeout. May complete on any thread.
    */
   CompletableFuture<BrokerLink> connect(String host, int port);
 
-  /** Frees what the links shared. */
+  /** Releases the resources that the links share. */
   void close();
 }

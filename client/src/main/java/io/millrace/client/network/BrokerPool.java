@@ -57,8 +57,8 @@ public final class BrokerPool {
   }
 
   /**
-   * The same in the highest version that both sides speak, at most {@code maxVersion}. Making the
-   * connection counts against the time.
+   * The same, in the highest common version, at most {@code maxVersion}. The timeout includes the
+   * time to connect.
    */
   public CompletableFuture<ResponseMessage> send(
       BrokerInfo broker, LinkUse use, RequestMessage request, short maxVersion, long timeoutNanos) {
@@ -130,7 +130,7 @@ public final class BrokerPool {
     }
   }
 
-  /** Closes all connections; requests under way fail. */
+  /** Closes all connections; requests in flight fail. */
   public void close() {
     assert loop.owns("close");
     closed = true;
@@ -151,12 +151,12 @@ public final class BrokerPool {
           try {
             loop.execute(() -> then.accept(result, failure));
           } catch (RejectedExecutionException ended) {
-            LOG.debug("answer after the end of the client loop={}", loop.name());
+            LOG.debug("response after the client was closed loop={}", loop.name());
           }
         });
   }
 
-  /** One connection of the pool: absent, coming up, or up. */
+  /** One connection of the pool: disconnected, connecting, or connected. */
   private final class Slot {
 
     private record Key(String host, int port, LinkUse use) {}

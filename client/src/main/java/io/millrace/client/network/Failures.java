@@ -19,7 +19,7 @@ public final class Failures {
     return new MillraceException(ErrorCode.NETWORK_EXCEPTION, "the client is closed");
   }
 
-  /** What a future failed with, without the wrapping of {@link java.util.concurrent}. */
+  /** The failure of a future, without the wrappers of {@link java.util.concurrent}. */
   public static MillraceException of(Throwable failure) {
     Throwable cause = unwrap(failure);
     return cause instanceof MillraceException known

@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NettyLinks implements BrokerLinks {
 
-  /** Requests of one connection; the producer keeps well below, the rest send one at a time. */
+  /**
+   * The limit per connection. The producer stays well below it; others send one request at a time.
+   */
   private static final int MAX_IN_FLIGHT = 1024;
 
   private static final Object LOCK = new Object();
@@ -39,7 +41,7 @@ public final class NettyLinks implements BrokerLinks {
     return ConnectionSecurity.reads(key);
   }
 
-  /** Links on the shared thread; {@link #close} them. */
+  /** Creates links on the shared thread. The caller must {@link #close} them. */
   public static BrokerLinks shared(ClientConfig config) {
     ConnectionConfig connections =
         ConnectionConfig.withClientId(config.clientId())

@@ -149,7 +149,7 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
             callback);
     if (!inbox.offer(pending)) {
       throw new RejectedExecutionException(
-          "loop " + runtime.loop().name() + " stays full; the record may still be sent later");
+          "loop " + runtime.loop().name() + " is overloaded; the record may still be sent later");
     }
     return pending;
   }
@@ -213,7 +213,7 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
     return sender.transactions();
   }
 
-  /** Fails all records that have not ended. */
+  /** Fails all incomplete records. */
   void discard(MillraceException reason) {
     runtime
         .cluster()
@@ -228,7 +228,7 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
     return runtime.loop().inEventLoop();
   }
 
-  /** For calls that wait for the loop. */
+  /** Throws on the loop's thread; for calls that wait for the loop. */
   void requireOtherThread(String call) {
     if (isOnLoop()) {
       throw new IllegalStateException(call + " cannot wait on the producer's event loop");
@@ -257,7 +257,7 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
   public CompletableFuture<Void> flushAsync() {
     CompletableFuture<Void> flushed = new CompletableFuture<>();
     if (!runtime.cluster().runOnLoop(() -> flushInto(flushed))) {
-      flushed.complete(null); // every record has ended
+      flushed.complete(null); // all records are complete
     }
     return flushed;
   }
@@ -301,7 +301,7 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
   private void beginClose(Duration timeout) {
     runtime.loop().schedule(this::finishClose, Math.max(0, timeout.toNanos()));
     inbox.takeAll();
-    if (sender.transactions() != null) { // what is left belongs to no transaction
+    if (sender.transactions() != null) { // the remaining records belong to no transaction
       sender.failAll(closedMeanwhile());
     }
     sender.flush().thenRun(this::finishClose);

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 @ConfinedTo("the producer's loop")
 interface IdentitySource {
 
-  /** Null if the partition must wait. The sender is called when it can go on. */
+  /** Null if the partition must wait. The sender is called when it can continue. */
   @Nullable Identity identityFor(TopicPartition partition);
 
-  /** A broker says that this id is invalid. */
+  /** Discards an id that a broker has rejected as invalid. */
   void discard(Identity useless);
 }

@@ -24,7 +24,7 @@ final class MemoryBudget {
   private final ArrayDeque<Waiter> queue = new ArrayDeque<>(); // guarded by lock
 
   /**
-   * @param onContention runs when somebody begins to wait, under the lock: hand over and return
+   * @param onContention runs under the lock when a caller starts waiting; must not block
    */
   MemoryBudget(long capacity, Runnable onContention) {
     this.capacity = capacity;
@@ -76,13 +76,13 @@ final class MemoryBudget {
         if (!waiter.served) {
           throw interrupted;
         }
-        Thread.currentThread().interrupt(); // served at the same moment: the bytes are the caller's
+        Thread.currentThread().interrupt(); // already served, so the caller owns the bytes
         return true;
       } finally {
         if (!waiter.served) {
           queue.remove(waiter);
           waiting.decrementAndGet();
-          serveQueue(); // those behind it may need less
+          serveQueue(); // later waiters may need less
         }
       }
     } finally {
@@ -91,7 +91,7 @@ final class MemoryBudget {
   }
 
   /**
-   * Completes, without reserving anything, when so many bytes are free and no earlier waiter is
+   * Completes, without reserving anything, when this many bytes are free and no earlier waiter is
    * left.
    */
   CompletableFuture<Void> whenFree(long bytes) {
@@ -110,7 +110,7 @@ final class MemoryBudget {
     return ready;
   }
 
-  /** Gives bytes back that were reserved. */
+  /** Releases reserved bytes. */
   void release(long bytes) {
     long now = free.addAndGet(bytes);
     assert now <= capacity
@@ -156,10 +156,10 @@ final class MemoryBudget {
     }
   }
 
-  /** Somebody in the queue; under the lock. */
+  /** A waiter in the queue. Guarded by the lock. */
   private interface Waiter {
 
-    /** Whether it got what it wants and leaves the queue. */
+    /** Tries to satisfy the waiter; true if it can leave the queue. */
     boolean serve(MemoryBudget budget);
   }
 
@@ -191,7 +191,7 @@ final class MemoryBudget {
       if (budget.free.get() < bytes) {
         return false;
       }
-      ready.completeAsync(() -> null); // what hangs on it shall not run under the lock
+      ready.completeAsync(() -> null); // dependent stages must not run under the lock
       return true;
     }
   }

@@ -202,8 +202,8 @@ final class OpenTransaction<K, V> implements Transaction<K, V>, SendCallback {
   }
 
   /**
-   * Aborts, and lets the consumers go back. If that fails, it is unknown how the transaction ended,
-   * so neither the producer nor the consumers can be used again.
+   * Aborts, and rewinds the consumers. If that fails, it is unknown how the transaction ended, so
+   * neither the producer nor the consumers can be used again.
    */
   private void rollBack(MillraceException reason, long nanos) {
     try {
@@ -241,7 +241,7 @@ final class OpenTransaction<K, V> implements Transaction<K, V>, SendCallback {
     MillraceException obstacle = session.obstacle();
     return new TransactionAbortedException(
         reason.error(),
-        "the transaction was aborted, and nothing of it took effect: "
+        "the transaction was aborted, and none of it took effect: "
             + why
             + (obstacle == null ? "" : " (" + obstacle.getMessage() + ")"),
         reason);

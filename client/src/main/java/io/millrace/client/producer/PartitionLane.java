@@ -80,9 +80,9 @@ final class PartitionLane {
   }
 
   /**
-   * Adds a record behind all others.
+   * Appends a record.
    *
-   * @return whether a batch is full now
+   * @return whether a batch is now full
    */
   boolean append(PendingRecord record) {
     ProducerBatch last = waiting.peekLast();
@@ -116,8 +116,8 @@ final class PartitionLane {
   /**
    * The time at which the next batch may be sent; now if it is in the past.
    *
-   * @param hurry whether lingering has no sense: a flush, a close, or senders who wait for memory
-   * @return {@link Long#MAX_VALUE} when an answer must come first, or there is nothing
+   * @param hurry whether to skip lingering: on flush, on close, or while senders wait for memory
+   * @return {@link Long#MAX_VALUE} when an answer must come first, or there is no batch
    */
   long readyAtNanos(boolean hurry) {
     ProducerBatch head = waiting.peekFirst();
@@ -137,7 +137,7 @@ final class PartitionLane {
         : inFlight.size() >= rules.maxInFlight();
   }
 
-  /** Whether a producer id must be had before anything is sent. */
+  /** Whether a producer id is needed before anything can be sent. */
   boolean needsIdentity() {
     return rules.idempotent() && !chain.hasIdentity();
   }
@@ -157,7 +157,7 @@ final class PartitionLane {
       return null;
     }
     if (recovering && head.attempts() == 0 && !head.isNumbered()) {
-      recovering = false; // all that failed has ended
+      recovering = false; // all failed batches are complete
     }
     seal(head);
     if (rules.idempotent()) {
@@ -172,21 +172,21 @@ final class PartitionLane {
     return head;
   }
 
-  /** The broker has it. */
+  /** Completes a batch that the broker has acknowledged. */
   void succeeded(ProducerBatch batch, long baseOffset, long appendTime) {
     inFlight.remove(batch);
     batch.succeed(baseOffset, appendTime, budget);
   }
 
   /**
-   * An attempt failed.
+   * Handles a failed attempt.
    *
-   * @return the identity that is of no more use, or null
+   * @return the identity that is no longer usable, or null
    */
   @Nullable Identity failed(
       ProducerBatch batch, ErrorCode error, String reason, long nowNanos, long backoffNanos) {
     if (!inFlight.remove(batch)) {
-      return null; // of a transaction that was aborted meanwhile
+      return null; // its transaction was aborted meanwhile
     }
     SendVerdict verdict = SendVerdict.of(error, rules.idempotent(), batch.recordCount());
     if (verdict == SendVerdict.OUT_OF_SEQUENCE && isHead(batch) && rules.transactional()) {
@@ -239,7 +239,7 @@ final class PartitionLane {
     return head == null || !head.isNumbered() || !isBefore(head, batch);
   }
 
-  /** In the order of sequences, which wrap. */
+  /** Compares by sequence number, allowing for wraparound. */
   private static boolean isBefore(ProducerBatch one, ProducerBatch other) {
     return one.isNumbered() && other.isNumbered() && one.baseSequence() - other.baseSequence() < 0;
   }
@@ -261,7 +261,7 @@ final class PartitionLane {
   }
 
   /**
-   * Fails what is older than the delivery timeout; batches in flight too, though their answer is
+   * Fails batches older than the delivery timeout, including those in flight, whose responses are
    * still awaited.
    */
   void expire(long nowNanos) {
@@ -278,7 +278,9 @@ final class PartitionLane {
     }
   }
 
-  /** When {@link #expire} has something to do; {@link Long#MAX_VALUE} when nothing is here. */
+  /**
+   * The time of the next expiry for {@link #expire}; {@link Long#MAX_VALUE} if the lane is empty.
+   */
   long expiresAtNanos() {
     long earliest = Long.MAX_VALUE;
     for (ProducerBatch batch : inFlight) {
@@ -337,7 +339,7 @@ final class PartitionLane {
     }
   }
 
-  /** Begins the chain again once nothing numbered by the old one is in flight. */
+  /** Restarts the sequence once no batch with an old sequence number is in flight. */
   private void restartChain() {
     if (chainBreak == ChainBreak.NONE || !inFlight.isEmpty()) {
       return;
@@ -367,7 +369,7 @@ final class PartitionLane {
     }
   }
 
-  /** What has not ended, for a flush. */
+  /** The incomplete batches, for a flush. */
   List<ProducerBatch> unfinished() {
     List<ProducerBatch> all = new ArrayList<>(inFlight);
     all.addAll(waiting);
@@ -381,7 +383,7 @@ final class PartitionLane {
     recovering = false;
   }
 
-  /** The producer is closed, or its transaction is aborted: fails everything. */
+  /** Fails all batches, because the producer is closed or its transaction is aborted. */
   void failAll(MillraceException reason) {
     for (ProducerBatch batch : unfinished()) {
       batch.fail(reason, budget);

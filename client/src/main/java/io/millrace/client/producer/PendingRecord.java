@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingRecord extends CompletableFuture<RecordMetadata> {
 
-  /** The record named no partition. */
+  /** The record has no explicit partition. */
   static final int NO_PARTITION = -1;
 
   final String topic;
@@ -48,7 +48,7 @@ final class PendingRecord extends CompletableFuture<RecordMetadata> {
     this.callback = callback;
   }
 
-  /** The batch has the bytes now. */
+  /** Releases the key and value, which the batch now contains. */
   void letGoOfBytes() {
     key = null;
     value = null;

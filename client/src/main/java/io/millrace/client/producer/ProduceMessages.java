@@ -23,11 +23,11 @@ final class ProduceMessages {
 
   private ProduceMessages() {}
 
-  /** What a broker says about one partition. */
+  /** The broker's result for one partition. */
   record Answer(ErrorCode error, String reason, long baseOffset, long logAppendTime) {}
 
   /**
-   * Names go into older versions, ids into newer ones; each version leaves the other out.
+   * Builds a produce request. Older versions use topic names, newer ones topic ids.
    *
    * @param transactionalId null without transactions
    */
@@ -64,7 +64,7 @@ final class ProduceMessages {
         .build();
   }
 
-  /** The answers by partition; those that the broker forgot are absent. */
+  /** The results by partition; partitions missing from the response are absent. */
   static Map<TopicPartition, Answer> answers(ProduceResponse response, Map<Uuid, String> names) {
     Map<TopicPartition, Answer> answers = new HashMap<>();
     for (TopicProduceResponse topic : response.responses()) {

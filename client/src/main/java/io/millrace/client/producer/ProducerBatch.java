@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>OPEN takes records. SEALED has its bytes and never changes its records. A numbered batch keeps
- * its sequence for every attempt, until {@link #loseNumber} when its chain begins again.
+ * its sequence for every attempt, until {@link #loseNumber} when its chain restarts.
  */
 @ConfinedTo("the producer's loop")
 final class ProducerBatch {
@@ -68,8 +68,8 @@ final class ProducerBatch {
   }
 
   /**
-   * Takes the record if there is room; an empty batch has room for any. hot: every record passes
-   * here.
+   * Appends the record if there is room; an empty batch accepts any record. hot: every record
+   * passes here.
    */
   boolean tryAppend(PendingRecord record) {
     RecordBatchBuilder open = builder;
@@ -108,9 +108,9 @@ final class ProducerBatch {
   }
 
   /**
-   * Closes the batch and makes its bytes.
+   * Closes the batch and encodes it.
    *
-   * @return compressed size by uncompressed size; 0 when it was sealed before
+   * @return the ratio of compressed to uncompressed size; 0 if it was already sealed
    */
   double seal() {
     RecordBatchBuilder open = builder;
@@ -135,8 +135,8 @@ final class ProducerBatch {
 
   void number(long producerId, short epoch, int sequence) {
     if (attempts > 0) {
-      // An earlier attempt's frame may still be held by a connection that is going down; it must
-      // not change under it.
+      // A closing connection may still hold the frame of an earlier attempt, so that frame must not
+      // be modified.
       bytes = MemoryRecords.copyOf(bytes().nioBuffer());
     }
     new RecordBatch(bytes().nioBuffer(), 0).setProducerState(producerId, epoch, sequence);
@@ -146,7 +146,7 @@ final class ProducerBatch {
     numbered = true;
   }
 
-  /** Its chain begins again: the next attempt gives it a new sequence. */
+  /** Clears the sequence number when the chain restarts; the next attempt assigns a new one. */
   void loseNumber() {
     numbered = false;
     mayBeWritten = false;
@@ -189,7 +189,7 @@ final class ProducerBatch {
     notBeforeNanos = nanos;
   }
 
-  /** Whether an attempt ended without our knowing what the broker did. */
+  /** Whether the outcome of an attempt is unknown. */
   boolean mayBeWritten() {
     return mayBeWritten;
   }
@@ -198,7 +198,7 @@ final class ProducerBatch {
     mayBeWritten = true;
   }
 
-  /** Whether its records were told their end. */
+  /** Whether its records have been completed. */
   boolean hasEnded() {
     return ended;
   }
@@ -243,9 +243,9 @@ final class ProducerBatch {
   }
 
   /**
-   * Two or more batches with the same records in the same order, for a broker that finds this one
-   * too large. Their sequences together are this one's, so the chain has no hole. Ends this batch;
-   * its {@link #done} follows theirs.
+   * Splits a batch that the broker rejected as too large into two or more, in the same record
+   * order. They cover the same sequence range, so there is no gap. Ends this batch; its {@link
+   * #done} completes after theirs.
    */
   List<ProducerBatch> split() {
     int limit = Math.max(1, Math.min(sizeLimit, bytes().sizeInBytes()) / 2);
@@ -268,7 +268,7 @@ final class ProducerBatch {
         each.number(producerId, producerEpoch, sequence);
         sequence = RecordBatch.sequenceAfter(sequence, each.recordCount());
       }
-      each.attempts = attempts; // they go again in this one's place
+      each.attempts = attempts; // they are resent in place of this batch
     }
     ended = true;
     CompletableFuture<?>[] ends =

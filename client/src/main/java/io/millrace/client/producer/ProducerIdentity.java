@@ -20,7 +20,7 @@ final class ProducerIdentity implements IdentitySource {
 
   private static final Logger LOG = LoggerFactory.getLogger(ProducerIdentity.class);
 
-  /** A producer id as the cluster handed it out, with the epoch to begin with. */
+  /** A producer id assigned by the cluster, with its initial epoch. */
   record Identity(long producerId, short epoch) {}
 
   private final ClusterClient cluster;
@@ -54,7 +54,7 @@ final class ProducerIdentity implements IdentitySource {
   public void discard(Identity useless) {
     if (useless.equals(current)) {
       LOG.info(
-          "producer id given up producerId={} epoch={}", useless.producerId(), useless.epoch());
+          "producer id discarded producerId={} epoch={}", useless.producerId(), useless.epoch());
       current = null;
     }
   }

@@ -58,7 +58,7 @@ final class RecordSender {
   private EventLoop.@Nullable Timer timer;
   private long timerNanos = Long.MAX_VALUE;
 
-  /** The time of the last look at the lanes. */
+  /** The time at which the lanes were last checked. */
   private long roundNanos;
 
   RecordSender(
@@ -88,7 +88,7 @@ final class RecordSender {
             : transactions;
   }
 
-  /** Begins to listen for changes of the cluster. */
+  /** Starts listening for metadata updates. */
   void start() {
     cluster.addListener(view -> viewChanged());
     cluster.whenRefused(
@@ -98,7 +98,7 @@ final class RecordSender {
     }
   }
 
-  /** A record was handed over. {@link #pump} follows. hot: every record passes here. */
+  /** Accepts a record. {@link #pump} follows. hot: every record passes here. */
   void accept(PendingRecord record) {
     TopicRouter router = routers.get(record.topic);
     if (router == null) {
@@ -111,7 +111,7 @@ final class RecordSender {
   }
 
   /**
-   * Sends without lingering all that is here now; completes on the loop when each record has ended.
+   * Sends all buffered records without lingering; completes on the loop when they are all complete.
    */
   CompletableFuture<Void> flush() {
     assert loop.owns("flush");
@@ -136,7 +136,8 @@ final class RecordSender {
   }
 
   /**
-   * The last end may come from elsewhere: a sender who gives up ends its record's future itself.
+   * Runs a task on the loop. Needed because a sender that gives up completes its record's future on
+   * its own thread.
    */
   private void onLoop(Runnable task) {
     if (loop.inEventLoop() || !cluster.runOnLoop(task)) {
@@ -144,7 +145,7 @@ final class RecordSender {
     }
   }
 
-  /** Fails all that has not ended. */
+  /** Fails all incomplete records. */
   void failAll(MillraceException reason) {
     assert loop.owns("failAll");
     for (TopicRouter router : routers.values()) {
@@ -161,7 +162,7 @@ final class RecordSender {
     return transactions;
   }
 
-  /** Whether no request waits for its answer. */
+  /** Whether no request is in flight. */
   boolean isQuiet() {
     return requestsInFlight.values().stream().allMatch(count -> count == 0);
   }
@@ -171,10 +172,7 @@ final class RecordSender {
     partitions.forEach(partition -> lane(partition).endTransaction());
   }
 
-  /**
-   * Looks at everything that has work and sends what is ready. Calls from inside are noted and done
-   * after.
-   */
+  /** Sends all batches that are ready. Reentrant calls are deferred until the current one ends. */
   void pump() {
     assert loop.owns("pump");
     if (pumping) {
@@ -186,12 +184,12 @@ final class RecordSender {
       do {
         pumpAgain = false;
         while (sendOneRound()) {
-          // until every lane waits for time, for an answer, or for its broker
+          // until every lane is waiting for a timer, a response or its broker
         }
       } while (pumpAgain);
     } finally {
       pumping = false;
-      scheduleNext(); // also when a round has thrown: records must end in time
+      scheduleNext(); // even after an exception, so that records expire on time
     }
   }
 
@@ -243,7 +241,7 @@ final class RecordSender {
     return true;
   }
 
-  /** A request goes anyway: what still lingers for the same broker goes with it. */
+  /** Adds lingering batches to requests that are being sent to their broker anyway. */
   private void addCompany(Map<Integer, List<PartitionLane>> byLeader, ClusterView view, long now) {
     for (PartitionLane lane : busy) {
       BrokerInfo leader = view.leaderOf(lane.partition());
@@ -272,7 +270,7 @@ final class RecordSender {
         if (router != null) {
           router.batchLeft(lane.partition().partition());
         }
-        busy.remove(lane); // to the end: the next request begins with the others
+        busy.remove(lane); // move to the end, so that the next request starts with other lanes
         busy.add(lane);
       }
     }
@@ -383,7 +381,8 @@ final class RecordSender {
     long now = cluster.clock().monotonicNanos();
     for (PartitionLane lane : busy) {
       long ready = lane.readyAtNanos(hurry);
-      // A lane that was ready then waits for an answer or its broker. It may be ready only now.
+      // A lane that was ready in the last round is waiting for a response or its broker. One that
+      // has become ready since then needs the timer.
       next = Math.min(next, ready > roundNanos ? ready : Long.MAX_VALUE);
       next = Math.min(next, lane.expiresAtNanos());
     }
@@ -391,7 +390,7 @@ final class RecordSender {
       next = Math.min(next, router.expiresAtNanos());
     }
     if (timer != null && timerNanos <= next) {
-      return; // fires early enough, and then looks again
+      return; // the existing timer fires early enough and reschedules
     }
     if (timer != null) {
       timer.cancel();

@@ -10,9 +10,9 @@ enum SendVerdict {
   SUCCEED_WITHOUT_OFFSET,
   /** It may not be in the log; the same bytes can be sent again. */
   RETRY,
-  /** It is not in the log because its numbers do not follow on the last that the broker has. */
+  /** It is not in the log because its sequence does not follow the broker's last one. */
   OUT_OF_SEQUENCE,
-  /** It is not in the log, and too large; smaller batches may do. */
+  /** It is not in the log, and too large; smaller batches may succeed. */
   SPLIT,
   /** It is not in the log, and a retry cannot help. */
   FAIL,

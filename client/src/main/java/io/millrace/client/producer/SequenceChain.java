@@ -21,7 +21,7 @@ final class SequenceChain {
   private short epoch;
   private int next;
 
-  /** Whether numbers can be given. */
+  /** Whether there is a producer id, so that sequences can be assigned. */
   boolean hasIdentity() {
     return identity != null;
   }
@@ -33,7 +33,7 @@ final class SequenceChain {
     next = 0;
   }
 
-  /** Begins again at 0 under the next epoch; without one, waits for a new producer id. */
+  /** Restarts at 0 with the next epoch; if the epochs are used up, waits for a new producer id. */
   void beginAgain() {
     Identity known = identity;
     if (known == null) {

@@ -56,12 +56,12 @@ final class TopicRouter {
     return !waiting.isEmpty();
   }
 
-  /** What waits, for a flush. */
+  /** The waiting records, for a flush. */
   List<PendingRecord> waiting() {
     return List.copyOf(waiting);
   }
 
-  /** When {@link #expire} has something to do. */
+  /** The time of the next expiry for {@link #expire}. */
   long expiresAtNanos() {
     PendingRecord first = waiting.peekFirst();
     return first == null ? Long.MAX_VALUE : first.handedOverNanos + maxWaitNanos;
@@ -74,14 +74,14 @@ final class TopicRouter {
     }
   }
 
-  /** Routes waiting records, as far as the metadata allow. */
+  /** Routes waiting records, as far as the metadata allows. */
   void routeWaiting(ClusterView view, Target target, long nowNanos) {
     while (!waiting.isEmpty() && tryRoute(waiting.getFirst(), view, target, nowNanos)) {
       waiting.removeFirst();
     }
   }
 
-  /** Refuses what waited too long. */
+  /** Fails records that have waited too long. */
   void expire(ClusterView view, Target target, long nowNanos) {
     while (!waiting.isEmpty()
         && nowNanos - waiting.getFirst().handedOverNanos - maxWaitNanos >= 0) {
@@ -95,7 +95,7 @@ final class TopicRouter {
     String reason =
         known == null
             ? "no broker returned metadata"
-            : "brokers say " + error + " (" + error.message() + ")";
+            : "brokers returned " + error + " (" + error.message() + ")";
     return new MillraceException(
         error == ErrorCode.NONE ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : error,
         "topic '"
@@ -106,7 +106,7 @@ final class TopicRouter {
             + reason);
   }
 
-  /** Refuses everything. */
+  /** Fails all waiting records. */
   void failAll(Target target, MillraceException reason) {
     while (!waiting.isEmpty()) {
       target.refuse(waiting.removeFirst(), reason);
@@ -181,7 +181,10 @@ final class TopicRouter {
     }
   }
 
-  /** The next records without a choice go elsewhere: the sticky partition's batch was sent. */
+  /**
+   * Resets the sticky partition after its batch was sent, so that the next records go to another
+   * one.
+   */
   void batchLeft(int partition) {
     if (partition == sticky) {
       sticky = NONE;

@@ -259,7 +259,7 @@ final class TransactionSession implements IdentitySource {
             (done, refused) -> {
               adding = false;
               if (of != number) {
-                sender.pump(); // the next transaction has partitions of its own
+                sender.pump(); // the next transaction adds its own partitions
               } else if (refused == null) {
                 added.addAll(asked);
                 toAdd.removeAll(asked);
@@ -303,7 +303,7 @@ final class TransactionSession implements IdentitySource {
                         error == ErrorCode.ILLEGAL_GENERATION
                             || error == ErrorCode.STALE_MEMBER_EPOCH;
                     if (isStale && stale.incrementAndGet() < STALE_ATTEMPTS) {
-                      throw new PassingFailure(error, "the member's epoch is old");
+                      throw new PassingFailure(error, "the member epoch is stale");
                     }
                     requireNone("sending offsets of group '" + reader.groupId() + "'", error);
                   });
@@ -344,7 +344,7 @@ final class TransactionSession implements IdentitySource {
                 producer -> {
                   if (of != number || ending) {
                     throw new MillraceException(
-                        ErrorCode.INVALID_TXN_STATE, operation + ": it has ended");
+                        ErrorCode.INVALID_TXN_STATE, operation + ": the transaction has ended");
                   }
                   return attempt.apply(producer);
                 }));
@@ -353,9 +353,9 @@ final class TransactionSession implements IdentitySource {
   // ---- the end of a transaction
 
   /**
-   * Commits or aborts. Any thread. All records have ended before. If a commit fails with a
-   * permanent error, the transaction is still open or was aborted by the coordinator; then an abort
-   * tells whether the producer can continue. After other failures, it cannot.
+   * Commits or aborts. Any thread. All records must be complete. If a commit fails with a permanent
+   * error, the transaction is still open or was aborted by the coordinator; then an abort tells
+   * whether the producer can continue. After other failures, it cannot.
    */
   CompletableFuture<Void> end(boolean commit, long timeoutNanos) {
     String operation = commit ? "committing the transaction" : "aborting the transaction";
@@ -376,7 +376,7 @@ final class TransactionSession implements IdentitySource {
     }
     ending = true;
     if (!epochPerTransaction && (offsetRequests > 0 || !sender.isQuiet())) {
-      // With the older protocol, what arrives later would begin another transaction.
+      // With the older protocol, a late request would begin another transaction.
       throw new MillraceException(
           ErrorCode.CONCURRENT_TRANSACTIONS, "brokers have not answered all requests yet");
     }
@@ -440,7 +440,7 @@ final class TransactionSession implements IdentitySource {
   /**
    * Any thread.
    *
-   * @throws MillraceException if the producer can have no more transactions
+   * @throws MillraceException if the producer can no longer run transactions
    */
   void requireUsable() {
     MillraceException reason = failure;
@@ -455,7 +455,8 @@ final class TransactionSession implements IdentitySource {
       return;
     }
     MillraceException explained = explain(reason);
-    LOG.error("no more transactions id={} reason={}", transactionalId, explained.getMessage());
+    LOG.error(
+        "transactional producer failed id={} reason={}", transactionalId, explained.getMessage());
     failure = explained;
     cluster.runOnLoop(
         () -> {

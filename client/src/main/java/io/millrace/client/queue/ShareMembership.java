@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a receiver in its share group. Members do not own their partitions, so nothing has to be
- * revoked, and the last assignment stays in use while the coordinator is away.
+ * revoked, and the last assignment stays in use while the coordinator is unavailable.
  */
 @ConfinedTo("the client's loop")
 final class ShareMembership {

@@ -73,7 +73,7 @@ final class ShareSession {
   private final Listener listener;
   private final Locks locks = new Locks();
 
-  /** Partitions that are left out for a moment after an error, so that the others go on. */
+  /** Partitions that are skipped briefly after an error, so that the others can continue. */
   private final Set<Partition> resting = new HashSet<>();
 
   private Set<Partition> inSession = Set.of();
@@ -135,7 +135,10 @@ final class ShareSession {
     }
   }
 
-  /** A broker that loses power closes no connection. Only new metadata shows its successor. */
+  /**
+   * Refreshes the metadata while a fetch is overdue, because a broker that loses power does not
+   * close its connections.
+   */
   private void watchFetch() {
     watching = fetching && !cluster.isClosed();
     if (watching) {
@@ -326,7 +329,7 @@ final class ShareSession {
     }
   }
 
-  /** Handles the response in a task of its own, also if the request fails at once. */
+  /** Handles the response in a separate task, even if the request fails at once. */
   private void exchange(RequestMessage request, Consumer<ResponseMessage> handler) {
     int sentIn = generation;
     send(request)

@@ -51,20 +51,20 @@ class ClassicMemberDataTest {
   }
 
   @Test
-  void emptyBytes_readAsNothing() {
+  void emptyBytes_areReadAsEmpty() {
     assertThat(ClassicMemberData.topics(ByteBuffer.allocate(0))).isEmpty();
     assertThat(ClassicMemberData.partitions(ByteBuffer.allocate(0))).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void arbitraryBytes_neverThrowNorTakeMuchMemory(long seed) {
+  void arbitraryBytes_neverThrowOrAllocateMuchMemory(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     for (int round = 0; round < 5_000; round++) {
       byte[] bytes = new byte[random.nextInt(64)];
       random.nextBytes(bytes);
       if (bytes.length > 1) {
-        bytes[0] = 0; // a version that is one
+        bytes[0] = 0; // a plausible version
       }
       if (bytes.length > 6) {
         bytes[2] = (byte) random.nextInt(2);

@@ -39,7 +39,7 @@ class ConfigOperationsTest {
         10 * SECOND);
   }
 
-  /** Who is asked first hangs. */
+  /** The first request hangs; later ones are answered. */
   private CompletableFuture<ResponseMessage> handle() {
     return asked.incrementAndGet() == 1
         ? new CompletableFuture<>()
@@ -69,7 +69,7 @@ class ConfigOperationsTest {
   }
 
   @Test
-  void changeOfABrokerThatIsDown_goesToAnother() {
+  void configChangeForADownBroker_isSentToAnotherBroker() {
     ConfigResource down = ConfigResource.broker(4);
 
     CompletableFuture<Void> altered =

@@ -111,7 +111,7 @@ class GroupListerTest {
   }
 
   @Test
-  void brokerThatHangs_isNamedAfterThreeSeconds_besideTheGroupsOfTheOthers() {
+  void hangingBroker_isReportedAfterThreeSeconds_andOtherGroupsAreListed() {
     // given
     hanging.add(9092);
     long begin = loop.monotonicNanos();
@@ -127,7 +127,7 @@ class GroupListerTest {
   }
 
   @Test
-  void brokerThatIsStillLoading_isNamed_besideTheGroupsThatItHas() {
+  void loadingBroker_isReported_andItsLoadedGroupsAreListed() {
     // given
     loading.add(9092);
 

@@ -154,7 +154,7 @@ class GroupOperationsTest {
         .build();
   }
 
-  /** A program that counts what is in a topic; its only thread has the task of partition 3. */
+  /** A Streams application that counts records; its only thread has the task for partition 3. */
   private StreamsGroupDescribeResponse.DescribedGroup streams(String group) {
     boolean isKnown = groups.get(group) == GroupType.STREAMS;
     Assignment assignment =
@@ -245,7 +245,7 @@ class GroupOperationsTest {
   }
 
   @Test
-  void classicGroup_isFoundByTheSecondQuestion_andAnUnknownOneFailsAlone() {
+  void classicGroup_isFoundByTheSecondRequest_andOnlyTheUnknownGroupFails() {
     // given
     coordinators.putAll(Map.of("new", 9091, "old", 9091, "none", 9091));
     groups.putAll(Map.of("new", GroupType.CONSUMER, "old", GroupType.CLASSIC));
@@ -261,7 +261,7 @@ class GroupOperationsTest {
   }
 
   @Test
-  void groupOfAKafkaStreamsProgram_isFoundByTheThirdQuestion() {
+  void streamsGroup_isFoundByTheThirdRequest() {
     // given
     coordinators.put("program", 9091);
     groups.put("program", GroupType.STREAMS);
@@ -278,7 +278,7 @@ class GroupOperationsTest {
 
   @Test
   void coordinatorThatMoves_isLookedUpAgain() {
-    // given: the lookup still names the old one, which refuses
+    // given: the lookup still returns the old coordinator, which rejects the request
     coordinators.put("a", 9091);
     groups.put("a", GroupType.CONSUMER);
     CompletableFuture<GroupDescription> described =
@@ -299,7 +299,7 @@ class GroupOperationsTest {
   }
 
   @Test
-  void coordinatorThatIsDown_failsWhenTheTimeIsOver_andNotBefore() {
+  void coordinatorThatIsDown_failsOnlyAtTheTimeout() {
     // given
     coordinators.put("a", 9091);
     links.down(9091);
@@ -324,7 +324,7 @@ class GroupOperationsTest {
   }
 
   @Test
-  void offsetsOfSeveralGroups_comeTogether_withoutPartitionsThatHaveNone() {
+  void offsetsOfSeveralGroups_areFetchedTogether_withoutUncommittedPartitions() {
     coordinators.putAll(Map.of("a", 9091, "bb", 9091));
 
     var committed = settled(new GroupOffsets(cluster, TIMEOUT).committed(List.of("a", "bb")));
@@ -335,7 +335,7 @@ class GroupOperationsTest {
   }
 
   @Test
-  void commitByAnOperator_speaksOfTopicsByName_andIsRepeatedWhileTheCoordinatorLoads() {
+  void adminCommit_usesTopicNames_andIsRetriedWhileTheCoordinatorLoads() {
     // given
     coordinators.put("a", 9091);
     commitError = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;

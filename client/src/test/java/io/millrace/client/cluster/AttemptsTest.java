@@ -41,7 +41,7 @@ class AttemptsTest {
   }
 
   @Test
-  void attemptWithoutAnAnswer_endsWithTheTimeOfTheOperation() {
+  void unansweredAttempt_failsAtTheOperationTimeout() {
     // given
     CompletableFuture<String> result = run(CompletableFuture::new);
 
@@ -57,7 +57,7 @@ class AttemptsTest {
   }
 
   @Test
-  void lastAttemptWithoutAnAnswer_endsWithTheReasonOfTheOneBefore() {
+  void unansweredLastAttempt_failsWithThePreviousError() {
     // given
     CompletableFuture<String> result =
         run(

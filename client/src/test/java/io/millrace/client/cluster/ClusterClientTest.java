@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The client's way to its loop and to a broker. */
+/** How the client submits tasks to its loop and requests to brokers. */
 @Timeout(60)
 class ClusterClientTest {
 
@@ -35,7 +35,7 @@ class ClusterClientTest {
   private final ManualLoop loop = new ManualLoop();
   private final Set<Integer> hanging = new HashSet<>();
 
-  /** What those are to say who are asked next; the others answer, or hang. */
+  /** Scripted responses for the next requests; other requests are answered normally, or hang. */
   private final Deque<CompletableFuture<ResponseMessage>> said = new ArrayDeque<>();
 
   private final ScriptedLinks links = new ScriptedLinks(loop, this::handle);
@@ -92,8 +92,8 @@ class ClusterClientTest {
   }
 
   @Test
-  void brokerThatDisconnects_whileAnotherOneHangs_isNotTheLastToBeAsked() {
-    // given: who is asked first hangs, who is asked next breaks off
+  void disconnectWhileAnotherBrokerHangs_triesAThirdBroker() {
+    // given: the first broker hangs, the second one disconnects
     said.add(new CompletableFuture<>());
     said.add(CompletableFuture.failedFuture(new IllegalStateException("cut")));
     long begin = loop.monotonicNanos();
@@ -108,7 +108,7 @@ class ClusterClientTest {
   }
 
   @Test
-  void requestWithoutTimeLeft_ends() {
+  void requestWithoutTimeLeft_completes() {
     // given
     hanging.addAll(List.of(9090, 9091, 9092));
 
@@ -121,7 +121,7 @@ class ClusterClientTest {
   }
 
   @Test
-  void brokersThatAllHang_haveTheWholeTime() {
+  void allBrokersHanging_failsOnlyAtTheTimeout() {
     // given
     hanging.addAll(List.of(9090, 9091, 9092));
     CompletableFuture<ResponseMessage> answer = ask();
@@ -137,7 +137,7 @@ class ClusterClientTest {
   }
 
   @Test
-  void floodOfTasks_waitsOutside_andLeavesRoomForAnswers() throws Exception {
+  void floodOfTasks_blocksCallers_andLeavesRoomForResponses() throws Exception {
     // given: a loop that is busy
     try (ThreadEventLoop busy =
         new ThreadEventLoop("busy", Clock.system(), (failed, failure) -> {}, 16)) {
@@ -184,7 +184,7 @@ class ClusterClientTest {
   }
 
   @Test
-  void taskOfTheLoopItself_isTakenWhenTheQueueIsFull() throws Exception {
+  void taskFromTheLoopItself_isAcceptedWhenTheQueueIsFull() throws Exception {
     try (ThreadEventLoop full =
         new ThreadEventLoop("full", Clock.system(), (failed, failure) -> {}, 16)) {
       ClusterClient client = client(full, Clock.system());

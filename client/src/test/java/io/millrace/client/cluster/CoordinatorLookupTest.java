@@ -80,7 +80,7 @@ class CoordinatorLookupTest {
   }
 
   @Test
-  void severalQuestionsAtOnce_areOne_andTheAnswerIsRemembered() {
+  void concurrentLookups_shareOneRequest_andTheResultIsCached() {
     // when
     List<CompletableFuture<BrokerInfo>> found = new ArrayList<>();
     loop.run(
@@ -99,7 +99,7 @@ class CoordinatorLookupTest {
   }
 
   @Test
-  void coordinatorThatMoved_isAskedForAgain() {
+  void coordinatorThatMoved_isLookedUpAgain() {
     // given
     send();
 
@@ -114,7 +114,7 @@ class CoordinatorLookupTest {
   }
 
   @Test
-  void coordinatorThatLoads_staysTheOne() {
+  void loadingCoordinator_staysCached() {
     // given
     send();
 
@@ -127,7 +127,7 @@ class CoordinatorLookupTest {
   }
 
   @Test
-  void brokenConnection_forgetsTheCoordinator() {
+  void brokenConnection_evictsTheCoordinator() {
     // given
     send();
 
@@ -143,7 +143,7 @@ class CoordinatorLookupTest {
   }
 
   @Test
-  void refusedLookup_failsWithTheBrokersError_andIsNotRemembered() {
+  void rejectedLookup_failsWithTheBrokersError_andIsNotCached() {
     // given
     lookupError = ErrorCode.COORDINATOR_NOT_AVAILABLE;
 

@@ -1,4 +1,4 @@
-/** Specifications of the client's cluster package, and the fakes they need. */
+/** Tests of the client's cluster package, and their fakes. */
 @NullMarked
 package io.millrace.client.cluster;
 

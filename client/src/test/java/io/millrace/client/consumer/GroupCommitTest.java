@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** How a member of a group commits, rule by rule, in simulated time. */
+/** How a group member commits offsets, in simulated time. */
 @Timeout(60)
 class GroupCommitTest {
 
@@ -49,7 +49,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void commit_carriesEpochAndNote_byTopicId() {
+  void commit_sendsEpochMetadataAndTopicId() {
     // given
     Member member = harness.alone();
 
@@ -72,7 +72,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void staleEpoch_isTriedAgainUnderTheNewOne() {
+  void staleEpoch_isRetriedWithTheNewEpoch() {
     // given
     Member member = harness.alone();
     refuseCommits(1, ErrorCode.STALE_MEMBER_EPOCH);
@@ -87,7 +87,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void autoCommit_commitsAtIntervals_andOnlyNews() {
+  void autoCommit_commitsOnlyChangedOffsetsAtIntervals() {
     // given
     Member member = harness.alone();
     long end = harness.loop.monotonicNanos() + 10 * GroupHarness.SECOND;
@@ -101,7 +101,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void assignedByHand_startsWhereTheGroupIs_andCommitsWithoutBeingAMember() {
+  void manualAssignment_startsAtCommittedOffsets_andCommitsWithoutJoining() {
     // given
     Member first = harness.alone();
     first.consumer().close();
@@ -121,7 +121,7 @@ class GroupCommitTest {
   }
 
   @Test
-  void commit_ofATopicUnknownToTheClient_goesByName() {
+  void commitWithoutAKnownTopicId_usesTheTopicName() {
     // given
     Member member = harness.member(builder -> builder);
 

@@ -38,7 +38,7 @@ final class GroupHarness {
   final ScriptedLinks links;
   final SplittableRandom random;
 
-  /** What listeners heard and the coordinator saw, in order. */
+  /** Listener calls and coordinator events, in order. */
   final List<String> journal;
 
   GroupHarness(int partitions, long seed) {
@@ -52,9 +52,9 @@ final class GroupHarness {
     return new TopicPartition(FakeBrokers.TOPIC, number);
   }
 
-  /** A consumer, and what it runs on. */
+  /** A consumer and its runtime. */
   record Member(Consumer<String, String> consumer, ClientRuntime runtime) {
-    /** Ends without a word. */
+    /** Closes the connections without leaving the group. */
     void kill(ManualLoop loop) {
       loop.run(() -> runtime.cluster().close());
     }
@@ -105,9 +105,9 @@ final class GroupHarness {
   }
 
   /**
-   * What becomes of the next requests of a kind; after them all is well.
+   * Overrides the outcome of the next requests of a type; later ones are handled normally.
    *
-   * @return how many are still to come
+   * @return the number of overrides left
    */
   <T extends RequestMessage> AtomicInteger spoil(
       int times, Class<T> kind, Function<T, CompletableFuture<ResponseMessage>> outcome) {
@@ -120,7 +120,7 @@ final class GroupHarness {
     return left;
   }
 
-  /** Runs something whenever partitions are given up. */
+  /** A listener that runs an action whenever partitions are revoked. */
   static RebalanceListener onRevoked(Runnable task) {
     return new RebalanceListener() {
       @Override
@@ -137,7 +137,7 @@ final class GroupHarness {
         .commitAsync(Map.of(partition(0), new OffsetAndMetadata(offset, 3, "note " + offset)));
   }
 
-  /** Polls these, a little time apart, until the condition holds. */
+  /** Polls these members at short intervals until the condition holds. */
   List<ConsumerRecord<String, String>> pollUntil(
       BooleanSupplier condition, int seconds, Member... members) {
     List<ConsumerRecord<String, String>> read = new ArrayList<>();
@@ -155,7 +155,7 @@ final class GroupHarness {
     return read;
   }
 
-  /** Writes into the journal. */
+  /** A listener that records its calls in the journal. */
   RebalanceListener listener() {
     return new RebalanceListener() {
       @Override

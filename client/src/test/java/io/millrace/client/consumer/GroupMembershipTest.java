@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** How a member stays in its group, leaves it and comes back, rule by rule, in simulated time. */
+/** How a member stays in its group, leaves it and rejoins, in simulated time. */
 @Timeout(60)
 class GroupMembershipTest {
 
@@ -43,7 +43,7 @@ class GroupMembershipTest {
   }
 
   @Test
-  void memberThatIsNotPolled_doesNotJoinAgain_beforeItKnowsOfItsLoss() {
+  void memberThatIsNotPolled_rejoinsOnlyAfterItIsNotifiedOfTheLoss() {
     // given
     Member member = harness.alone();
     String id = member.consumer().memberIdentity().memberId();
@@ -62,7 +62,7 @@ class GroupMembershipTest {
   }
 
   @Test
-  void close_commits_tells_andLeaves_inThisOrder() {
+  void close_commits_thenCallsTheListener_thenLeaves() {
     // given
     Member member = harness.alone();
     harness.journal.clear();
@@ -100,7 +100,7 @@ class GroupMembershipTest {
   }
 
   @Test
-  void close_takesNoLongerThanItsTime_whenTheCoordinatorIsSilent() {
+  void close_respectsItsTimeout_whenTheCoordinatorIsSilent() {
     // given
     Member member = harness.alone();
     brokers.produce(4);
@@ -119,7 +119,7 @@ class GroupMembershipTest {
 
   @Test
   void instanceIdThatIsStillInUse_isWaitedFor() {
-    // given: killed, its session goes on for a while
+    // given: a killed member whose session has not expired yet
     Member first = harness.subscribed(builder -> builder.groupInstanceId("one"));
     harness.pollUntil(() -> first.consumer().assignment().size() == 4, 10, first);
     first.kill(harness.loop);
@@ -133,7 +133,7 @@ class GroupMembershipTest {
   }
 
   @Test
-  void errorThatStays_isReportedByEachPoll_untilSubscribedAgain() {
+  void permanentError_isReportedByEachPoll_untilSubscribedAgain() {
     // given
     brokers.fault =
         (port, request) ->
@@ -155,7 +155,7 @@ class GroupMembershipTest {
   }
 
   @Test
-  void brokerWithoutTheProtocol_isNamed() {
+  void brokerWithoutKip848_isReported() {
     // given
     brokers.fault =
         (port, request) ->
@@ -236,13 +236,13 @@ class GroupMembershipTest {
   }
 
   @Test
-  void heartbeat_saysOnlyWhatChanged_andEverythingAfterAFailure() {
+  void heartbeat_sendsOnlyChanges_andEverythingAfterAFailure() {
     // given
     Member member = harness.alone();
     harness.loop.advanceNanos(3 * GroupHarness.SECOND);
     ConsumerGroupHeartbeatRequest usual = lastHeartbeat();
 
-    // when: one is lost on its way
+    // when: one heartbeat is lost
     AtomicInteger losses =
         harness.spoil(
             1,
@@ -296,8 +296,8 @@ class GroupMembershipTest {
   }
 
   @Test
-  void heartbeatWithoutAnAnswer_isGivenUp_andTheMemberStays() {
-    // given: a heartbeat that is never answered is given up, and the member stays in
+  void unansweredHeartbeat_timesOut_andTheMemberStays() {
+    // given: a heartbeat that is never answered
     Member member = harness.alone();
     harness.spoil(1, ConsumerGroupHeartbeatRequest.class, lost -> new CompletableFuture<>());
 

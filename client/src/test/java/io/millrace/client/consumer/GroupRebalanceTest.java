@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** How a member of a group takes and gives up partitions, rule by rule, in simulated time. */
+/** How a group member acquires and releases partitions, in simulated time. */
 @Timeout(60)
 class GroupRebalanceTest {
 
@@ -44,7 +44,7 @@ class GroupRebalanceTest {
   }
 
   @Test
-  void revocation_commits_thenTells_thenAcknowledges() {
+  void revocation_commits_thenCallsTheListener_thenAcknowledges() {
     // given
     Member one = harness.alone();
     harness.journal.clear();
@@ -86,7 +86,7 @@ class GroupRebalanceTest {
         one,
         two);
 
-    // then: not with the next heartbeat, of which there are two in a second
+    // then: sooner than the next regular heartbeat, which is sent twice a second
     assertThat(harness.loop.monotonicNanos() - revoked).isLessThan(50_000_000L);
   }
 
@@ -105,7 +105,7 @@ class GroupRebalanceTest {
 
   @Test
   void revocation_waitsForTheCommit_butNotForever() {
-    // given: the coordinator takes heartbeats, and no commits
+    // given: the coordinator accepts heartbeats, but no commits
     Member one = harness.alone();
     brokers.fault =
         (port, request) ->
@@ -128,7 +128,7 @@ class GroupRebalanceTest {
 
   @Test
   void partitionsInRevocation_returnNoRecords() {
-    // given: a commit that is never answered holds the revocation up
+    // given: an unanswered commit delays the revocation
     Member one = harness.alone();
     brokers.fault =
         (port, request) ->
@@ -150,15 +150,15 @@ class GroupRebalanceTest {
     assertThat(read).isNotEmpty().allMatch(record -> kept(one).contains(record.partition()));
   }
 
-  /** What the coordinator lets it keep. */
+  /** The partitions that the coordinator leaves assigned to the member. */
   private Collection<Integer> kept(Member member) {
     long other = harness.journal.stream().filter(each -> each.equals("join")).count();
     return other < 2 ? List.of() : group.grantedTo(member.consumer().memberIdentity().memberId());
   }
 
   @Test
-  void partitionsThatTheApplicationMayTakeAtAnyMoment_areNotReleasedToOthers() {
-    // given: one has been given everything, and has not come to take it
+  void partitionsAssignedButNotYetTaken_areNotReleasedToOthers() {
+    // given: one member is assigned all partitions, but has not polled yet
     brokers.produce(8);
     Member one = harness.subscribed(builder -> builder);
     harness.loop.advanceUntil(() -> group.grantedTo(idOf(one)).size() == 4, 5);
@@ -169,7 +169,7 @@ class GroupRebalanceTest {
             lost -> CompletableFuture.failedFuture(new IllegalStateException("cut")));
     harness.loop.advanceUntil(() -> losses.get() <= 0, 5);
 
-    // when: its next heartbeat says all that it has, and another member waits for a part of it
+    // when: its next heartbeat reports all its partitions, and another member waits for some
     Member two = harness.subscribed(builder -> builder);
     long end = harness.loop.monotonicNanos() + 3 * GroupHarness.SECOND;
     harness.pollUntil(() -> harness.loop.monotonicNanos() > end, 5, two);
@@ -188,7 +188,7 @@ class GroupRebalanceTest {
   }
 
   @Test
-  void topicsOfAPattern_areLearntByTheirIds() {
+  void topicsOfAPattern_areResolvedFromTheirIds() {
     // given: this client does not know the topic's name
     brokers.produce(4);
     Member member = harness.member(builder -> builder);
@@ -230,7 +230,7 @@ class GroupRebalanceTest {
   }
 
   @Test
-  void listenerThatThrows_endsThePoll_afterTheChange() {
+  void listenerThatThrows_failsThePoll_afterTheRebalance() {
     // given
     Member member = harness.member(builder -> builder);
     member
@@ -252,7 +252,7 @@ class GroupRebalanceTest {
   }
 
   @Test
-  void listener_canCommitWhatItGivesUp_butNotPoll() {
+  void listener_canCommitRevokedPartitions_butNotPoll() {
     // given
     brokers.produce(40);
     List<String> polls = new ArrayList<>();

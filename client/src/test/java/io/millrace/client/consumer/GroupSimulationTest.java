@@ -25,11 +25,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Whole consumers come, go, are killed and fall asleep, on a network that cuts and a coordinator
- * that moves, by a seed. Checked throughout: a partition has one owner in the eyes of the
- * applications, unless the other was thrown out and has not looked since; a committed offset never
- * goes back and never goes beyond what was handed over. In the end: every record was read, and
- * where nothing went wrong, once.
+ * Seeded simulation in which consumers join, leave, are killed and stall, while connections break
+ * and the coordinator moves. Checked throughout: only one application owns a partition, unless the
+ * other was removed and has not polled since; a committed offset never decreases and never passes
+ * the returned records. Checked at the end: every record was read, and exactly once if there were
+ * no faults.
  */
 @Timeout(120)
 class GroupSimulationTest {
@@ -49,7 +49,7 @@ class GroupSimulationTest {
     return LongStream.range(0, SEEDS);
   }
 
-  /** A member, and what its application knows. */
+  /** A member and its application's state. */
   private final class Node implements RebalanceListener {
     final Member member;
     final String id;
@@ -65,7 +65,7 @@ class GroupSimulationTest {
     public void onAssigned(Collection<TopicPartition> partitions) {
       for (TopicPartition partition : partitions) {
         if (brokers.group.isOut(id)) {
-          continue; // it does not know yet, and nothing that it does will count
+          continue; // it was removed but has not noticed yet, so its actions have no effect
         }
         Node before = owners.put(partition.partition(), this);
         assertThat(before == null || before == this || brokers.group.isOut(before.id))
@@ -160,7 +160,7 @@ class GroupSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void membersThatComeAndGoInOrder_readEveryRecordOnce(long seed) {
+  void membersThatJoinAndLeaveCleanly_readEveryRecordOnce(long seed) {
     // given
     begin(seed);
     SplittableRandom random = new SplittableRandom(seed);
@@ -184,7 +184,7 @@ class GroupSimulationTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void faultsOfAllKinds_loseNoRecord_andNeverGiveAPartitionTwice(long seed) {
+  void faultsOfAllKinds_loseNoRecord_andNeverAssignAPartitionTwice(long seed) {
     // given
     begin(seed);
     SplittableRandom random = new SplittableRandom(seed);

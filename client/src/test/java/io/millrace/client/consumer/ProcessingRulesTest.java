@@ -25,7 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Records through a handler; the executor runs its tasks when and in the order that a test says.
+ * Processing records with a handler. The test controls when and in which order the executor runs
+ * its tasks.
  */
 @Timeout(60)
 class ProcessingRulesTest {
@@ -55,7 +56,7 @@ class ProcessingRulesTest {
       }
     }
 
-    /** Some task, not always the first. */
+    /** Runs one task, not always the first. */
     void runOne(SplittableRandom random) {
       for (int turn = random.nextInt(tasks.size()); turn > 0; turn--) {
         tasks.add(tasks.remove());
@@ -85,7 +86,7 @@ class ProcessingRulesTest {
         mostFetchedOfZero = Math.max(mostFetchedOfZero, lastFetchOfZero());
       }
       assertThat(harness.loop.monotonicNanos())
-          .as("comes true, handled %s, journal %s", handled.size(), harness.journal)
+          .as("condition is met, handled %s, journal %s", handled.size(), harness.journal)
           .isLessThan(end);
       executor.runAll();
       harness.loop.advanceNanos(5_000_000);
@@ -124,7 +125,7 @@ class ProcessingRulesTest {
   }
 
   @Test
-  void handlerThatLags_stopsTheFetchingOfItsPartition_andOthersGoOn() {
+  void slowHandler_stopsFetchingForItsPartitionOnly() {
     // given: the handler of partition 0 does not return while the others work
     brokers.produce(4_000);
     Member member = harness.subscribed(builder -> builder.maxPartitionFetchBytes(200));
@@ -145,12 +146,12 @@ class ProcessingRulesTest {
             });
     runUntil(() -> handled.size() == 4_000, 120);
 
-    // then: while it was stuck, no more was fetched of it than the bounds allow
+    // then: while it was stuck, fetching of its partition stayed within the limits
     assertThat(mostFetchedOfZero).isLessThan(40);
   }
 
   @Test
-  void handlerThatThrows_endsTheProcessing_andNothingFromThereOnIsCommitted() {
+  void handlerThatThrows_endsTheProcessing_andLaterRecordsAreNotCommitted() {
     // given
     brokers.produce(40);
     Member member = harness.subscribed(builder -> builder);
@@ -183,13 +184,13 @@ class ProcessingRulesTest {
   }
 
   @Test
-  void revocation_waitsForTheRecordInHand_andDropsThoseThatWait() {
+  void revocation_waitsForTheCurrentRecord_andDropsQueuedOnes() {
     // given: lanes are full, and their tasks have not run yet
     brokers.produce(80);
     Member one = harness.subscribed(builder -> builder);
     one.consumer().process(executor, 4, handled::add);
     harness.loop.advanceNanos(GroupHarness.SECOND);
-    executor.tasks.remove().run(); // the pump joins the rounds
+    executor.tasks.remove().run(); // the pump handles the rebalance
     harness.loop.advanceNanos(GroupHarness.SECOND);
     while (executor.tasks.size() < 4) {
       executor.tasks.remove().run();
@@ -213,14 +214,14 @@ class ProcessingRulesTest {
   }
 
   @Test
-  void close_waitsForTheRecordInHand_andCommitsIt() {
+  void close_waitsForTheCurrentRecord_andCommitsIt() {
     // given
     brokers.produce(8);
     Member member = harness.subscribed(builder -> builder.autoCommitInterval(Duration.ofHours(1)));
     Processing processing = member.consumer().process(executor, 4, handled::add);
     runUntil(() -> handled.size() == 8, 10);
 
-    // when: the executor gets its turns while close waits
+    // when: the executor runs while close waits
     harness.loop.schedule(executor::runAll, 50_000_000);
     member.consumer().close();
 
@@ -230,7 +231,7 @@ class ProcessingRulesTest {
   }
 
   @Test
-  void streamThatIsServedWhileItsConsumerCloses_isCompleted() {
+  void streamThatRunsWhileItsConsumerCloses_isCompleted() {
     // given
     brokers.produce(8);
     Member member = harness.member(builder -> builder);

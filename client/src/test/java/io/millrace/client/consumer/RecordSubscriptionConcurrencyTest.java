@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Signals come one after another, never more records than were asked for, none forgotten while
- * there are records and demand, and one end.
+ * Checks that signals are sequential, records never exceed the demand, delivery never stalls while
+ * there are records and demand, and the stream ends once.
  */
 class RecordSubscriptionConcurrencyTest {
 
@@ -68,7 +68,7 @@ class RecordSubscriptionConcurrencyTest {
       new ConsumerRecord<>("t", 0, 0, -1, -1, false, 1, 1, "k", "v", List.of());
 
   @Test
-  void recordsAndDemand_fromTwoThreads_meet() {
+  void recordsAndDemand_fromTwoThreads_deliverWhatWasRequested() {
     Interleavings.explore(
         800,
         () -> {
@@ -90,7 +90,7 @@ class RecordSubscriptionConcurrencyTest {
   }
 
   @Test
-  void begin_whileRecordsArrive_forgetsNone() {
+  void begin_whileRecordsArrive_losesNone() {
     Interleavings.explore(
         800,
         () -> {

@@ -2,7 +2,7 @@ package io.millrace.client.consumer;
 
 import io.millrace.concurrent.ManualLoop;
 
-/** A queue whose waiting lets the simulated time pass, for everybody. */
+/** A queue that advances the shared simulated time while it waits. */
 final class SimulatedEventQueue extends EventQueue {
 
   private final ManualLoop loop;

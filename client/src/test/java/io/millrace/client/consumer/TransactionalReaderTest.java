@@ -48,7 +48,7 @@ class TransactionalReaderTest {
     reader(member).joinTransaction();
     reader(member).transactionEnded(false);
 
-    // then: everything comes once more, except for what was committed
+    // then: all records are returned again, except the committed ones
     while (committed.size() < 20) {
       committed.addAll(poll(member));
     }
@@ -110,7 +110,7 @@ class TransactionalReaderTest {
   }
 
   @Test
-  void removedMember_isNoLongerTheReader() {
+  void removedMember_failsWithUnknownMemberId() {
     // given
     harness.brokers.produce(4);
     Member member = member();
@@ -129,7 +129,7 @@ class TransactionalReaderTest {
   }
 
   @Test
-  void consumerThatCommitsByItself_isRefused() {
+  void consumerWithAutoCommit_isRejected() {
     Member member = harness.subscribed(builder -> builder);
     assertThatThrownBy(() -> reader(member).joinTransaction())
         .isInstanceOf(IllegalStateException.class)

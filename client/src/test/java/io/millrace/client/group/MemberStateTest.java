@@ -52,9 +52,9 @@ class MemberStateTest {
     state.takes(Set.of(first));
     state.nowOwns(Set.of(first));
 
-    state.answered(told(1, 0, 1)); // while the application is at something else
+    state.answered(told(1, 0, 1)); // while the application is busy
 
-    // A report without it would free it for others, and the application may take it any moment.
+    // Omitting it would release it to others, although the application may take it at any time.
     assertThat(state.heartbeat().topicPartitions())
         .containsExactly(new TopicPartitions(TOPIC, List.of(0, 1)));
     assertThat(state.isUrgent()).isFalse();

@@ -1,4 +1,4 @@
-/** Tests of what one member knows of its group. */
+/** Tests of a group member's state. */
 @NullMarked
 package io.millrace.client.group;
 

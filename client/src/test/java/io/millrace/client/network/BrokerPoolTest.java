@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-/** Every request of the pool ends, in simulated time. */
+/** Checks that every request of the pool completes, in simulated time. */
 class BrokerPoolTest {
 
   private static final BrokerInfo BROKER = new BrokerInfo(1, "localhost", 9091, null);
@@ -57,7 +57,7 @@ class BrokerPoolTest {
   }
 
   @Test
-  void connectionThatDoesNotComeUp_countsAgainstTheTimeOfTheRequest() {
+  void slowConnect_countsAgainstTheRequestTimeout() {
     // given
     CompletableFuture<ResponseMessage> answer = send(2 * SECOND);
 
@@ -72,7 +72,7 @@ class BrokerPoolTest {
   }
 
   @Test
-  void requestThatWasGivenUp_isNotSentOverALateConnection() {
+  void timedOutRequest_isNotSentOverALateConnection() {
     // given: the caller was told that it was not sent, and may have sent it again
     AtomicReference<RequestMessage> sent = new AtomicReference<>();
     CompletableFuture<ResponseMessage> answer = send(2 * SECOND);
@@ -96,7 +96,7 @@ class BrokerPoolTest {
   }
 
   @Test
-  void requestOverALateConnection_hasTheRestOfItsTime() {
+  void requestOverALateConnection_getsTheRemainingTimeout() {
     // given
     AtomicReference<Long> timeout = new AtomicReference<>();
     CompletableFuture<ResponseMessage> answer = send(2 * SECOND);
@@ -114,13 +114,13 @@ class BrokerPoolTest {
         });
     loop.advanceNanos(SECOND);
 
-    // then: from here on it is the connection that counts
+    // then: from here on, the connection enforces the timeout
     assertThat(timeout.get()).isEqualTo(SECOND);
     assertThat(answer).isNotDone();
   }
 
   @Test
-  void requestThatCannotBeSent_failsForGood() {
+  void requestThatCannotBeSent_failsPermanently() {
     // given
     connection.complete(
         new OpenLink() {
@@ -135,7 +135,7 @@ class BrokerPoolTest {
     CompletableFuture<ResponseMessage> answer = send(SECOND);
     loop.run();
 
-    // then: one that is retriable would be encoded in vain until its time is over
+    // then: a retriable error would cause useless retries until the timeout
     assertFailed(answer, ErrorCode.INVALID_REQUEST, "cannot be encoded");
   }
 

@@ -1,4 +1,4 @@
-/** Specifications of the client's network package, and the fakes they need. */
+/** Tests of the client's network package, and their fakes. */
 @NullMarked
 package io.millrace.client.network;
 

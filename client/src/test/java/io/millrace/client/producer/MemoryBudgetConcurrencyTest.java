@@ -10,7 +10,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Never more than the capacity, no thread waits while memory is free, nothing is lost. */
+/**
+ * Checks that the capacity is never exceeded, no thread waits while memory is free, and no memory
+ * leaks.
+ */
 class MemoryBudgetConcurrencyTest {
 
   private static boolean reserve(MemoryBudget budget, long bytes) {
@@ -48,7 +51,7 @@ class MemoryBudgetConcurrencyTest {
   }
 
   @Test
-  void reserve_byTwoAtOnce_keepsToTheCapacity() {
+  void concurrentReservations_stayWithinTheCapacity() {
     Interleavings.explore(
         800,
         () -> {
@@ -68,7 +71,7 @@ class MemoryBudgetConcurrencyTest {
 
   @Test
   @Timeout(30)
-  void reserve_interruptedWhenItIsServed_keepsWhatItGot() throws Exception {
+  void reserve_interruptedWhileBeingServed_keepsTheReservation() throws Exception {
     // given: a thread that waits for memory
     AtomicReference<Runnable> underTheLock = new AtomicReference<>(() -> {});
     MemoryBudget budget =

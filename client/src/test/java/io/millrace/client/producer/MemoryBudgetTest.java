@@ -30,7 +30,7 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void reservation_timesOutAndLeavesNoTrace() throws Exception {
+  void reservation_timesOutAndReservesNothing() throws Exception {
     assertThat(budget.tryReserve(60)).isTrue();
     assertThat(budget.reserve(50, TimeUnit.MILLISECONDS.toNanos(20))).isFalse();
     assertThat(budget.isContended()).isFalse();
@@ -44,7 +44,7 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void releasedMemory_goesToTheFirstWhoWaits() throws Exception {
+  void releasedMemory_goesToTheFirstWaiter() throws Exception {
     // given
     assertThat(budget.tryReserve(100)).isTrue();
     CompletableFuture<Boolean> waiter =

@@ -11,7 +11,7 @@ class Murmur2Test {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3})
-  void key_landsWhereKafkasJavaClientPutsIt(long seed) {
+  void key_mapsToTheSamePartitionAsInKafkasJavaClient(long seed) {
     // given
     SplittableRandom random = new SplittableRandom(seed);
     for (int i = 0; i < 2_000; i++) {

@@ -29,7 +29,7 @@ class RecordSenderTest {
   private final AtomicInteger requests = new AtomicInteger();
   private long nanosPerLook;
 
-  /** Time passes between two looks at it, as on a busy machine. */
+  /** A clock that advances on every read, as on a busy machine. */
   private final Clock slow =
       new Clock() {
         @Override
@@ -50,7 +50,7 @@ class RecordSenderTest {
   }
 
   @Test
-  void recordWhoseLingerEndsBetweenTheLookAndTheTimer_isSent() {
+  void recordWhoseLingerEndsBeforeTheTimerIsSet_isSent() {
     // given
     FakeBrokers brokers = new FakeBrokers(loop, 1);
     brokers.fault =
@@ -78,7 +78,7 @@ class RecordSenderTest {
     loop.advanceMillis(50);
     assertThat(requests).hasValue(1);
 
-    // when: the first look is 2 ms too early, the next 4 ms too late
+    // when: the first clock read is 2 ms too early, the next 4 ms too late
     sender.accept(record(clock.monotonicNanos() + 3 * MILLI));
     nanosPerLook = 6 * MILLI;
     sender.pump();

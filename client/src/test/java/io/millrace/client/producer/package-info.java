@@ -1,4 +1,4 @@
-/** Specifications of the client's producer package, and the fakes they need. */
+/** Tests of the client's producer package, and their fakes. */
 @NullMarked
 package io.millrace.client.producer;
 

@@ -33,8 +33,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three brokers in memory with one topic, which the first leads, and one group, which one of them
- * coordinates; its state outlives a move. What a test wants to go wrong it says in {@link #fault}.
+ * Three in-memory brokers with one topic, led by the first, and one group, whose state survives a
+ * coordinator change. Tests inject failures through {@link #fault}.
  */
 public final class FakeBrokers implements ScriptedLinks.Brokers {
 
@@ -49,18 +49,20 @@ public final class FakeBrokers implements ScriptedLinks.Brokers {
   public final FakeGroup group;
   private final long[] ends;
 
-  /** Which broker coordinates; none answers for the group while it is negative. */
+  /** The coordinator's broker id; while it is negative, the group has no coordinator. */
   public int coordinator = 1;
 
   public boolean loading;
 
-  /** Tells of the topic's name; off: only ids are known to those who ask by name. */
+  /** Whether the topic can be looked up by name; if false, only by id. */
   public boolean knowsNames = true;
 
   public int requests;
   public final List<RequestMessage> seen = new ArrayList<>();
 
-  /** An answer instead of the broker's; a failed future breaks the connection; null: none. */
+  /**
+   * Overrides the broker's response. A failed future breaks the connection; null means no override.
+   */
   public BiFunction<Integer, RequestMessage, @Nullable CompletableFuture<ResponseMessage>> fault =
       (port, request) -> null;
 
@@ -74,7 +76,7 @@ public final class FakeBrokers implements ScriptedLinks.Brokers {
     return FIRST_PORT + coordinator;
   }
 
-  /** So many more records, to all partitions in turn. */
+  /** Appends this many records, round-robin across the partitions. */
   public void produce(int records) {
     for (int i = 0; i < records; i++) {
       ends[i % ends.length]++;
@@ -149,7 +151,7 @@ public final class FakeBrokers implements ScriptedLinks.Brokers {
         : answerTo(commit, refused);
   }
 
-  /** Says the same of every partition. */
+  /** Builds a response with the same result for every partition. */
   public static ResponseMessage answerTo(OffsetCommitRequest commit, ErrorCode error) {
     return OffsetCommitResponse.builder()
         .topics(

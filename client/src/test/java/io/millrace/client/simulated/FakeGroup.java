@@ -21,9 +21,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A coordinator's side of one group of KIP-848 with one topic: epochs, a partition given to no
- * member before its last owner has reported that it let go, sessions, fenced commits. Written from
- * the protocol's description, independent of our server.
+ * A coordinator for one KIP-848 group with one topic. Implements epochs, sessions and commit
+ * fencing, and reassigns a partition only after its previous owner has released it. Written from
+ * the protocol's description, independently of our server.
  */
 public final class FakeGroup {
 
@@ -34,9 +34,9 @@ public final class FakeGroup {
     final String id;
     final @Nullable String instanceId;
     int epoch;
-    int previousEpoch; // of a heartbeat whose answer was lost
+    int previousEpoch; // accepted if a heartbeat response was lost
     Set<Integer> granted = new TreeSet<>();
-    Set<Integer> held = new TreeSet<>(); // granted, or not reported as let go
+    Set<Integer> held = new TreeSet<>(); // granted, or not yet reported as released
     long seenNanos;
 
     Member(String id, @Nullable String instanceId) {
@@ -54,7 +54,7 @@ public final class FakeGroup {
   private int groupEpoch;
   public final Map<Integer, Committed> offsets = new HashMap<>();
 
-  /** What has happened, for tests of order. */
+  /** The events so far, for tests that check their order. */
   public final List<String> journal = new ArrayList<>();
 
   public int heartbeatIntervalMs = 500;
@@ -70,7 +70,7 @@ public final class FakeGroup {
     return members.size();
   }
 
-  /** What the coordinator lets this member have. */
+  /** The partitions assigned to this member. */
   public Set<Integer> grantedTo(String memberId) {
     Member member = members.get(memberId);
     return member == null ? Set.of() : Set.copyOf(member.granted);
@@ -80,12 +80,12 @@ public final class FakeGroup {
     return members.containsKey(memberId);
   }
 
-  /** Whether this member was thrown out, or has left, since it last joined. */
+  /** Whether this member was removed, or has left, since it last joined. */
   public boolean isOut(String memberId) {
     return expelled.contains(memberId) || !members.containsKey(memberId);
   }
 
-  /** Throws a member out, as the end of its session does. */
+  /** Removes a member, as a session timeout does. */
   public void expel(String memberId) {
     if (members.remove(memberId) != null) {
       expelled.add(memberId);
@@ -174,7 +174,7 @@ public final class FakeGroup {
         .build();
   }
 
-  /** What the member says it has; null when it does not say. */
+  /** The partitions that the member reports as owned; null if it reports no change. */
   private @Nullable Set<Integer> reported(ConsumerGroupHeartbeatRequest request) {
     if (request.topicPartitions() == null) {
       return null;
@@ -186,8 +186,9 @@ public final class FakeGroup {
   }
 
   /**
-   * Takes away what the target has not, and gives what it has as soon as it is free. What the
-   * member does not report is free at once, as with the real coordinators.
+   * Revokes partitions that are not in the target, and assigns those in it as soon as they are
+   * free. A partition that the member does not report is free immediately, as with real
+   * coordinators.
    */
   private void reconcile(Member member, @Nullable Set<Integer> reported) {
     Set<Integer> target = target(member);

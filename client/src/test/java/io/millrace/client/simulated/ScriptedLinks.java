@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network without sockets: each request takes the latency there and back, and the brokers are one
- * function. A broker that is down refuses connections and drops the links that it has.
+ * A network without sockets: each request and response is delayed by the latency, and one function
+ * plays all brokers. A broker that is down refuses connections and drops its open links.
  */
 public final class ScriptedLinks implements BrokerLinks {
 
@@ -41,12 +41,12 @@ public final class ScriptedLinks implements BrokerLinks {
     this.brokers = brokers;
   }
 
-  /** How often somebody has tried to connect. */
+  /** The number of connection attempts. */
   public int connects() {
     return connects;
   }
 
-  /** The same network for one of several clients, whose end leaves the others their links. */
+  /** A view of the network for one client. Closing it leaves the other clients' links open. */
   public BrokerLinks forOneClient() {
     List<BrokerLink> own = new ArrayList<>();
     return new BrokerLinks() {
@@ -160,7 +160,7 @@ public final class ScriptedLinks implements BrokerLinks {
         result.complete(answer);
       } else if (failure instanceof ConnectionException known
           && known.kind() == Kind.UNSUPPORTED_VERSION) {
-        result.completeExceptionally(known); // found out before anything was sent
+        result.completeExceptionally(known); // detected before anything was sent
       } else if (failure != null) {
         breakOff();
       }

@@ -15,7 +15,10 @@ public final class SimulatedClient {
 
   private SimulatedClient() {}
 
-  /** One request has 5 s, an operation 10 s, pauses are 50 ms to 1 s. */
+  /**
+   * A cluster client with a request timeout of 5 s, an API timeout of 10 s, and a backoff of 50 ms
+   * to 1 s.
+   */
   public static ClusterClient cluster(
       EventLoop loop, Clock clock, BrokerLinks links, String... bootstrap) {
     ClientConfig config =
