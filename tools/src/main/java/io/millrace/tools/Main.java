@@ -39,7 +39,7 @@ public final class Main {
     return commandLine(MillraceCommand.SUBCOMMANDS);
   }
 
-  /** Only the command that the arguments name, because reading all of them takes half a second. */
+  /** Loads only the command that the arguments name, because loading all takes half a second. */
   static CommandLine commandLineFor(String... args) {
     for (Class<?> command : MillraceCommand.SUBCOMMANDS) {
       boolean needsOthers = command == HelpCommand.class || command == GenerateCompletion.class;
@@ -60,7 +60,7 @@ public final class Main {
   private static CommandLine commandLine(List<Class<?>> subcommands) {
     CommandLine commandLine = new CommandLine(new MillraceCommand());
     subcommands.forEach(commandLine::addSubcommand);
-    addHelp(commandLine); // before the settings below, which apply to all present commands
+    addHelp(commandLine); // before the settings below, which apply only to commands already added
     PrintWriter out = new PrintWriter(System.out, false, StandardCharsets.UTF_8);
     Writer err = new OutputStreamWriter(System.err, StandardCharsets.UTF_8);
     String typed = System.getProperty("millrace.command", "millrace"); // set by the launcher
@@ -91,7 +91,7 @@ public final class Main {
   }
 
   private static void describeCompletion(CommandLine completion, PrintWriter out) {
-    completion.setOut(out); // a script for the shell, not a text
+    completion.setOut(out); // a shell script, not prose
     completion
         .getCommandSpec()
         .usageMessage()

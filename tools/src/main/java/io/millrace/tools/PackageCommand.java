@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 
 /**
  * {@code millrace package}. The launcher script makes the archive, because that needs a build; this
- * class only has the help, and the answer where there are no sources.
+ * class only provides the help, and the error for installations without sources.
  */
 @Command(
     name = "package",

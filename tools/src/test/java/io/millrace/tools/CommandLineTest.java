@@ -143,7 +143,7 @@ class CommandLineTest {
         "produce --topic a --producer-property security.protocol=TLS",
         "consume --topic a --consumer-property auto.offset.rest=earliest",
       })
-  void wrongCommandLine_isRefusedBeforeAnythingIsTried(String line) {
+  void invalidCommandLine_isRejectedBeforeConnecting(String line) {
     Ended ended = run(line.split(" "));
 
     assertThat(ended.code()).isEqualTo(ExitCode.USAGE);
@@ -151,7 +151,7 @@ class CommandLineTest {
   }
 
   @Test
-  void misspeltFlag_isNamed_evenWhereARequiredOneIsMissingForIt() {
+  void misspeltFlag_isReported_insteadOfTheMissingRequiredFlag() {
     Ended ended = run("topics", "create", "--topc", "orders");
 
     assertThat(ended.code()).isEqualTo(ExitCode.USAGE);
@@ -249,14 +249,14 @@ class CommandLineTest {
   }
 
   @Test
-  void unknownClientSetting_isNamedWithTheNearestKnown() {
+  void unknownClientSetting_isReportedWithTheClosestMatch() {
     Ended ended = run("produce", "--topic", "a", "--producer-property", "lingr.ms=5");
 
     assertThat(ended.err()).contains("lingr.ms").contains("did you mean linger.ms?");
   }
 
   @Test
-  void kafkasSettingWithoutEffect_isNamed() {
+  void ignoredKafkaSetting_isReported() {
     Ended ended =
         run(
             ("produce --topic a -b 127.0.0.1:1 --producer-property linger.ms=1"
@@ -295,7 +295,7 @@ class CommandLineTest {
 
   /** The launcher looks for this question, and then uses another port. */
   @Test
-  void quickstartOnATakenPort_asksWhatRunsThere() throws IOException {
+  void quickstartOnAPortInUse_asksWhatIsUsingIt() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("localhost"))) {
       String port = Integer.toString(taken.getLocalPort());
       // JUnit cannot delete this directory: the other two nodes are still cancelling their starts.
@@ -310,7 +310,7 @@ class CommandLineTest {
   }
 
   @Test
-  void nodeOnATakenPort_leavesNoDirectory() throws IOException {
+  void nodeOnAPortInUse_leavesNoDirectory() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("localhost"))) {
       Path data = directory.resolve("data");
 
@@ -355,7 +355,7 @@ class CommandLineTest {
   }
 
   @Test
-  void fileWhereADirectoryBelongs_isReportedInTermsOfLogDirs() throws IOException {
+  void fileInPlaceOfADirectory_isReportedAsALogDirsError() throws IOException {
     Path file = Files.writeString(directory.resolve("file"), "");
 
     Ended status = run("node", "status", "--override", "log.dirs=" + file);

@@ -68,7 +68,7 @@ final class OperationOptions {
     return operations;
   }
 
-  /** Like {@link #on}, and fails unless there is one and all have a meaning for the resource. */
+  /** Like {@link #on}, and fails unless there is at least one and all apply to the resource. */
   Set<AclOperation> required(Resource resource) {
     Set<AclOperation> operations = on(resource.type());
     List<AclOperation> possible = resource.type().operations();

@@ -35,7 +35,7 @@ final class BrokerDrainCommand implements Callable<Integer> {
 
   private static final long LOOK_MS = 1_000;
 
-  /** Without a terminal, a line is printed less often. */
+  /** Without a terminal, progress is printed only once in this many polls. */
   private static final int LOOKS_PER_LINE = 10;
 
   @Mixin private ClusterOptions cluster;

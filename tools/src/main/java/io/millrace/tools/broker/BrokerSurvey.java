@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** The brokers of a cluster and what each of them has. */
+/** The brokers of a cluster and their replicas. */
 final class BrokerSurvey {
 
   /** A broker that has just failed must not delay the answer for long. */
@@ -116,7 +116,7 @@ final class BrokerSurvey {
     return sizes;
   }
 
-  /** Changes configs of a broker that say how the cluster uses it. */
+  /** Changes the broker configs that control replica placement. */
   static void configure(
       ClusterOptions cluster, Admin admin, int broker, List<ConfigChange> changes) {
     ConfigResource resource = ConfigResource.broker(broker);

@@ -7,7 +7,7 @@ import io.millrace.tools.cli.ExitCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Notices when a drain cannot end by itself. Used by one thread. */
+/** Detects a drain that cannot finish by itself. Used by one thread. */
 final class DrainWatch {
 
   /** Partitions are often without a leader for a moment. */
@@ -16,11 +16,11 @@ final class DrainWatch {
   private int stuck;
 
   /**
-   * Takes in how a broker is while it is drained.
+   * Records the current state of the broker being drained.
    *
-   * @param replicas how many it still has
-   * @param leaderless those of its partitions that have no leader
-   * @return why it is useless to wait any longer; null if it is not
+   * @param replicas the number of replicas it still has
+   * @param leaderless its partitions that have no leader
+   * @return the reason to stop waiting; null to keep waiting
    */
   @Nullable CommandFailure look(BrokerInfo broker, int replicas, List<String> leaderless) {
     String command = "millrace broker drain " + broker.id();

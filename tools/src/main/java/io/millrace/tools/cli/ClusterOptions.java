@@ -53,7 +53,7 @@ public final class ClusterOptions {
   @Spec(Target.MIXEE)
   private CommandSpec command;
 
-  /** Whether a broker has answered. After that, a slow answer is no connection problem. */
+  /** Whether a broker has answered. After that, a slow answer is not a connection problem. */
   private boolean answered;
 
   private @Nullable Properties fromFile;

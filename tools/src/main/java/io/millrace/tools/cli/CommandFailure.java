@@ -4,7 +4,7 @@ import java.io.Serial;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends a command with a message, a hint what to do next, and an exit code. No stack trace is
+ * Ends a command with a message, a hint on what to do next, and an exit code. No stack trace is
  * printed.
  */
 public final class CommandFailure extends RuntimeException {

@@ -60,7 +60,7 @@ public final class FailureReporter implements IExecutionExceptionHandler {
       return ExitCode.USAGE;
     }
     if (cause instanceof IOException && "Broken pipe".equals(cause.getMessage())) {
-      return ExitCode.OK; // the reader, such as head, has ended
+      return ExitCode.OK; // the pipe's reader, such as head, has exited
     }
     if (cause instanceof IOException) {
       err.println("millrace: " + text((IOException) cause));
@@ -73,9 +73,9 @@ public final class FailureReporter implements IExecutionExceptionHandler {
   }
 
   /**
-   * Why no broker was reached, without the requests that needed it. Otherwise, what the broker
-   * says, without the operation and the error code before it: the user has just typed the
-   * operation. If the broker explains nothing, they are all there is.
+   * The message to show for a failure. For a connection failure, this is its cause, without the
+   * request. Otherwise it is the broker's message without the leading operation and error code,
+   * which are kept only if the broker gives no message.
    */
   static String explanation(MillraceException failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

@@ -64,7 +64,7 @@ public final class TimeArgument {
   /**
    * Parses an age.
    *
-   * @throws CommandFailure naming the flag, if the text is no age
+   * @throws CommandFailure naming the flag, if the text is not an age
    */
   public static long ageMillis(String flag, String text) {
     Matcher age = AGE.matcher(text);

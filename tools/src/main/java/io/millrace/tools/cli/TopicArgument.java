@@ -49,7 +49,7 @@ public class TopicArgument {
     return name;
   }
 
-  /** The failure of a command line that lacks the name of what the command works on. */
+  /** The error for a command line without the name of the command's target. */
   static CommandFailure missing(CommandSpec command, String what, String example) {
     return new CommandFailure(
         ExitCode.USAGE,

@@ -69,7 +69,7 @@ public final class UsageReporter implements IParameterExceptionHandler {
     if (failure instanceof UnmatchedArgumentException unknown) {
       unmatched = unknown.getUnmatched();
     } else if (failure instanceof MissingParameterException) {
-      // If a required option is missing, it was often misspelt: then it is among these.
+      // A missing required option is often misspelt, and then it is among the unmatched arguments.
       unmatched = failed.getUnmatchedArguments();
     }
     return unmatched.isEmpty() ? null : new Unknown(failed, unmatched.get(0));

@@ -72,7 +72,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
     }
   }
 
-  /** What the cluster looks like at one time. */
+  /** A snapshot of the cluster's state. */
   private record Look(
       ClusterDescription cluster,
       QuorumDescription quorum,

@@ -36,8 +36,8 @@ record DiskReport(Map<Integer, List<LogDirectory>> byBroker) {
   }
 
   /**
-   * How far the background check for damaged data is on a broker, in percent: the least of its
-   * directories. -1 if it is off or not known.
+   * The progress of a broker's background check for corrupt data, in percent: the minimum over its
+   * directories. -1 if it is off or unknown.
    */
   int scrubPercent(int broker) {
     return byBroker.getOrDefault(broker, List.of()).stream()

@@ -1,6 +1,6 @@
 package io.millrace.tools.groups;
 
-/** Spans of time for people. Pure. */
+/** Formats durations for display. Pure. */
 public final class Ages {
 
   private static final long SECOND = 1_000;
@@ -10,7 +10,7 @@ public final class Ages {
 
   private Ages() {}
 
-  /** The two largest units that say something: {@code 850ms}, {@code 12.3s}, {@code 2m 5s}. */
+  /** The two most significant units: {@code 850ms}, {@code 12.3s}, {@code 2m 5s}. */
   public static String text(long millis) {
     long span = Math.max(0, millis);
     if (span == 0) {

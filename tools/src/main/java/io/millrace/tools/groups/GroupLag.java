@@ -116,8 +116,8 @@ final class GroupLag {
 
   /**
    * The partitions that the group reads. A consumer group reads all partitions of its topics, even
-   * if it has not committed an offset for each yet, or has no members now. Of a group that only
-   * holds offsets, no more is known than these.
+   * if it has not committed an offset for each yet, or has no members now. For a group that only
+   * holds offsets, only the partitions with offsets are known.
    */
   private static Set<TopicPartition> partitions(
       GroupDescription group, Set<TopicPartition> committed, Map<String, Integer> counts) {
@@ -153,7 +153,7 @@ final class GroupLag {
         .toList();
   }
 
-  /** 0 for a topic that does not exist; without topics for which no broker answers in time. */
+  /** Partition counts by topic: 0 if it does not exist, absent if no broker answers in time. */
   private Map<String, Integer> partitionCounts(Set<String> topics) {
     Map<String, Integer> counts = new HashMap<>();
     if (topics.isEmpty()) {

@@ -68,7 +68,7 @@ public final class LogbackSetup extends ContextAwareBase implements Configurator
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 
-  /** A file of its own, whatever the level of the node's log is. */
+  /** Logs to a separate file, regardless of the node's log level. */
   private static void auditTo(LoggerContext context, String file) {
     Logger audit = context.getLogger(AuditLine.LOGGER);
     audit.setLevel(Level.INFO);

@@ -18,7 +18,7 @@ final class EntryText {
 
   private EntryText() {}
 
-  /** Whether this is not a change, but the number of the other changes of a large revision. */
+  /** Whether this entry only counts the omitted changes of a large revision. */
   static boolean isCount(MetadataEntry change) {
     return change.key().isEmpty();
   }

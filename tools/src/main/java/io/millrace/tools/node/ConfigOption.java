@@ -65,7 +65,7 @@ final class ConfigOption {
     }
   }
 
-  /** The command line that does something else with the same node, such as {@code stop}. */
+  /** The command line for another command on the same node, such as {@code stop}. */
   String command(String name) {
     StringBuilder line = new StringBuilder("millrace node ").append(name);
     if (file() != null) {

@@ -143,7 +143,7 @@ public final class Daemon {
   }
 
   /**
-   * The same JVM with the same options, plus those for nodes. It gets a session of its own, so that
+   * The same JVM with the same options, plus those for nodes. It gets its own session, so that
    * Ctrl-C in the terminal does not stop it.
    */
   private static List<String> commandLine(List<String> arguments) {
@@ -159,7 +159,7 @@ public final class Daemon {
     return command;
   }
 
-  /** Splits at blanks, as the launcher does for a node in the foreground. */
+  /** Splits at whitespace, as the launcher does for a node in the foreground. */
   private static List<String> words(@Nullable String text) {
     return text == null || text.isBlank() ? List.of() : List.of(text.strip().split("\\s+"));
   }
@@ -171,7 +171,10 @@ public final class Daemon {
         .forEach(line -> err.println("  " + line));
   }
 
-  /** Someone who starts a node in the background does not see its log. */
+  /**
+   * Prints the node's warnings, because a user who starts it in the background does not see its
+   * log.
+   */
   private void printWarnings(Path log, long from) throws IOException {
     lines(log, from).stream()
         .map(WARNING::matcher)

@@ -3,7 +3,7 @@ package io.millrace.tools.node;
 import io.millrace.tools.cli.CommandGroup;
 import picocli.CommandLine.Command;
 
-/** {@code millrace node}: runs a node as a process of its own. */
+/** {@code millrace node}: runs a node as a separate process. */
 @Command(
     name = "node",
     description = "Starts and stops a node on this machine.",

@@ -100,7 +100,7 @@ public final class NodeProcess {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (java.util.concurrent.ExecutionException e) {
-      LOG.error("the node failed while it stopped", e.getCause());
+      LOG.error("the node failed while stopping", e.getCause());
     }
     Runtime.getRuntime().halt(ExitCode.FAILED);
   }
@@ -119,7 +119,7 @@ public final class NodeProcess {
     try {
       Files.deleteIfExists(directory);
     } catch (IOException e) {
-      LOG.debug("{} stays: {}", directory, e.getMessage());
+      LOG.debug("cannot delete {}: {}", directory, e.getMessage());
     }
   }
 

@@ -17,23 +17,23 @@ import java.util.Properties;
  * The state of a node's process, kept in {@code node.state}, a small properties file in its
  * metadata directory (by default the first of log.dirs). {@code node status} and {@code node stop}
  * find the process there without asking over the network. A process that was killed leaves the file
- * behind; {@link #process()} finds out.
+ * behind; {@link #process()} detects this.
  *
- * <p>The file says nothing that is still true after a power cut, so it is not flushed, and a
- * damaged one counts as missing.
+ * <p>The content is obsolete after a power failure, so it is not flushed, and a damaged one counts
+ * as missing.
  *
  * @param pid the process
- * @param startedMillis when the process started, which tells it from a later one that was given the
- *     same pid
- * @param phase where the node is in its life
- * @param message what it is doing, for a person
+ * @param startedMillis when the process started, which distinguishes it from a later one that was
+ *     given the same pid
+ * @param phase the node's lifecycle phase
+ * @param message a human-readable status
  */
 public record NodeState(long pid, long startedMillis, Phase phase, String message) {
 
-  /** Where a node is in its life. */
+  /** The lifecycle phase of a node. */
   public enum Phase {
     STARTING,
-    /** It cannot be ready before somebody starts other nodes. */
+    /** It cannot become ready until other nodes are started. */
     WAITING,
     READY,
     STOPPING
@@ -41,7 +41,7 @@ public record NodeState(long pid, long startedMillis, Phase phase, String messag
 
   private static final String FILE = "node.state";
 
-  /** The state file of a node whose metadata directory is this. */
+  /** The state file in this metadata directory. */
   public static Path file(Path metadataDirectory) {
     return metadataDirectory.resolve(FILE);
   }
@@ -68,7 +68,7 @@ public record NodeState(long pid, long startedMillis, Phase phase, String messag
       if (directory == null || Files.isDirectory(directory)) {
         throw e;
       }
-      return Optional.empty(); // the node says why it cannot be one
+      return Optional.empty(); // the node itself reports why the path is not a directory
     }
     try {
       Properties properties = new Properties();
@@ -106,7 +106,7 @@ public record NodeState(long pid, long startedMillis, Phase phase, String messag
     Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** The process, when it still runs. */
+  /** The process, if it is still running. */
   public Optional<ProcessHandle> process() {
     return ProcessHandle.of(pid)
         .filter(ProcessHandle::isAlive)
@@ -114,7 +114,7 @@ public record NodeState(long pid, long startedMillis, Phase phase, String messag
         .filter(handle -> !isZombie(handle.pid()));
   }
 
-  /** Java counts a process as alive that has ended, but whose parent has not noticed it yet. */
+  /** Detects a zombie process, which Java reports as alive until its parent reaps it. */
   private static boolean isZombie(long pid) {
     try {
       String stat =

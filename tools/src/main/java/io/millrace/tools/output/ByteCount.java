@@ -2,7 +2,7 @@ package io.millrace.tools.output;
 
 import java.util.Locale;
 
-/** Numbers of bytes for people. Pure. */
+/** Formats byte counts for display. Pure. */
 public final class ByteCount {
 
   private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB"};

@@ -4,7 +4,7 @@ package io.millrace.tools.output;
 public final class ShellWord {
   private ShellWord() {}
 
-  /** An argument as a shell needs it. */
+  /** Quotes an argument for the shell, if necessary. */
   public static String of(String argument) {
     return argument.matches("[\\w@%+=:,./-]+")
         ? argument

@@ -58,7 +58,7 @@ public final class Table {
     return rows.isEmpty();
   }
 
-  /** Writes header and rows, without trailing blanks. */
+  /** Writes header and rows, without trailing spaces. */
   public void print(PrintWriter out) {
     int[] widths = new int[headers.size()];
     for (int column = 0; column < widths.length; column++) {

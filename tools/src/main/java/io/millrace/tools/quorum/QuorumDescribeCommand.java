@@ -93,7 +93,9 @@ final class QuorumDescribeCommand implements Callable<Integer> {
     return quorum.isAlive(voter) ? "follower" : "dead";
   }
 
-  /** The leader's last answer is the present, in the clock of the leader. */
+  /**
+   * The time since a replica's last fetch. The leader's own timestamp serves as the current time.
+   */
   private static String sinceAnswer(QuorumDescription quorum, Replica replica) {
     if (replica.id() == quorum.leaderId()) {
       return "-";

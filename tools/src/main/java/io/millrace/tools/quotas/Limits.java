@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Limits of quotas as people read and write them. Pure. */
+/** Parses and formats quota limits. Pure. */
 final class Limits {
   private static final Pattern BYTES = Pattern.compile("([\\d.]+)([KMG])(I?B)?");
 

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 
-/** Sends moves and cancellations to the controller, and tells which were refused. */
+/** Sends moves and cancellations to the controller, and reports which were rejected. */
 final class MoveRequests {
 
   /** Partitions in one request. */

@@ -43,7 +43,7 @@ final class PlanFile {
   }
 
   /**
-   * Reads a plan. That of a balanced cluster is empty.
+   * Reads a plan. The plan for a balanced cluster is empty.
    *
    * @param name names the source in messages
    * @throws CommandFailure if it is not a plan

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import picocli.CommandLine.Option;
 
-/** What a balance plan is about: the options of {@code plan} and {@code apply}. */
+/** The scope of a balance plan: the options of {@code plan} and {@code apply}. */
 final class PlanOptions {
 
   @Option(

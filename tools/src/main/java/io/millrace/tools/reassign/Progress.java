@@ -8,8 +8,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * How far some moves are. Moves that are not listed have ended, and count as copied. Confined to
- * one thread.
+ * The progress of a set of moves. Moves that are not listed have ended, and count as copied.
+ * Confined to one thread.
  */
 final class Progress {
 
@@ -38,7 +38,7 @@ final class Progress {
   }
 
   /**
-   * Takes in what the cluster reports.
+   * Updates the progress from the cluster's state.
    *
    * @param nowNanos of the monotonic clock
    */

@@ -148,7 +148,7 @@ final class ReassignApplyCommand implements Callable<Integer> {
     }
   }
 
-  /** Several operators can move partitions at once, and the last one decides. */
+  /** Several operators can move partitions at once, and the last one wins. */
   private Map<TopicPartition, String> changedByOthers(
       Admin admin, Map<TopicPartition, List<Integer>> targets) {
     List<String> topics =

@@ -85,7 +85,7 @@ final class ReassignStatusCommand implements Callable<Integer> {
                 why ? reason(move) : ""));
     console.print(table);
     console.say("");
-    // The speed needs a second look.
+    // Computing the speed needs a second sample.
     Progress progress = new Progress(moving.size());
     progress.observe(moving, view, System.nanoTime());
     ProgressWatch.pause();

@@ -14,13 +14,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Looks at the brokers that will receive partitions. */
+/** Checks the brokers that will receive partitions. */
 final class TargetCheck {
 
   private TargetCheck() {}
 
   /**
-   * Tells which of them are down.
+   * Reports which of them are down.
    *
    * @param received the bytes that each broker will receive
    * @throws CommandFailure if the partitions do not fit on a broker. A full disk would take all

@@ -137,7 +137,7 @@ public final class ConsumeCommand implements Callable<Integer> {
 
   private volatile boolean stopping;
 
-  /** Whether the user knows that the command waits for new records. */
+  /** Whether the user was told that the command is waiting for new records. */
   private boolean toldToWait;
 
   @Override
@@ -387,7 +387,7 @@ public final class ConsumeCommand implements Callable<Integer> {
                 partition -> consumer.position(partition) >= ends.getOrDefault(partition, 0L));
   }
 
-  /** {@code consume | head}: the reader has ended, which is no error. */
+  /** {@code consume | head}: the reader has ended, which is not an error. */
   private static boolean isBrokenPipe(IOException e) {
     return e.getMessage() != null && e.getMessage().contains("Broken pipe");
   }

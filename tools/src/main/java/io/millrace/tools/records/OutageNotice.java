@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OutageNotice {
 
-  /** Time between two questions, and how long an answer may take. */
+  /** The interval between probes, and the timeout of each. */
   static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final Supplier<CompletableFuture<?>> question;
@@ -25,7 +25,7 @@ final class OutageNotice {
   private boolean told;
 
   /**
-   * @param question something that a working cluster answers quickly
+   * @param question sends a probe that a healthy cluster answers quickly
    */
   OutageNotice(Supplier<CompletableFuture<?>> question, PrintWriter err, LongSupplier nanoTime) {
     this.question = question;

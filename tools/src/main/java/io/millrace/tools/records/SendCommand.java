@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options and the work of the commands that send lines as records. */
+/** The shared options and logic of the commands that send lines as records. */
 public abstract class SendCommand implements Callable<Integer> {
 
   private static final int FAILURES_SHOWN = 5;

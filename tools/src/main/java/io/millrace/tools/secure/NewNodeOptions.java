@@ -53,7 +53,10 @@ final class NewNodeOptions {
     return !exists;
   }
 
-  /** The keys of a new file. A founder is the only voter, at the port after that for clients. */
+  /**
+   * The keys of a new file. The first node is the only voter; its controller port is the client
+   * port plus one.
+   */
   Map<String, String> keys(Path file, int nodeId, String listener, boolean isFounder) {
     Address clients =
         new Address(

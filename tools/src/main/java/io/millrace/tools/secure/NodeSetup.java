@@ -146,7 +146,7 @@ final class NodeSetup {
     }
   }
 
-  /** Settings that somebody made by hand are never overwritten. */
+  /** Rejects existing manual security settings, so that they are never overwritten. */
   void requirePlain() {
     boolean plain =
         config.settings().keySet().stream()
@@ -163,7 +163,9 @@ final class NodeSetup {
     }
   }
 
-  /** Makes all listeners demand TLS, and those for clients a login. Names and ports stay. */
+  /**
+   * Requires TLS on all listeners, and a login on client listeners. Names and ports do not change.
+   */
   void turnOnSecurity(String superUsers, String stage) {
     Set<String> protocols = new LinkedHashSet<>();
     config.listeners().client().forEach(one -> protocols.add(one.listener() + ":SASL_SSL"));

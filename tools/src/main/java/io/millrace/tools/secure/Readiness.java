@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks that the running nodes have taken one step of being secured, before a node takes the next.
- * Otherwise it would lose contact with them. Plain connections still work at this time, so no
- * password is needed.
+ * Checks that the running nodes have completed one step of the security migration before a node
+ * starts the next. Otherwise it would lose contact with them. Plain connections still work at this
+ * time, so no password is needed.
  */
 final class Readiness {
   private Readiness() {}
@@ -42,7 +42,10 @@ final class Readiness {
     }
   }
 
-  /** No broker may still connect to others without TLS. One that refuses us has finished. */
+  /**
+   * No broker may still connect to others without TLS. One that rejects plain connections has
+   * finished.
+   */
   static void requireAdvanced(NodeSetup node) throws IOException {
     try (BrokerProbe plain = new BrokerProbe(SecuritySettings.PLAINTEXT, TlsSockets.TIMEOUT_MS)) {
       for (Map.Entry<Integer, Address> broker : brokers(node, plain).entrySet()) {

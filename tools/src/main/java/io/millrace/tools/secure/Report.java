@@ -26,7 +26,7 @@ final class Report {
     json.put("file", node.file().toString());
   }
 
-  /** A path as short as possible. */
+  /** The shortest form of a path. */
   static String path(Path absolute) {
     Path here = Path.of("").toAbsolutePath();
     return (absolute.startsWith(here) ? here.relativize(absolute) : absolute).toString();

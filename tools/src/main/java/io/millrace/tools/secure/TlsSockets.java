@@ -36,7 +36,7 @@ final class TlsSockets {
     } catch (SocketTimeoutException e) {
       throw e;
     } catch (IOException refused) {
-      // The port is plain, or it has sent its certificates and demands ours.
+      // The port is plaintext, or it has sent its certificates and requires a client certificate.
     }
     return recorder.seen;
   }

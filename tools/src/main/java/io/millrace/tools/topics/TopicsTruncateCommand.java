@@ -113,7 +113,8 @@ final class TopicsTruncateCommand implements Callable<Integer> {
 
   private List<Truncation> plan(Admin admin, List<TopicPartition> partitions, OffsetSpec limit) {
     long[] starts = offsets(admin, partitions, OffsetSpec.earliest());
-    // The ends come first: if no record is as new as the time, all records up to them are older.
+    // Read the end offsets first: if no record is as recent as the time, all records before them
+    // are older.
     long[] ends = offsets(admin, partitions, OffsetSpec.latest());
     long[] limits = beforeTime == null ? ends : offsets(admin, partitions, limit);
     List<Truncation> plan = new ArrayList<>();

@@ -24,7 +24,7 @@ final class HangingOptions {
     return chosen;
   }
 
-  /** Only transactions whose last record is older, in milliseconds since 1970. */
+  /** Only transactions whose last record is older, in milliseconds since the Unix epoch. */
   long before() {
     return System.currentTimeMillis() - TimeArgument.ageMillis("--older-than", age);
   }

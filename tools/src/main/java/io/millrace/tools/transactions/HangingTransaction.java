@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A transaction that is open in a partition, although no coordinator knows of it. Nobody would end
- * it. Old clients can cause this if a record arrives after the end of its transaction.
+ * A transaction that is open in a partition, although no coordinator knows of it. It would stay
+ * open forever. Old clients can cause this if a record arrives after the end of its transaction.
  */
 record HangingTransaction(TopicPartition partition, PartitionProducer producer) {
 
@@ -22,10 +22,10 @@ record HangingTransaction(TopicPartition partition, PartitionProducer producer) 
   private static final String STATES = "__transaction_state";
 
   /**
-   * Looks at all partitions.
+   * Searches all partitions.
    *
-   * @param before only transactions whose last record is older, in milliseconds since 1970. Younger
-   *     ones may just be beginning or ending
+   * @param before only transactions whose last record is older, in milliseconds since the Unix
+   *     epoch. Newer ones may just be beginning or ending
    */
   static List<HangingTransaction> find(
       Admin admin, ClusterOptions cluster, Console console, long before) {
@@ -44,7 +44,7 @@ record HangingTransaction(TopicPartition partition, PartitionProducer producer) 
                 .of(each.producer().producerId())
                 .filter(one -> one.partitions().contains(each.partition()))
                 .isPresent());
-    // The others may have ended since the first look.
+    // The others may have ended since the first check.
     List<HangingTransaction> still =
         open(
             admin,
@@ -55,7 +55,9 @@ record HangingTransaction(TopicPartition partition, PartitionProducer producer) 
     return candidates;
   }
 
-  /** Whether each transactional id has a coordinator now; else a known one may seem unknown. */
+  /**
+   * Whether each transactional id has a coordinator now; otherwise a known id may appear unknown.
+   */
   private static boolean isCoordinated(Admin admin, ClusterOptions cluster) {
     if (cluster.await(admin.listTopics()).stream().noneMatch(each -> each.name().equals(STATES))) {
       return true; // there has never been a transaction

@@ -87,7 +87,7 @@ class AclsCommandTest {
     "ann --topic other --operation Write, 0, allow.everyone.if.no.acl.found",
     "ops --topic shop-a --operation Read, 0, super user"
   })
-  void explain_namesTheRuleThatDecides(String question, int code, String reason) {
+  void explain_namesTheDecidingRule(String question, int code, String reason) {
     CommandNode.get(
         node.admin()
             .createAcls(
@@ -142,7 +142,7 @@ class AclsCommandTest {
   }
 
   @Test
-  void refusedCommand_saysWhatIsMissing() {
+  void deniedCommand_namesTheMissingPermission() {
     node.run("acls add --user ann --topic t --producer");
 
     assertThat(node.run("configs describe --topic t").err())

@@ -36,7 +36,7 @@ class DrainWatchTest {
 
     CommandFailure failure = null;
     for (int look = 1; look <= DrainWatch.LOOKS_WITHOUT_LEADER; look++) {
-      assertThat(failure).as("before look " + look).isNull();
+      assertThat(failure).as("before poll " + look).isNull();
       failure = lookAtStuck();
     }
     assertThat(failure)
@@ -49,7 +49,7 @@ class DrainWatchTest {
   }
 
   @Test
-  void partitionThatGetsALeaderInTime_movesOn() {
+  void drainProgress_resetsTheLeaderlessCount() {
     for (int look = 1; look < DrainWatch.LOOKS_WITHOUT_LEADER; look++) {
       assertThat(lookAtStuck()).isNull();
     }

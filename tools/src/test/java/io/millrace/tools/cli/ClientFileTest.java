@@ -12,8 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ClientFileTest {
   @Test
-  void environment_comesBeforeThisDirectory_andThatBeforeHome(
-      @TempDir Path here, @TempDir Path home) throws IOException {
+  void lookupOrder_isEnvironmentThenCurrentDirectoryThenHome(@TempDir Path here, @TempDir Path home)
+      throws IOException {
     assertThat(ClientFile.find(Map.of(), here, home)).isNull();
     for (Path directory : List.of(home.resolve(".config/millrace"), here.resolve("security"))) {
       Path file = Files.createFile(Files.createDirectories(directory).resolve(ClientFile.NAME));

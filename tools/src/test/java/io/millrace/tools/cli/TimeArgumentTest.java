@@ -26,13 +26,13 @@ class TimeArgumentTest {
   }
 
   @Test
-  void bareDate_isItsFirstMoment() {
+  void dateWithoutATime_isMidnight() {
     assertThat(TimeArgument.parse("--from-time", "2026-11-22", () -> NOW))
         .isEqualTo(TimeArgument.parse("--from-time", "2026-11-22T00:00", () -> NOW));
   }
 
   @Test
-  void timeInAZone_isThatZones_andOneWithoutIsTheGivenZones() {
+  void time_usesItsOwnZone_orElseTheGivenZone() {
     long noon = TimeArgument.parseIn(ZoneOffset.UTC, "--to-datetime", "2026-11-22T12:00:00.000");
 
     assertThat(noon)
@@ -43,7 +43,7 @@ class TimeArgumentTest {
   }
 
   @Test
-  void age_isNoneWhereAnInstantIsMeant_andIsNotSuggested() {
+  void age_isRejectedAndNotSuggested_whereAnInstantIsRequired() {
     assertThatThrownBy(() -> TimeArgument.parseIn(ZoneOffset.UTC, "--to-datetime", "15m"))
         .hasMessageContaining("epoch milliseconds")
         .hasMessageNotContaining("age");
@@ -51,7 +51,7 @@ class TimeArgumentTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "yesterday", "15", "-5m", "2026-13-01T00:00:00Z"})
-  void anythingElse_namesTheFlagAndTheForms(String text) {
+  void invalidTime_namesTheFlagAndTheValidFormats(String text) {
     assertThatThrownBy(() -> TimeArgument.parse("--from-time", text, () -> NOW))
         .isInstanceOf(CommandFailure.class)
         .hasMessageContaining("--from-time")

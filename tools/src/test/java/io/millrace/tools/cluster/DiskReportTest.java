@@ -21,7 +21,7 @@ class DiskReportTest {
   }
 
   @Test
-  void disksInService_areOk_howeverLittleRoomTheyHave() {
+  void onlineDisks_areOk_regardlessOfFreeSpace() {
     DiskReport report = report(directory("/a", false, GIB, 0));
 
     assertThat(report.allWell()).isTrue();
@@ -53,7 +53,7 @@ class DiskReportTest {
   }
 
   @Test
-  void backgroundCheck_isAsFarAsTheLastDirectoryInService() {
+  void scrubProgress_isTheMinimumOfTheOnlineDirectories() {
     DiskReport report =
         report(
             new LogDirectory("/a", false, GIB, GIB, 70, Map.of()),
@@ -65,7 +65,7 @@ class DiskReportTest {
   }
 
   @Test
-  void diskThatDoesNotTellItsSize_isNotCalledFull() {
+  void diskOfUnknownSize_isNotReportedAsFull() {
     assertThat(report(directory("/a", true, -1, -1)).of(1)).isEqualTo("1 of 1 failed");
   }
 

@@ -56,8 +56,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logins of our client, our commands and Kafka's client at a real node. Every password contains
- * {@value #SECRET}, so that the last check finds it wherever it leaks.
+ * Logins of our client, our commands and Kafka's client against a real node. Every password
+ * contains {@value #SECRET}, so that the last check finds it wherever it leaks.
  */
 @Timeout(120)
 class LoginsTest {
@@ -171,7 +171,7 @@ class LoginsTest {
   }
 
   @Test
-  void userInTheJaasText_logsInWithPlainOnly() {
+  void userInTheJaasConfig_logsInWithPlainOnly() {
     assertThat(whoIs(login("PLAIN", "fixed", "hunter2-fixed"))).isEqualTo("fixed");
     assertRefused(login("PLAIN", "fixed", SECRET), "invalid credentials");
     assertRefused(login("SCRAM-SHA-256", "fixed", "hunter2-fixed"), "invalid credentials");
@@ -240,7 +240,7 @@ class LoginsTest {
   }
 
   @Test
-  void busyProducer_logsInAgainOnItsConnection_andKeepsTheOrder() {
+  void busyProducer_reauthenticatesOnItsConnection_andKeepsTheOrder() {
     get(node.admin().createTopic(NewTopic.of("renewed", 1, 1)));
     long before = reauthentications();
     long offset = 0;
@@ -287,7 +287,7 @@ class LoginsTest {
   }
 
   @Test
-  void delegationToken_endsWithItsLifetimeOrItsOwner() {
+  void delegationToken_expiresWithItsLifetimeOrWhenItsOwnerIsRemoved() {
     get(node.admin().setPassword("leaver", SECRET));
     try (Admin owner = admin(login("leaver"))) {
       TokenDescription brief = get(owner.createDelegationToken(List.of(), Duration.ofMillis(1)));

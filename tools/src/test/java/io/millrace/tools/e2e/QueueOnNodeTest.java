@@ -84,7 +84,7 @@ class QueueOnNodeTest {
   }
 
   @Test
-  void onlyReleasedMessages_comeAgain() {
+  void onlyReleasedMessages_areRedelivered() {
     run("queue send outcomes ACCEPT REJECT RELEASE throws last");
     List<String> seen = new CopyOnWriteArrayList<>();
     Queue<String, String> queue = builder("outcomes").build();

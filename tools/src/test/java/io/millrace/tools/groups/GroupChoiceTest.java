@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 /** Commands on groups whose coordinator does not answer. */
 class GroupChoiceTest {
 
-  /** Has the flags and does nothing. */
+  /** A command that only holds the options. */
   @Command
   private static final class Flags implements Runnable {
     @Mixin private ClusterOptions cluster;
@@ -47,7 +47,7 @@ class GroupChoiceTest {
   }
 
   @Test
-  void groupWhoseCoordinatorIsAway_isNamed_andHidesNoOther() {
+  void groupWithAnUnavailableCoordinator_isReported_andOthersAreShown() {
     // given
     Flags flags = parsed("--group", "a", "--group", "b");
     Map<String, CompletableFuture<String>> answers =
@@ -66,7 +66,7 @@ class GroupChoiceTest {
   }
 
   @Test
-  void onlyGroup_failsTheCommand() {
+  void failureOfTheOnlyGroup_failsTheCommand() {
     Flags flags = parsed("--group", "a");
     Map<String, CompletableFuture<String>> answers =
         Map.of("a", failed(ErrorCode.COORDINATOR_NOT_AVAILABLE));
@@ -76,7 +76,7 @@ class GroupChoiceTest {
   }
 
   @Test
-  void groupThatIsGoneSinceItWasListed_isPassedOver() {
+  void groupDeletedAfterListing_isSkipped() {
     Flags flags = parsed("--all-groups");
     Map<String, CompletableFuture<String>> answers =
         Map.of("a", failed(ErrorCode.GROUP_ID_NOT_FOUND));

@@ -76,7 +76,7 @@ class GroupsCommandTest {
   }
 
   @Test
-  void unknownGroup_isNamed_withWhatToDoNext() {
+  void unknownGroup_isReportedWithAHint() {
     for (String command : List.of("describe", "members", "delete")) {
       Ended ended = groups(command, "--group", "nope");
 
@@ -163,7 +163,7 @@ class GroupsCommandTest {
   }
 
   @Test
-  void resetByTime_findsTheFirstRecordsThatAreYoungEnough() {
+  void resetByTime_findsTheFirstRecordsAtOrAfterTheTime() {
     Ended all =
         groups(
             "reset-offsets",
@@ -210,7 +210,7 @@ class GroupsCommandTest {
   }
 
   @Test
-  void fileWithABadLine_isRefusedBeforeAnythingIsTried() throws IOException {
+  void fileWithABadLine_isRejectedBeforeAnyChange() throws IOException {
     Path file = directory.resolve("bad.csv");
     Files.writeString(file, "orders,0,1\norders,zero,2\n");
 
@@ -245,7 +245,7 @@ class GroupsCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"classic", "consumer"})
-  void groupWithAMember_isShownWithIt_andNotTouched(String protocol) {
+  void groupWithAMember_showsTheMember_andIsNotModified(String protocol) {
     String group = "busy-" + protocol;
     try (KafkaConsumer<byte[], byte[]> member = member(group, protocol)) {
       member.commitSync();

@@ -26,13 +26,13 @@ class OffsetsCsvTest {
   }
 
   @Test
-  void linesWithoutAGroup_areTheOnlyGroups() {
+  void linesWithoutAGroup_belongToTheOnlyGroup() {
     assertThat(read("orders,0,5\r\n\n\"orders\",1, 6\n", "billing"))
         .isEqualTo(Map.of("billing", Map.of(FIRST, 5L, new TopicPartition("orders", 1), 6L)));
   }
 
   @Test
-  void linesWithAGroup_areThatGroups() {
+  void linesWithAGroup_belongToThatGroup() {
     assertThat(read("a,orders,0,5\n\"b,c\",orders,0,7\n"))
         .isEqualTo(Map.of("a", Map.of(FIRST, 5L), "b,c", Map.of(FIRST, 7L)));
   }
@@ -68,7 +68,7 @@ class OffsetsCsvTest {
   }
 
   @Test
-  void linesWithoutAGroup_needExactlyOne() {
+  void linesWithoutAGroup_needExactlyOneGroup() {
     assertThatThrownBy(() -> read("orders,0,5", "a", "b")).hasMessageContaining("needs a group");
     assertThatThrownBy(() -> read("orders,0,5")).hasMessageContaining("needs a group");
   }
@@ -79,7 +79,7 @@ class OffsetsCsvTest {
   }
 
   @Test
-  void whatIsWritten_canBeRead() {
+  void writtenOffsets_canBeReadBack() {
     String line = OffsetsCsv.line("a,\"b\"", new TopicPartition("t", 3), 9);
 
     assertThat(read(line)).isEqualTo(Map.of("a,\"b\"", Map.of(new TopicPartition("t", 3), 9L)));

@@ -38,7 +38,7 @@ class PlannedResetTest {
     "9, 10, 'the log starts here, 9 was deleted'",
     "101, 100, 'the log ends here, not 101'"
   })
-  void offsetOutsideOfTheLog_isMovedIntoIt_andSaid(long wanted, long to, String note) {
+  void offsetOutsideTheLog_isClampedWithANote(long wanted, long to, String note) {
     PlannedReset reset = plan(ResetRule.toOffset(wanted), 50L);
 
     assertThat(reset.to()).isEqualTo(to);
@@ -78,7 +78,7 @@ class PlannedResetTest {
   }
 
   @Test
-  void currentThatRetentionHasTaken_movesToTheStart() {
+  void currentOffsetDeletedByRetention_movesToTheStart() {
     PlannedReset reset = plan(ResetRule.toCurrent(), 3L);
 
     assertThat(reset.to()).isEqualTo(10);
@@ -86,7 +86,7 @@ class PlannedResetTest {
   }
 
   @Test
-  void timeWithoutARecordSoYoung_isTheEnd() {
+  void timeAfterTheLastRecord_resetsToTheEnd() {
     assertThat(plan(ResetRule.toTime(Map.of(PARTITION, 42L)), 50L).to()).isEqualTo(42);
     assertThat(plan(ResetRule.toTime(Map.of(PARTITION, -1L)), 50L).to()).isEqualTo(100);
   }
@@ -121,7 +121,7 @@ class PlannedResetTest {
   }
 
   @Test
-  void lag_countsAsKafkaDoes_andSaysWhatIsGone() {
+  void lag_matchesKafka_andCountsDeletedRecords() {
     assertThat(new PartitionOffsets(PARTITION, null, 10, 100).lag()).isEqualTo(90);
     assertThat(new PartitionOffsets(PARTITION, 40L, 10, 100).lag()).isEqualTo(60);
     assertThat(new PartitionOffsets(PARTITION, 120L, 10, 100).lag()).isZero();

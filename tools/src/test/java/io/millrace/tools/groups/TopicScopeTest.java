@@ -19,7 +19,7 @@ class TopicScopeTest {
   }
 
   @Test
-  void partitions_areThoseThatAreNamed() {
+  void listedPartitions_areSelected() {
     assertThat(TopicScope.parse("orders:2,0, 2").of(3))
         .containsExactly(new TopicPartition("orders", 0), new TopicPartition("orders", 2));
   }
@@ -31,14 +31,14 @@ class TopicScopeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", ":1", "orders:", "orders:a", "orders:-1", "orders:1,,2"})
-  void nonsense_isRefusedWithWhatWasGiven(String text) {
+  void invalidText_isRejectedAndQuoted(String text) {
     assertThatThrownBy(() -> TopicScope.parse(text))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("'" + text + "'");
   }
 
   @Test
-  void filter_keepsWhatAnyScopeMeans() {
+  void filter_keepsPartitionsInAnyScope() {
     TopicPartition a0 = new TopicPartition("a", 0);
     TopicPartition a1 = new TopicPartition("a", 1);
     TopicPartition b0 = new TopicPartition("b", 0);

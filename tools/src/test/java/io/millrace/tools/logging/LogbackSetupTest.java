@@ -24,7 +24,7 @@ final class LogbackSetupTest {
   }
 
   @Test
-  void controlCharactersOfAClient_startNoNewLine() {
+  void controlCharactersFromAClient_startNoNewLine() {
     String line =
         layout(
             "group changes group={} from=Empty",
@@ -36,7 +36,7 @@ final class LogbackSetupTest {
   }
 
   @Test
-  void exceptionWithTextOfAClient_startsNoNewLine_exceptForItsTrace() {
+  void exceptionWithClientText_startsNoNewLine_exceptInItsStackTrace() {
     Throwable thrown =
         new IllegalStateException(
             "group a\n2026-01-01 ERROR forged\u001b[31m", new IllegalArgumentException("b\nc"));

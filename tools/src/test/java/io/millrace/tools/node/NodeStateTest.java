@@ -46,7 +46,7 @@ class NodeStateTest {
 
   @Test
   @EnabledOnOs(OS.LINUX)
-  void processThatHasEnded_doesNotRun_alsoIfItsParentHasNotNoticed() throws Exception {
+  void exitedProcess_isNotRunning_evenAsAZombie() throws Exception {
     Process parent = new ProcessBuilder("sh", "-c", "sleep 0.2 & echo $!; exec sleep 30").start();
     try (var output = parent.inputReader()) {
       ProcessHandle child = ProcessHandle.of(Long.parseLong(output.readLine())).orElseThrow();

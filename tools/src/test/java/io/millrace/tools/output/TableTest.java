@@ -18,7 +18,7 @@ class TableTest {
   }
 
   @Test
-  void columnsAreAsWideAsTheirWidestCell_andNumbersStandToTheRight() {
+  void columns_fitTheirWidestCell_andNumbersAreRightAligned() {
     Table table = new Table("TOPIC", ">N").row("a", 1).row("longer", 1000);
 
     assertThat(printed(table)).isEqualTo("TOPIC      N\na          1\nlonger  1000\n");
@@ -31,7 +31,7 @@ class TableTest {
   }
 
   @Test
-  void cellThatIsFarTooLong_widensNoOtherRow() {
+  void veryLongCell_doesNotWidenOtherRows() {
     String name = "x".repeat(10_000);
 
     assertThat(printed(new Table("GROUP", "N").row("a", 1).row(name, 2)))
@@ -39,7 +39,7 @@ class TableTest {
   }
 
   @Test
-  void rowOfAnotherWidth_isRefused() {
+  void rowWithTheWrongCellCount_isRejected() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new Table("A", "B").row("only one"))
         .withMessageContaining("1 cells");

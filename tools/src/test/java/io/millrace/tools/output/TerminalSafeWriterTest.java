@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class TerminalSafeWriterTest {
 
   @Test
-  void controlCharacters_doNotReachTheTerminal_byAnyWay() {
+  void controlCharacters_areReplacedByEveryWriteMethod() {
     StringWriter terminal = new StringWriter();
 
     try (PrintWriter out = new PrintWriter(new TerminalSafeWriter(terminal))) {

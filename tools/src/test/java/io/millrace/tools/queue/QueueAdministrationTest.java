@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The commands that look into queues and change them, against a real node. */
+/** The commands that inspect and change queues, against a real node. */
 @Timeout(120)
 class QueueAdministrationTest {
   private static final String CONTENT =
@@ -57,7 +57,7 @@ class QueueAdministrationTest {
   }
 
   @Test
-  void describe_showsWhoHoldsWhat() {
+  void describe_showsWhichReceiverHoldsWhichMessages() {
     ok("queue send held one two");
     List<String> seen = new ArrayList<>();
 

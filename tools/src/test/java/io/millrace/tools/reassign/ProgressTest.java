@@ -36,7 +36,7 @@ class ProgressTest {
   }
 
   @Test
-  void movesThatEndBeforeTheFirstLook_areCounted() {
+  void movesThatEndBeforeTheFirstPoll_areCounted() {
     Progress progress = new Progress(1);
 
     progress.observe(Map.of(), view(0, 0), 0);

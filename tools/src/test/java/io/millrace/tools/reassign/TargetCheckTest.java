@@ -41,7 +41,7 @@ class TargetCheckTest {
   }
 
   @Test
-  void unknownFreeSpace_isNoReasonToRefuse() {
+  void unknownFreeSpace_isAccepted() {
     assertThatCode(() -> check(3 * GIB)).doesNotThrowAnyException();
     assertThatCode(() -> check(3 * GIB, disk("a", GIB), disk("b", -1))).doesNotThrowAnyException();
   }

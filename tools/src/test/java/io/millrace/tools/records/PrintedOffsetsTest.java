@@ -22,12 +22,12 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** What a member of a group commits of what it prints. */
+/** Which offsets a group member commits for the records that it prints. */
 class PrintedOffsetsTest {
 
   private static final TopicPartition PARTITION = new TopicPartition("orders", 1);
 
-  /** Committed where the consumer itself knows how far it is. */
+  /** Marks a commit of the consumer's own positions. */
   private static final Object POSITIONS = "positions";
 
   private final List<Object> commits = new ArrayList<>();
@@ -37,7 +37,7 @@ class PrintedOffsetsTest {
   private final PrintedOffsets printed =
       new PrintedOffsets(consumer(), "billing", console(), true, nanos::get);
 
-  /** Has somewhere to print. */
+  /** A command that only provides a console. */
   @Command
   private static final class Flags {
     @Mixin private Console console;
@@ -83,7 +83,7 @@ class PrintedOffsetsTest {
     printed.written(record(4));
     printed.flushed(true);
     printed.received();
-    printed.written(record(5)); // the pipe breaks before this one is out
+    printed.written(record(5)); // the pipe breaks before this record is flushed
 
     printed.commit();
     printed.commit();
@@ -92,13 +92,13 @@ class PrintedOffsetsTest {
   }
 
   @Test
-  void memberThatOnlyLooks_commitsNothing_alsoWhenItsPartitionsGo() {
+  void memberWithCommitsDisabled_commitsNothing_evenOnRevocation() {
     PrintedOffsets looks = new PrintedOffsets(consumer(), "billing", console(), false, nanos::get);
     looks.onAssigned(List.of(PARTITION));
     looks.received();
     looks.written(record(4));
     nanos.addAndGet(10_000_000_000L);
-    looks.flushed(false); // behind --max-messages
+    looks.flushed(false); // stopped by --max-messages
     looks.idle();
     looks.onRevoked(List.of(PARTITION));
     looks.commit();
@@ -119,7 +119,7 @@ class PrintedOffsetsTest {
   }
 
   @Test
-  void commitThatFailsOrIsNotAnswered_isMadeAgainWithTheNext() {
+  void failedOrUnansweredCommit_isIncludedInTheNext() {
     for (CompletableFuture<Void> bad :
         List.of(
             new CompletableFuture<Void>(),
@@ -129,7 +129,7 @@ class PrintedOffsetsTest {
       printed.received();
       printed.written(record(6));
       nanos.addAndGet(1_000_000_000L);
-      printed.flushed(false); // behind --max-messages
+      printed.flushed(false); // stopped by --max-messages
 
       printed.commit();
       printed.commit();
@@ -139,7 +139,7 @@ class PrintedOffsetsTest {
   }
 
   @Test
-  void commitThatFailed_isNotMadeForPartitionsThatAreLost() {
+  void failedCommit_isNotRetriedForLostPartitions() {
     answer = new CompletableFuture<>();
     printed.received();
     printed.written(record(6));
@@ -164,7 +164,7 @@ class PrintedOffsetsTest {
   }
 
   @Test
-  void partitionsThatBringNothing_areCommittedWhereTheyBegan() {
+  void partitionsWithoutRecords_areCommittedAtTheirStartPosition() {
     for (int i = 0; i < 11; i++) {
       nanos.addAndGet(1_000_000_000L);
       printed.idle();
@@ -174,7 +174,7 @@ class PrintedOffsetsTest {
   }
 
   @Test
-  void partitionsThatAreGivenUp_areCommittedFirst() {
+  void revokedPartitions_areCommittedFirst() {
     printed.written(record(0));
     printed.flushed(true);
 

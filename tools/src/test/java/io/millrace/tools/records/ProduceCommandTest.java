@@ -42,7 +42,7 @@ class ProduceCommandTest {
   }
 
   @Test
-  void idleProducer_isForgottenAfterTheExpirationOfTheNode() throws Exception {
+  void idleProducer_expiresAfterTheNodesExpirationTime() throws Exception {
     Map<String, String> settings =
         Map.of(
             "producer.id.expiration.ms", "3000", "producer.id.expiration.check.interval.ms", "50");
@@ -59,7 +59,7 @@ class ProduceCommandTest {
     return get(node.admin().describeProducers(List.of(partition)).values().iterator().next());
   }
 
-  /** In a process of its own, because the command writes directly to file descriptor 1. */
+  /** Runs in a separate process, because the command writes directly to file descriptor 1. */
   private String consume(CommandNode node) throws Exception {
     Path output = directory.resolve("consumed");
     Process process =

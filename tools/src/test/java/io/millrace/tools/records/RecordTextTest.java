@@ -31,7 +31,7 @@ class RecordTextTest {
   }
 
   @Test
-  void textKeyValueAndHeaders_comeBackFromTheirLine() {
+  void textKeyValueAndHeaders_roundTrip() {
     ProducerRecord<byte[], byte[]> read =
         roundTrip(
             record(
@@ -49,7 +49,7 @@ class RecordTextTest {
   }
 
   @Test
-  void bytesThatAreNoText_comeBackThroughBase64() {
+  void binaryData_roundTripsAsBase64() {
     byte[] bytes = {(byte) 0xff, 0, (byte) 0xc3, 7};
 
     assertThat(roundTrip(record(null, bytes, List.of())).value()).isEqualTo(bytes);
@@ -68,7 +68,7 @@ class RecordTextTest {
         "{\"value\": \"x\"",
         "{\"value\": \"x\"} {\"value\": \"y\"}"
       })
-  void whatIsNoRecord_isRefusedWithAReason(String line) {
+  void invalidRecord_isRejectedWithAReason(String line) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> RecordText.parse("t", line))
         .withMessageMatching("(?s).{10,}");

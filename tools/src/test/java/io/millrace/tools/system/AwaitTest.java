@@ -25,7 +25,7 @@ class AwaitTest {
   }
 
   @Test
-  void until_assertionThatFailsToTheEnd_saysWhatWasSeenLast() {
+  void until_assertionThatKeepsFailing_reportsTheLastFailure() {
     assertThatThrownBy(
             () ->
                 Await.until(

@@ -128,7 +128,7 @@ class BrokerFailureIT {
   }
 
   @Test
-  void brokerThatStaysAway_isReplaced_andCanBeRemoved() throws Exception {
+  void brokerThatStaysDown_isReplaced_andCanBeRemoved() throws Exception {
     run("configs alter --broker-defaults replica.heal.after.ms=1000");
     // Holds the move until we have seen it.
     run("configs alter --topic orders follower.replication.throttled.replicas=*");
@@ -171,7 +171,7 @@ class BrokerFailureIT {
 
       voter.close();
 
-      // Nobody can confirm the probe's leader, so it stops when the controller's lease ends.
+      // The probe's leader cannot be confirmed, so it stops when the controller's lease expires.
       Await.until("the probe is refused", LIMIT, () -> refusesAsNotLeader(producer, "probe"));
       Await.until("the idle partition is writable", LIMIT, () -> accepts(producer, "orders"));
     }
@@ -216,7 +216,10 @@ class BrokerFailureIT {
     return ended.out();
   }
 
-  /** Answers the question of an unclean election, in a process with its own standard input. */
+  /**
+   * Answers the confirmation prompt of an unclean election, in a process with its own standard
+   * input.
+   */
   private String electAtATerminal(String answer) throws Exception {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

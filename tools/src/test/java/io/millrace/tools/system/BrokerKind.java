@@ -47,7 +47,7 @@ enum BrokerKind {
       return List.of("-Xmx512m", "-cp", jars(), "kafka.Kafka", config.toString());
     }
 
-    /** Kafka wants its data directory formatted before the first start. */
+    /** Kafka needs its data directory to be formatted before the first start. */
     @Override
     void prepare(Path config) throws IOException {
       List<String> command = new ArrayList<>();
@@ -76,7 +76,7 @@ enum BrokerKind {
     return System.getProperty(LIBRARY) == null ? MILLRACE : KAFKA;
   }
 
-  /** What a configuration needs beyond the keys that both kinds know. */
+  /** The settings needed in addition to those that both kinds share. */
   abstract Map<String, String> settings(int clusterSize);
 
   /** The JVM's arguments that run a node. */

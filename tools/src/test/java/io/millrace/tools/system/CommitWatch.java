@@ -14,8 +14,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Asks for a group's committed offsets again and again, through whatever happens, on a thread of
- * its own: they never go back, and are never behind what a member was told is committed.
+ * Polls a group's committed offsets on its own thread, also during failures. Checks that they never
+ * decrease and are never behind a commit that was acknowledged to a member.
  */
 final class CommitWatch implements AutoCloseable {
 
@@ -71,7 +71,7 @@ final class CommitWatch implements AutoCloseable {
 
   void verify() {
     close();
-    assertThat(answers.get()).as("looks at what %s committed", group).isPositive();
+    assertThat(answers.get()).as("successful offset queries for %s", group).isPositive();
     assertThat(wrong).as("committed offsets of %s\n%s", group, ledger.tail()).isEmpty();
   }
 

@@ -113,10 +113,10 @@ enum ForeignClient {
     }
   };
 
-  /** Where a member belongs, and its name in the ledger. */
+  /** A member's group, topic and assignor, and its name in the ledger. */
   record Place(String group, String topic, String assignor, String name) {}
 
-  /** Debian's, which has the packages; not whatever a version manager puts before it. */
+  /** Debian's Python, which has the packages, rather than one from a version manager. */
   static final String PYTHON = "/usr/bin/python3";
 
   static final Path KAFKAJS_HOME =
@@ -188,7 +188,7 @@ enum ForeignClient {
         ledger);
   }
 
-  /** Reads what kcat prints. It commits on its own, so of commits nothing is told. */
+  /** Parses kcat's output. kcat commits automatically, so there are no commit events. */
   private static final class KcatLines implements Function<String, List<MemberEvent>> {
 
     private static final Pattern REBALANCED =

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Groups of clients in other languages: librdkafka (kcat, confluent-kafka), kafka-python, kafkajs.
  */
 @Execution(ExecutionMode.CONCURRENT)
-@SuppressWarnings("try") // members are held, not called, and some leave early
+@SuppressWarnings("try") // members are only kept open, and some are closed early
 class ForeignGroupsIT {
 
   private static final Duration LIMIT = Duration.ofSeconds(40);
@@ -89,7 +89,9 @@ class ForeignGroupsIT {
     if (client != ForeignClient.KCAT) {
       ledger.verify();
     }
-    assertThat(ledger.recordsRead()).as("read once each\n%s", ledger.tail()).isEqualTo(4 * 150);
+    assertThat(ledger.recordsRead())
+        .as("each record is read once\n%s", ledger.tail())
+        .isEqualTo(4 * 150);
   }
 
   private static void awaitCommitted(String group, Map<TopicPartition, Long> ends) {

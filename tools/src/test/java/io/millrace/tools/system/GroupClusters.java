@@ -13,12 +13,12 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** What the tests of groups have in common. */
+/** Shared helpers for the group tests. */
 final class GroupClusters {
 
   private static final int OFFSETS_PARTITIONS = 8;
 
-  /** Short sessions, so that a test sees a member time out; nothing waits for more members. */
+  /** Short sessions, so that a test sees a member time out; no initial rebalance delay. */
   private static final Map<String, String> SETTINGS =
       Map.of(
           "group.initial.rebalance.delay.ms", "0",
@@ -107,7 +107,7 @@ final class GroupClusters {
     return ends;
   }
 
-  /** What the cluster says is committed. */
+  /** The committed offsets, as the cluster reports them. */
   static Map<TopicPartition, Long> committed(ProcessCluster cluster, String group)
       throws ExecutionException, InterruptedException {
     Map<TopicPartition, Long> offsets = new HashMap<>();

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Unusual groups: huge member data, odd names, deleted topics. One node. */
-@SuppressWarnings("try") // members are held, not called, and some leave early
+@SuppressWarnings("try") // members are only kept open, and some are closed early
 class GroupEdgesIT {
 
   private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -134,7 +134,7 @@ class GroupEdgesIT {
     ErrorCode run(Connection connection);
   }
 
-  /** The attempt is refused or the connection ends; then a sane member joins the same group. */
+  /** The attempt is refused or the connection ends; then a normal member joins the same group. */
   private static void assertHarmless(String group, Attempt attempt) throws Exception {
     cluster.createTopic(group, 2, 1);
     Set<TopicPartition> partitions = GroupClusters.partitions(group, 2);
@@ -167,7 +167,7 @@ class GroupEdgesIT {
     ledger.verify();
   }
 
-  /** The offsets topic is there, and this node has taken up its groups. */
+  /** Waits until the offsets topic exists and this node has loaded its groups. */
   private static void awaitCoordinator() {
     Await.until(
         "a coordinator", LIMIT, () -> GroupClusters.committed(cluster, "anybody").isEmpty());
@@ -220,7 +220,7 @@ class GroupEdgesIT {
   }
 
   @Test
-  void commitsOfADeletedTopic_areGoneAndDoNotReturnWithItsName() throws Exception {
+  void commitsOfADeletedTopic_areRemoved_andStayRemovedWhenItIsRecreated() throws Exception {
     TopicPartition doomed = new TopicPartition("doomed", 0);
     TopicPartition kept = new TopicPartition("kept", 0);
     cluster.createTopic("doomed", 1, 1);

@@ -19,9 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A group under each protocol, of unmodified members in processes of their own, under a load of
- * records, while members and coordinators die. At most one owner per partition, nothing committed
- * lost or going back, nothing skipped; see {@link GroupLedger} and {@link CommitWatch}.
+ * Kills members and coordinators of a group under load, for each protocol. Members are unmodified
+ * clients in separate processes. Checks that a partition has at most one owner, that commits are
+ * never lost or rolled back, and that no record is skipped; see {@link GroupLedger} and {@link
+ * CommitWatch}.
  */
 class GroupFaultIT {
 
@@ -31,7 +32,7 @@ class GroupFaultIT {
 
   @TempDir private Path directory;
 
-  /** A group and its members, each process one member named for it. */
+  /** A group and its members, with one member per process. */
   private final class Group implements AutoCloseable {
     final String name;
     final Properties settings;
@@ -83,7 +84,7 @@ class GroupFaultIT {
           Stream.of(owners).map(owner -> name + "-" + owner).toArray(String[]::new));
     }
 
-    /** Every partition is read and committed further than it is now. */
+    /** Waits until reads and commits have advanced in every partition. */
     void awaitProgress() {
       Map<TopicPartition, Long> before = ledger.reach(Kind.COMMITTED);
       Set<TopicPartition> all = GroupClusters.partitions(TOPIC, PARTITIONS);
@@ -128,7 +129,7 @@ class GroupFaultIT {
   }
 
   @Test
-  void coordinatorsAndMembersDie_oneOwnerAndNothingLost() throws Exception {
+  void coordinatorAndMemberFailures_keepOneOwnerAndLoseNothing() throws Exception {
     try (ProcessCluster cluster = GroupClusters.start(directory, 3)) {
       cluster.createTopic(TOPIC, PARTITIONS, 3);
       List<String> names = groupsOfOneCoordinator();
@@ -239,7 +240,9 @@ class GroupFaultIT {
     return ends;
   }
 
-  /** Names of two groups in one partition of the offsets topic, so that one node has both. */
+  /**
+   * Two group ids that map to the same partition of the offsets topic, and so share a coordinator.
+   */
   private static List<String> groupsOfOneCoordinator() {
     List<String> names = new ArrayList<>(List.of("classic-group"));
     for (int i = 0; names.size() < 2; i++) {

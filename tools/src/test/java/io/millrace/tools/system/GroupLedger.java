@@ -17,12 +17,16 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What all members of a group told, and the rules that hold over it: one owner per partition at a
- * time, nothing committed is lost or goes backwards, nothing is skipped. Any thread may add.
+ * The events reported by all members of a group, and their invariants: a partition has one owner at
+ * a time, commits are never lost or rolled back, and no record is skipped. Any thread may add
+ * events.
  */
 final class GroupLedger implements Consumer<MemberEvent> {
 
-  /** A time in which a member held a partition. It was taken away if it did not end orderly. */
+  /**
+   * A period in which a member owned a partition. If it did not end cleanly, the partition was
+   * lost.
+   */
   private record Tenure(
       String member,
       TopicPartition partition,
@@ -43,7 +47,7 @@ final class GroupLedger implements Consumer<MemberEvent> {
     events.add(event);
   }
 
-  /** The member's process was killed or will not be listened to any more from now on. */
+  /** Marks members as killed, or as ignored from now on. */
   synchronized void gone(List<String> members) {
     members.forEach(member -> gone.put(member, System.nanoTime()));
   }
@@ -54,7 +58,8 @@ final class GroupLedger implements Consumer<MemberEvent> {
   }
 
   /**
-   * The partitions that each member holds now, by what it told; members without any are left out.
+   * The partitions that each member holds now, according to its events; members without any are
+   * left out.
    */
   synchronized Map<String, Set<TopicPartition>> holdings() {
     Map<String, Set<TopicPartition>> held = new HashMap<>();
@@ -128,7 +133,7 @@ final class GroupLedger implements Consumer<MemberEvent> {
         .toList();
   }
 
-  /** True when the member's last event is a batch read, which it has not committed. */
+  /** True if the member's last event is a read that it has not committed. */
   boolean owesCommit(String member) {
     MemberEvent last = null;
     for (MemberEvent event : events) {
@@ -139,12 +144,12 @@ final class GroupLedger implements Consumer<MemberEvent> {
     return last != null && last.kind() == Kind.READ;
   }
 
-  /** True when the member has told anything. */
+  /** True if the member has reported any event. */
   boolean knows(String member) {
     return events.stream().anyMatch(event -> event.member().equals(member));
   }
 
-  /** How many records were read, those read twice counted twice. */
+  /** The number of records read, including duplicates. */
   long recordsRead() {
     long count = 0;
     for (MemberEvent event : events) {
@@ -155,7 +160,7 @@ final class GroupLedger implements Consumer<MemberEvent> {
     return count;
   }
 
-  /** Checks every rule over all that was told. */
+  /** Checks all invariants against the reported events. */
   void verify() {
     List<Tenure> tenures = tenures();
     List<String> wrong = new ArrayList<>();
@@ -170,7 +175,7 @@ final class GroupLedger implements Consumer<MemberEvent> {
       checkStart(one, wrong);
     }
     checkCoverage(wrong);
-    assertThat(wrong).as("rules of a group\n%s", tail()).isEmpty();
+    assertThat(wrong).as("group invariants\n%s", tail()).isEmpty();
   }
 
   /**
@@ -218,7 +223,7 @@ final class GroupLedger implements Consumer<MemberEvent> {
         asked = Math.max(asked, offset);
       }
       if (event.kind() == Kind.READ && gone.containsKey(event.member())) {
-        // killed before it could tell whether it committed
+        // killed before it could report whether it committed
         asked = Math.max(asked, event.ends().getOrDefault(tenure.partition, 0L));
       }
     }
@@ -230,7 +235,7 @@ final class GroupLedger implements Consumer<MemberEvent> {
     }
   }
 
-  /** Every offset from 0 was read by somebody. */
+  /** Every offset from 0 was read by some member. */
   private void checkCoverage(List<String> wrong) {
     Map<TopicPartition, List<long[]>> runs = new HashMap<>();
     for (MemberEvent event : events) {
@@ -302,7 +307,9 @@ final class GroupLedger implements Consumer<MemberEvent> {
 
   private final Set<String> frozen = new HashSet<>();
 
-  /** These members were stopped for longer than their session: they may believe what is over. */
+  /**
+   * Marks members as frozen for longer than their session, so their view of the group may be stale.
+   */
   synchronized void frozen(List<String> members) {
     frozen.addAll(members);
   }

@@ -25,13 +25,13 @@ import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * An unmodified Kafka consumer in a group, on a thread of its own: polls, commits what it has read
- * after every poll that brought records and before it gives partitions away, and tells every step.
- * Uses only what kafka-clients had five years ago, so that it runs on either version.
+ * An unmodified Kafka consumer in a group, on its own thread. It commits after every non-empty poll
+ * and before partitions are revoked, and reports every step as an event. Uses only APIs that
+ * kafka-clients had five years ago, so that it runs on either version.
  */
 final class GroupMember implements AutoCloseable {
 
-  /** How to subscribe; today's client has ways that the old one has not. */
+  /** How to subscribe; the current client has methods that the old one lacks. */
   interface Subscription {
     void subscribe(KafkaConsumer<byte[], byte[]> consumer, ConsumerRebalanceListener listener);
 
@@ -44,7 +44,7 @@ final class GroupMember implements AutoCloseable {
     }
   }
 
-  /** A setting of ours: how long a member works on what a poll brought before it commits. */
+  /** A test setting: how long a member processes the records of a poll before it commits. */
   static final String PROCESSING_MS = "millrace.processing.ms";
 
   private final String name;
@@ -105,7 +105,7 @@ final class GroupMember implements AutoCloseable {
   private void turn() {
     ConsumerRecords<byte[], byte[]> records = consumer.poll(Duration.ofMillis(100));
     if (records.isEmpty()) {
-      commit(); // what a rebalance in progress put off
+      commit(); // retries a commit that a rebalance postponed
       return;
     }
     Map<TopicPartition, Long> first = new HashMap<>();
@@ -140,7 +140,7 @@ final class GroupMember implements AutoCloseable {
       uncommitted.keySet().removeAll(offsets.keySet());
       tell(Kind.COMMITTED, began, told, Collections.emptyMap(), "");
     } catch (RebalanceInProgressException e) {
-      // Kept: the coming revocation commits it, or the assignment that stays.
+      // The offsets are kept, and committed on revocation or after the rebalance.
     } catch (CommitFailedException e) {
       uncommitted.keySet().removeAll(offsets.keySet());
       tell(Kind.REFUSED, began, told, Collections.emptyMap(), e.getClass().getSimpleName());
@@ -176,7 +176,7 @@ final class GroupMember implements AutoCloseable {
     }
   }
 
-  /** Asks the member to leave in an orderly way; it is gone when {@code CLOSED} was told. */
+  /** Asks the member to leave cleanly; it has left when it reports {@code CLOSED}. */
   void stop() {
     stopped = true;
   }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Very many members and groups, which only beat; see {@link RawMembers}. */
+/** Large numbers of members and groups that only send heartbeats; see {@link RawMembers}. */
 class GroupScaleIT {
 
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -23,7 +23,7 @@ class GroupScaleIT {
   private static final int PARTITIONS = 400;
   private static final int GROUPS = 1000;
 
-  /** More of them for a longer trial. */
+  /** Increase for a longer run. */
   private static final int ROUNDS = Integer.getInteger("millrace.rounds", 1);
 
   @TempDir private static Path directory;
@@ -46,7 +46,7 @@ class GroupScaleIT {
   }
 
   @Test
-  void twoHundredMembersThatComeAndGo_shareFourHundredPartitions() throws Exception {
+  void twoHundredMembersThatJoinAndLeave_shareFourHundredPartitions() throws Exception {
     long seed = Long.getLong("millrace.seed", System.nanoTime());
     SplittableRandom random = new SplittableRandom(seed);
     String topic = "wide";
@@ -111,7 +111,7 @@ class GroupScaleIT {
       cluster.awaitBrokers(3);
       awaitMoreBeats(members);
 
-      assertThat(members.fenced()).as("members told that they are none").isEqualTo(fencedBefore);
+      assertThat(members.fenced()).as("fenced members").isEqualTo(fencedBefore);
       assertThat(members.idle()).isZero();
       assertThat(members.wrong()).isEmpty();
     } catch (AssertionError e) {

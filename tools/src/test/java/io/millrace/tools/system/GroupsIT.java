@@ -29,16 +29,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Groups of unmodified kafka-clients, today's and one of five years ago, under either protocol. The
- * tests wait for sessions and heartbeats more than they work, so they run side by side.
+ * Groups of unmodified kafka-clients, the current version and a five-year-old one, under either
+ * protocol. The tests mostly wait for sessions and heartbeats, so they run concurrently.
  */
 @Execution(ExecutionMode.CONCURRENT)
-@SuppressWarnings("try") // members are held, not called, and some leave early
+@SuppressWarnings("try") // members are only kept open, and some are closed early
 class GroupsIT {
 
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  /** Twice the limit, so that nothing that a test awaits can be the end of a session. */
+  /** Twice the wait limit, so that a session timeout cannot satisfy a wait in a test. */
   private static final String SESSION_MS = "60000";
 
   @TempDir private static Path directory;
@@ -90,14 +90,14 @@ class GroupsIT {
     }
 
     ledger.verify();
-    assertThat(ledger.recordsRead()).as("read once each").isEqualTo(6 * 150);
+    assertThat(ledger.recordsRead()).as("each record is read once").isEqualTo(6 * 150);
     assertThat(GroupClusters.committed(cluster, group)).isEqualTo(ends);
     Await.until("the group is empty", LIMIT, () -> state(group) == GroupState.EMPTY);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"range", "cooperative-sticky"})
-  void membersOfFiveYearsAgo_shareTheTopicWithOneAnotherAndWithTodays(String assignor)
+  void oldClients_shareTheTopicWithEachOtherAndWithCurrentClients(String assignor)
       throws Exception {
     String group = "old-" + assignor;
     Set<TopicPartition> partitions = topics(group, 1, 6);
@@ -126,7 +126,7 @@ class GroupsIT {
     }
 
     ledger.verify();
-    assertThat(ledger.recordsRead()).as("read once each").isEqualTo(6 * 100);
+    assertThat(ledger.recordsRead()).as("each record is read once").isEqualTo(6 * 100);
     assertThat(GroupClusters.committed(cluster, group)).isEqualTo(ends);
   }
 
@@ -191,7 +191,7 @@ class GroupsIT {
   @ValueSource(strings = {"classic", "consumer"})
   void memberThatIsKilled_isReplacedBeforeItsSessionEnds(String protocol) throws Exception {
     assumeTrue(BrokerKind.chosen() == BrokerKind.MILLRACE, "Kafka waits for the session");
-    // given: two members, one of them a process of its own
+    // given: two members, one of them in a separate process
     String group = "killed-" + protocol;
     Set<TopicPartition> partitions = topics(group, 1, 4);
     List<String> topics = List.of(group + "-0");
@@ -246,7 +246,7 @@ class GroupsIT {
   }
 
   @Test
-  void patternOfTheClient_findsTopicsThatComeLater() throws Exception {
+  void clientSidePattern_matchesTopicsCreatedLater() throws Exception {
     String group = "pattern-client";
     Set<TopicPartition> partitions = topics(group, 1, 2);
     GroupLedger ledger = new GroupLedger();
@@ -267,7 +267,7 @@ class GroupsIT {
   }
 
   @Test
-  void patternOfTheBroker_findsTopicsThatComeLater() throws Exception {
+  void brokerSidePattern_matchesTopicsCreatedLater() throws Exception {
     String group = "pattern-broker";
     Set<TopicPartition> partitions = topics(group, 1, 2);
     GroupLedger ledger = new GroupLedger();
@@ -291,7 +291,7 @@ class GroupsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"classic", "consumer"})
-  void readCommitted_isTaken(String protocol) throws Exception {
+  void readCommitted_isSupported(String protocol) throws Exception {
     String group = "isolated-" + protocol;
     Set<TopicPartition> partitions = topics(group, 1, 2);
     Properties settings =
@@ -309,7 +309,7 @@ class GroupsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"classic", "consumer"})
-  void partitionsThatAreAdded_areGivenOut(String protocol) throws Exception {
+  void addedPartitions_areAssigned(String protocol) throws Exception {
     String group = "grown-" + protocol;
     Set<TopicPartition> partitions = topics(group, 1, 2);
     String topic = group + "-0";

@@ -19,11 +19,11 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Apache's ConsumerGroupCommand, from its published artifact, in a process of its own: what it says
- * of groups, and what it changes.
+ * Runs Apache's ConsumerGroupCommand, from its published artifact, in a separate process, and
+ * checks its output and its changes.
  */
 @Execution(ExecutionMode.CONCURRENT)
-@SuppressWarnings("try") // members are held, not called, and some leave early
+@SuppressWarnings("try") // members are only kept open, and some are closed early
 class GroupsToolIT {
 
   private static final Duration LIMIT = Duration.ofSeconds(40);
@@ -84,7 +84,7 @@ class GroupsToolIT {
   }
 
   @Test
-  void offsetsOfAnEmptyGroup_areResetDeletedAndTheGroupWithThem() throws Exception {
+  void emptyGroup_hasItsOffsetsResetAndDeleted_andIsDeleted() throws Exception {
     cluster.createTopic("changed", 2, 1);
     TopicPartition first = new TopicPartition("changed", 0);
     TopicPartition second = new TopicPartition("changed", 1);
@@ -119,7 +119,7 @@ class GroupsToolIT {
     assertThat(tool("--list")).doesNotContain("changed");
   }
 
-  /** The tool's rows, split at blanks, with the heading. */
+  /** The tool's output rows, including the header, split at whitespace. */
   private static List<String[]> table(String... arguments) throws Exception {
     return tool(arguments)
         .lines()

@@ -17,9 +17,9 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * A program that uses only what kafka-clients had five years ago, run in a process of its own
- * against whichever version is on its class path: creates a topic, writes with each codec, reads
- * back by offset and by time, deletes the topic.
+ * A program that uses only what kafka-clients had five years ago, run in a separate process against
+ * whichever version is on its class path: creates a topic, writes with each codec, reads back by
+ * offset and by time, deletes the topic.
  */
 public final class KafkaClientProbe {
 

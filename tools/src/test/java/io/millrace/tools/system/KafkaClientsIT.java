@@ -14,7 +14,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Apache's own Java client, today's and one of five years ago, each in a process of its own. */
+/**
+ * Apache's Java client, the current version and a five-year-old one, each in a separate process.
+ */
 class KafkaClientsIT {
 
   @TempDir private static Path directory;
@@ -31,12 +33,12 @@ class KafkaClientsIT {
   }
 
   @Test
-  void todaysClient_roundTrips() throws Exception {
+  void currentClient_roundTrips() throws Exception {
     assertThat(probe(System.getProperty("java.class.path"), "today")).contains("OK 4.");
   }
 
   @Test
-  void clientOfFiveYearsAgo_roundTrips() throws Exception {
+  void oldClient_roundTrips() throws Exception {
     String testClasses =
         Path.of(KafkaClientProbe.class.getProtectionDomain().getCodeSource().getLocation().toURI())
             .toString();

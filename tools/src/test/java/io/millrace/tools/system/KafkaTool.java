@@ -38,7 +38,7 @@ final class KafkaTool {
     return run(directory, command);
   }
 
-  /** Runs any program to its end. */
+  /** Runs any program to completion. */
   static Result run(Path directory, List<String> command) throws IOException, InterruptedException {
     Path output = Files.createTempFile(directory, "tool", ".log");
     ProcessBuilder builder =
@@ -55,7 +55,7 @@ final class KafkaTool {
   }
 
   /**
-   * Runs a tool to its end, which must be a success.
+   * Runs a tool to completion and asserts that it succeeds.
    *
    * @param tool name of its class below {@code org.apache.kafka.tools}
    * @return what it printed

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Apache's administration tools, and the parts of its admin client behind kafka-configs.sh. */
 @Execution(ExecutionMode.CONCURRENT)
-@NullUnmarked // a null where none may be fails the test
+@NullUnmarked // an unexpected null fails the test
 class KafkaToolsIT {
 
   @TempDir private static Path directory;
@@ -47,7 +47,7 @@ class KafkaToolsIT {
   }
 
   @Test
-  void kafkasTools_giveKafkasAnswers() throws Exception {
+  void kafkasTools_printTheSameResultsAsWithKafka() throws Exception {
     assertThat(tool("TopicCommand", "--create", "--topic", "a", "--partitions", "2"))
         .contains("Created topic a.");
     assertThat(tool("TopicCommand", "--describe", "--topic", "a"))

@@ -127,7 +127,7 @@ class KcatIT {
     assertThat(offset).contains("offset 1");
   }
 
-  /** Runs kcat against the cluster and returns its standard output; fails when it does. */
+  /** Runs kcat against the cluster and returns its standard output; fails if kcat fails. */
   private static String kcat(String input, String... arguments) throws Exception {
     List<String> command = new ArrayList<>(List.of("kcat", "-b", cluster.bootstrap()));
     command.addAll(List.of(arguments));

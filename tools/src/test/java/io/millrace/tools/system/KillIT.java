@@ -27,7 +27,7 @@ class KillIT {
     void make(ProcessCluster cluster, Workload load) throws Exception;
   }
 
-  /** Who is killed. */
+  /** Which node is killed. */
   private enum Victim {
     LEADER,
     CONTROLLER;
@@ -37,7 +37,10 @@ class KillIT {
     }
   }
 
-  /** Whatever happens, what was acknowledged is there once, in order, the same on all replicas. */
+  /**
+   * Checks that every acknowledged record is stored once, in order, and identically on all
+   * replicas.
+   */
   private void losesNothing(Trouble trouble) throws Exception {
     try (ProcessCluster cluster = ProcessCluster.start(directory, 3)) {
       cluster.createTopic(TOPIC, PARTITIONS, 3);
@@ -86,7 +89,7 @@ class KillIT {
   }
 
   @Test
-  void anyNodeKilledAgainAndAgain_losesNothing() throws Exception {
+  void randomNodesKilledRepeatedly_loseNothing() throws Exception {
     long seed = Long.getLong("millrace.seed", System.nanoTime());
     SplittableRandom random = new SplittableRandom(seed);
     try {

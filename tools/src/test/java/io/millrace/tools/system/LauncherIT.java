@@ -39,7 +39,7 @@ final class LauncherIT {
   }
 
   @Test
-  void scriptThatIsLinkedToFromElsewhere_findsItsHome(@TempDir Path elsewhere) throws Exception {
+  void symlinkedScript_findsItsHomeDirectory(@TempDir Path elsewhere) throws Exception {
     Files.createSymbolicLink(elsewhere.resolve("millrace"), home.resolve("millrace"));
 
     assertThat(run(elsewhere, "--help")).contains("quickstart");
@@ -48,7 +48,7 @@ final class LauncherIT {
   /** The trial run records the classes of a node, so that later starts load them faster. */
   @ParameterizedTest
   @CsvSource({"0, true", "2, true", "3, false"})
-  void trialRunOnATakenPort_isRepeated(int takenPorts, boolean succeeds) throws Exception {
+  void trialRunOnAPortInUse_isRepeated(int takenPorts, boolean succeeds) throws Exception {
     Path java = javaWithTakenPorts(takenPorts);
 
     run(home, "--version", Map.of("JAVA_HOME", java.toString()));
@@ -151,7 +151,7 @@ final class LauncherIT {
     }
   }
 
-  /** A program in place of Java whose first runs of a node find their port taken. */
+  /** A fake Java whose first node runs fail because their port is in use. */
   private Path javaWithTakenPorts(int count) throws IOException {
     return fakeJava(
         """

@@ -9,9 +9,9 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Something that a group member saw or did, at a time of the machine's monotonic clock, which on
- * Linux all processes share. Written as one line, so that members in other processes can tell it.
+ * Linux all processes share. Written as one line, so that members in other processes can report it.
  *
- * @param began when it was begun; differs from {@code at} only for commits
+ * @param began when it started; differs from {@code at} only for commits
  * @param offsets for {@code READ} the first offset of a run without gaps, for commits the offset
  *     committed, else 0
  * @param ends for {@code READ} the offset after the run, else 0
@@ -37,7 +37,7 @@ record MemberEvent(
     CLOSED
   }
 
-  /** Marks the lines of events among whatever else a process prints. */
+  /** Distinguishes event lines from the other output of a process. */
   static final String PREFIX = "event|";
 
   String line() {

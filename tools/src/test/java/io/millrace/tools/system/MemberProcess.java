@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** A process with group members, see {@link MemberProcessMain}, and the signals to it. */
+/** A process with group members (see {@link MemberProcessMain}) that can be sent signals. */
 final class MemberProcess implements AutoCloseable {
 
   /** Which kafka-clients the members run on. */
@@ -96,8 +96,8 @@ final class MemberProcess implements AutoCloseable {
   /**
    * Starts any program as a member.
    *
-   * @param parser from a line of its output to the events that it tells, for a program that does
-   *     not write {@link MemberEvent#line()}
+   * @param parser converts a line of its output to events, for a program that does not write {@link
+   *     MemberEvent#line()}
    */
   static MemberProcess launch(
       List<String> command,
@@ -161,7 +161,7 @@ final class MemberProcess implements AutoCloseable {
     }
   }
 
-  /** {@code kill -TERM}: the members leave; each has left when it has told {@code CLOSED}. */
+  /** {@code kill -TERM}: the members leave; each has left when it has reported {@code CLOSED}. */
   void stop() throws IOException, InterruptedException {
     signal("TERM"); // Process.destroy() would close our end of its output, too
   }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Properties;
 
 /**
- * One or more {@link GroupMember}s as a process of their own, which can be killed and frozen, on
- * whichever kafka-clients is on its class path. Tells events on its standard output; its members
+ * One or more {@link GroupMember}s in a separate process, which can be killed and frozen, on
+ * whichever kafka-clients is on its class path. Reports events on its standard output; its members
  * leave on SIGTERM.
  */
 public final class MemberProcessMain {

@@ -13,8 +13,7 @@ import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One node as a process of its own, run through the same entry point as the user's. Not
- * thread-safe.
+ * One node in a separate process, run through the same entry point as the user's. Not thread-safe.
  */
 final class NodeProcess implements AutoCloseable {
 
@@ -70,7 +69,7 @@ final class NodeProcess implements AutoCloseable {
     return directory.resolve("data");
   }
 
-  /** All that the process wrote, over all its lives. */
+  /** All output of the process, across restarts. */
   String output() throws IOException {
     return Files.readString(directory.resolve("output.log"), StandardCharsets.UTF_8);
   }
@@ -102,7 +101,7 @@ final class NodeProcess implements AutoCloseable {
     }
   }
 
-  /** {@code kill -TERM}: the orderly way. */
+  /** {@code kill -TERM}: a clean shutdown. */
   int stop() {
     process.destroy();
     return awaitExit(Duration.ofSeconds(30));

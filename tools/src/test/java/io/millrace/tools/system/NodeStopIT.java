@@ -12,16 +12,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that is asked to end before it is ready. */
+/** Stopping a node before it is ready. */
 @Timeout(120)
 final class NodeStopIT {
 
   @TempDir private Path directory;
 
   @Test
-  void nodeThatWaitsForTheOtherVoters_endsInOrder() throws Exception {
+  void nodeThatWaitsForTheOtherVoters_stopsCleanly() throws Exception {
     assumeTrue(BrokerKind.chosen() == BrokerKind.MILLRACE, "Kafka's node says other things");
-    // given: a node whose fellow voter never comes
+    // given: the other voter never starts
     List<Integer> ports = FreePorts.find(3);
     Map<String, String> settings =
         Map.of(

@@ -108,7 +108,7 @@ class OperationsIT {
   }
 
   @Test
-  void twoOperatorsMoveAPartition_theLastOneWins_andTheFirstIsTold() throws Exception {
+  void twoOperatorsMoveAPartition_theLastOneWins_andTheFirstIsNotified() throws Exception {
     CompletableFuture<Ended> first = beginMoveToDeadBroker("contested");
 
     run("reassign apply " + plan("contested", 3));
@@ -266,15 +266,15 @@ class OperationsIT {
   }
 
   @Test
-  void nodeWithTheIdOfAnother_isRefused_andHarmsNobody() {
+  void nodeWithADuplicateId_isRejectedWithoutAffectingTheCluster() {
     Properties twin = addedBroker(2, "twin", "localhost:" + controllerPort(1));
-    twin.setProperty("broker.session.timeout.ms", "1000"); // it tries for twice this time
+    twin.setProperty("broker.session.timeout.ms", "1000"); // the node retries for twice this time
 
     assertRefused(twin, "node.id=2 is used by the broker at " + address(2));
   }
 
   @Test
-  void nodeOfAnotherCluster_isRefused_andHarmsNobody() throws Exception {
+  void nodeOfAnotherCluster_isRejectedWithoutAffectingTheCluster() throws Exception {
     try (CommandNode other = new CommandNode(directory.resolve("other"), Map.of())) {
       Properties atHome = addedBroker(5, "stranger", other.controllerAddress());
       get(get(Node.start(NodeConfig.from(atHome))).stop());
@@ -286,7 +286,7 @@ class OperationsIT {
   }
 
   @Test
-  void backupOfStoppedNodes_bringsBackADeletedTopic() throws Exception {
+  void backupOfStoppedNodes_restoresADeletedTopic() throws Exception {
     Path data = directory.resolve("data");
     Path backup = directory.resolve("backup");
     run("topics create precious --replica-assignment 1:2:3");

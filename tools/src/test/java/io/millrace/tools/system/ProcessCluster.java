@@ -20,10 +20,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.errors.TopicExistsException;
 
-/**
- * A cluster of processes on loopback, with an unmodified Kafka admin client at hand. Not
- * thread-safe.
- */
+/** A cluster of processes on loopback, with an unmodified Kafka admin client. Not thread-safe. */
 final class ProcessCluster implements AutoCloseable {
 
   private final Map<Integer, NodeProcess> nodes = new TreeMap<>();
@@ -61,7 +58,7 @@ final class ProcessCluster implements AutoCloseable {
       properties.putAll(settings);
       nodes.put(id, NodeProcess.start(id, directory.resolve("node-" + id), properties));
     }
-    // Short timeouts: a frozen node must not hold up the questions that its peers can answer.
+    // Short timeouts: a frozen node must not delay requests that its peers can answer.
     admin =
         Admin.create(
             Map.of(
@@ -138,7 +135,9 @@ final class ProcessCluster implements AutoCloseable {
         () -> admin.describeCluster().nodes().get().size() == count);
   }
 
-  /** Creates a topic; that it exists means that only the answer to a first attempt was lost. */
+  /**
+   * Creates a topic. An existing topic is accepted, because the first response may have been lost.
+   */
   void createTopic(String name, int partitions, int replicationFactor)
       throws ExecutionException, InterruptedException {
     try {

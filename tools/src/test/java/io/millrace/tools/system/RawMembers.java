@@ -27,9 +27,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Very many members under the protocol of KIP-848, each no more than its heartbeats, over a few
- * connections. They own what they were given until they have given it up in a heartbeat, and nobody
- * else may be given it meanwhile. All state belongs to one thread, the driver.
+ * Simulates many KIP-848 members that only send heartbeats, over a few connections. A member owns
+ * its partitions until it releases them in a heartbeat, and they must not be assigned to another
+ * member meanwhile. All state is confined to one thread, the driver.
  */
 final class RawMembers implements AutoCloseable {
 
@@ -107,7 +107,7 @@ final class RawMembers implements AutoCloseable {
       }
     }
 
-    /** After a failure a member tells everything again, as it cannot know what was heard. */
+    /** After a failure, a member resends its full state, because it cannot know what arrived. */
     private void retry() {
       introduced = false;
       coordinators.remove(group);
@@ -186,7 +186,7 @@ final class RawMembers implements AutoCloseable {
         });
   }
 
-  /** The member says that it leaves. */
+  /** Makes the member leave the group. */
   void leave(String group, String id) {
     driver.execute(
         () -> {
@@ -206,7 +206,7 @@ final class RawMembers implements AutoCloseable {
         });
   }
 
-  /** The member falls silent. */
+  /** Stops the member's heartbeats without leaving the group. */
   void die(String group, String id) {
     driver.execute(
         () -> {
@@ -235,7 +235,7 @@ final class RawMembers implements AutoCloseable {
     owners.remove(member.group + "/" + partition, member);
   }
 
-  /** How many partitions each living member of a group owns. */
+  /** How many partitions each live member of a group owns. */
   Map<String, Integer> owned(String group) {
     return onDriver(
         () ->
@@ -257,12 +257,12 @@ final class RawMembers implements AutoCloseable {
     return onDriver(() -> members.values().stream().filter(m -> m.owned.isEmpty()).count());
   }
 
-  /** How often a member was told that it is none. */
+  /** How often members were fenced. */
   int fenced() {
     return onDriver(() -> members.values().stream().mapToInt(member -> member.fenced).sum());
   }
 
-  /** What broke a rule. */
+  /** The invariant violations. */
   List<String> wrong() {
     return onDriver(() -> List.copyOf(wrong));
   }

@@ -30,11 +30,11 @@ class ReassignIT {
   @TempDir private Path directory;
 
   @Test
-  void movesSurviveTheDeathOfSourceTargetAndController_withoutLosingARecord() throws Exception {
+  void movesSurviveKillingSourceTargetAndController_withoutLosingARecord() throws Exception {
     // Otherwise the cluster may move partitions to broker 4 by itself.
     Map<String, String> settings = Map.of("auto.rebalance.enable", "false");
     try (ProcessCluster cluster = ProcessCluster.start(directory, 3, settings)) {
-      cluster.join(4); // without a vote, so that two nodes can die at once
+      cluster.join(4); // not a voter, so that two nodes can die at once
       Map<Integer, List<Integer>> replicas = new HashMap<>();
       for (int partition = 0; partition < PARTITIONS; partition++) {
         replicas.put(partition, BEFORE);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A redrive that is cut short by the end of its client and by kill -9 of the broker. */
+/** A redrive that is interrupted by closing its client and by kill -9 of the broker. */
 @Execution(ExecutionMode.CONCURRENT)
 class RedriveIT {
   private static final String JOBS = "jobs";

@@ -69,7 +69,7 @@ class SecureIT {
   }
 
   @Test
-  void secrets_areOnlyInFilesOfTheirOwner() throws IOException {
+  void secrets_areOnlyInOwnerOnlyFiles() throws IOException {
     for (String name :
         List.of(
             "ca.key", "node-1.pem", "admin.password", "client.properties", "../node.properties")) {
@@ -183,7 +183,7 @@ class SecureIT {
   }
 
   @Test
-  void check_namesWhatIsWrong(@TempDir Path directory) throws IOException {
+  void check_reportsProblems(@TempDir Path directory) throws IOException {
     String good = Files.readString(security(first, "client.properties"));
     assertThat(ok("secure check --topic orders", admin(first)))
         .contains("logged in", "WRITE")

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Apache's Kafka Streams with the streams protocol (KIP-1071), in processes of its own, and
- * Apache's StreamsGroupCommand.
+ * Apache's Kafka Streams with the streams protocol (KIP-1071), in separate processes, and Apache's
+ * StreamsGroupCommand.
  */
 class StreamsGroupIT {
   private static final int PARTITIONS = 4;

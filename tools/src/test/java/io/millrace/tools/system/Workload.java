@@ -106,7 +106,7 @@ final class Workload implements AutoCloseable {
         () -> acked.size() >= before + records);
   }
 
-  /** Stops sending and waits for every record's end. */
+  /** Stops sending and waits for all records to complete. */
   void finish() throws InterruptedException {
     stopped = true;
     sender.join();
