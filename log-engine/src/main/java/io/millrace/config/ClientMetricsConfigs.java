@@ -22,7 +22,7 @@ public final class ClientMetricsConfigs {
 
   private static final ConfigKey<Integer> INTERVAL =
       ConfigKey.integer(
-          "interval.ms", 300_000, 100, 3_600_000, "Time between two reports of a client.");
+          "interval.ms", 300_000, 100, 3_600_000, "Interval at which a client pushes its metrics.");
   private static final ConfigKey<List<String>> MATCH =
       new ConfigKey<>(
           "match",

@@ -43,8 +43,8 @@ public final class DynamicBrokerConfigs {
           Long.MAX_VALUE,
           1,
           Long.MAX_VALUE,
-          "Bytes per second that the broker sends, and that it copies, for partitions that are being"
-              + " moved. Removed when the last move has ended.");
+          "Bytes per second that the broker sends, and that it copies, for partitions that"
+              + " are being moved. Removed when the last move finishes.");
 
   public static final ConfigKey<Integer> MAX_CONNECTIONS =
       ConfigKey.integer(
@@ -52,7 +52,7 @@ public final class DynamicBrokerConfigs {
               Integer.MAX_VALUE,
               0,
               Integer.MAX_VALUE,
-              "Connections at one time; further ones are closed at once.")
+              "Maximum number of open connections; further ones are closed immediately.")
           .usable(1, Integer.MAX_VALUE);
 
   public static final ConfigKey<Double> CLEANER_IO_MAX =
@@ -77,8 +77,8 @@ public final class DynamicBrokerConfigs {
       ConfigKey.bool(
           "auto.rebalance.enable",
           true,
-          "Moves a share of the partitions to a broker that joins the cluster. In a file, set it on"
-              + " the voters.");
+          "Moves a share of the partitions to a broker that joins the cluster. If you use a"
+              + " properties file, set it on the voters.");
 
   public static final ConfigKey<Long> HEAL_AFTER =
       ConfigKey.bigInteger(
@@ -86,8 +86,8 @@ public final class DynamicBrokerConfigs {
               1_800_000,
               0,
               Long.MAX_VALUE,
-              "When a broker is away for this long, its replicas are rebuilt on others; 0 for never."
-                  + " In a file, set it on the voters.")
+              "When a broker is down for this long, its replicas are rebuilt on other brokers;"
+                  + " 0 for never. If you use a properties file, set it on the voters.")
           .usable(0L, Integer.MAX_VALUE * 1_000L);
 
   /** See {@code MetadataImage.isCordoned}. */
@@ -183,7 +183,7 @@ public final class DynamicBrokerConfigs {
     if (name.matches("(.*\\.)?ssl\\.\\w+\\.location")) { // Kafka's way to trigger a reload
       throw new ConfigException(
           name
-              + " cannot be changed while the broker runs: replace the file instead, and the broker reloads it by itself");
+              + " cannot be changed while the broker runs: replace the file instead, and the broker reloads it automatically");
     }
     if (key == null) {
       throw new ConfigException(

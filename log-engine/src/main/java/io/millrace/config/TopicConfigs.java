@@ -37,34 +37,34 @@ public final class TopicConfigs {
           1_048_588,
           0,
           Integer.MAX_VALUE,
-          "Largest record batch, compressed.");
+          "Maximum size of a record batch, after compression.");
   public static final ConfigKey<String> TIMESTAMP_TYPE =
       ConfigKey.oneOf(
           "message.timestamp.type",
           "CreateTime",
           List.of("CreateTime", "LogAppendTime"),
-          "Whether a record keeps its producer's time or gets the broker's.");
+          "Whether a record keeps the producer's timestamp or gets the broker's append time.");
   public static final ConfigKey<Long> TIMESTAMP_AFTER_MAX =
       ConfigKey.bigInteger(
           "message.timestamp.after.max.ms",
           3_600_000,
           0,
           Long.MAX_VALUE,
-          "How far in the future a record's timestamp may lie.");
+          "How far in the future a record's timestamp may be.");
   public static final ConfigKey<Long> TIMESTAMP_BEFORE_MAX =
       ConfigKey.bigInteger(
           "message.timestamp.before.max.ms",
           Long.MAX_VALUE,
           0,
           Long.MAX_VALUE,
-          "How far in the past a record's timestamp may lie.");
+          "How far in the past a record's timestamp may be.");
   public static final ConfigKey<String> COMPRESSION_TYPE =
       ConfigKey.oneOf(
           "compression.type",
           "producer",
           List.of("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd"),
-          "Compression of the records on disk. The broker compresses again what producers send"
-              + " otherwise; producer keeps it as it is.");
+          "Compression of the records on disk. The broker recompresses batches that use a"
+              + " different codec; 'producer' keeps the producer's codec.");
   public static final ConfigKey<Integer> GZIP_LEVEL =
       new ConfigKey<>(
           "compression.gzip.level",
@@ -143,8 +143,9 @@ public final class TopicConfigs {
       ConfigKey.bool(
           "unclean.leader.election.enable",
           false,
-          "Lets a replica that is not in sync become leader when no other is left, which loses"
-              + " records. In a node's file, the value of the active controller applies.");
+          "Lets a replica that is not in sync become leader when no other is left, which"
+              + " loses records. If set in properties files, the active controller's value"
+              + " applies.");
 
   public static final ConfigKey<Long> FILE_DELETE_DELAY =
       ConfigKey.bigInteger(
@@ -167,7 +168,8 @@ public final class TopicConfigs {
           0.5,
           0,
           1,
-          "A compacted log is cleaned when at least this part of it is new since the last cleaning.");
+          "A compacted log is cleaned when at least this fraction of it is new since the"
+              + " last cleaning.");
   public static final ConfigKey<Long> DELETE_RETENTION_MS =
       ConfigKey.bigInteger(
           "delete.retention.ms",
@@ -217,14 +219,14 @@ public final class TopicConfigs {
       ConfigKey.bool(
           "share.headers.enable",
           false,
-          "Makes share groups obey the record headers deliver-at and priority.");
+          "Makes share groups honor the deliver-at and priority record headers.");
   public static final ConfigKey<Long> SHARE_DELAY_MAX_MS =
       ConfigKey.bigInteger(
           "share.delay.max.ms",
           WEEK_MS,
           0,
           Long.MAX_VALUE,
-          "How far in the future the header deliver-at of a record may lie. With"
+          "How far in the future a record's deliver-at header may be. With"
               + " share.headers.enable, records are kept this much longer than retention.ms.");
 
   private static final List<TopicConfigKey> ALL = declare();

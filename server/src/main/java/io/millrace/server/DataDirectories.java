@@ -401,7 +401,7 @@ final class DataDirectories {
           if (old.clusterId() == null) {
             throw new NodeStartException(problem, e);
           }
-          LOG.warn("{}; continuing without the ids of the other directories in it", problem);
+          LOG.warn("{}; continuing without recording the ids of the other directories", problem);
         }
       }
     }

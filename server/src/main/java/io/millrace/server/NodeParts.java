@@ -178,7 +178,7 @@ final class NodeParts {
       Thread.currentThread().interrupt();
     } catch (Exception e) {
       LOG.warn(
-          "cannot move partition leaders, others take over when the connection closes: {}",
+          "cannot move partition leaders, other brokers take over when the connection closes: {}",
           e.toString());
     }
   }

@@ -55,7 +55,7 @@ final class StartWait {
       throw new NodeStartException(
           "the data directory belongs to another cluster: the voters "
               + names(found.strangers())
-              + " do not know it");
+              + " do not recognize it");
     }
     lacksMajority = found.lacksMajority();
     String news = describe(found);

@@ -36,7 +36,7 @@ public record AclConfig(boolean enabled, Authorizer authorizer) {
           "super.users",
           "",
           "principals separated by semicolons, such as User:admin;User:ops",
-          "Principals that may do everything, whatever the ACLs say.");
+          "Principals that have full access, regardless of ACLs.");
   static final ConfigKey<Boolean> OPEN_WITHOUT_ACLS =
       ConfigKey.bool(
           "allow.everyone.if.no.acl.found",

@@ -11,7 +11,7 @@ public final class AuthorityConfig {
           "security.authority.dir",
           "",
           "a directory",
-          "Certificate authority from 'millrace secure'. If set, this node gives certificates to nodes that have a join token.");
+          "Certificate authority from 'millrace secure'. If set, this node issues certificates to nodes that have a join token.");
 
   private AuthorityConfig() {}
 

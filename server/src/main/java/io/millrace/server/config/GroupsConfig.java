@@ -47,14 +47,14 @@ public record GroupsConfig(
           GroupConfig.DEFAULT.classic().maxSize(),
           1,
           Integer.MAX_VALUE,
-          "Members of one classic group; further members are refused.");
+          "Maximum number of members in a classic group.");
   static final ConfigKey<Integer> INITIAL_DELAY =
       ConfigKey.integer(
           "group.initial.rebalance.delay.ms",
           GroupConfig.DEFAULT.classic().initialRebalanceDelayMs(),
           0,
           Integer.MAX_VALUE,
-          "How long an empty classic group waits for more members after its first.");
+          "How long an empty classic group waits for more members after the first one joins.");
   static final ConfigKey<Integer> CONSUMER_SESSION =
       ConfigKey.integer(
           "group.consumer.session.timeout.ms",
@@ -68,14 +68,14 @@ public record GroupsConfig(
           GroupConfig.DEFAULT.consumer().heartbeatIntervalMs(),
           1,
           Integer.MAX_VALUE,
-          "Time between two heartbeats of a member of a consumer group.");
+          "Heartbeat interval for members of a consumer group.");
   static final ConfigKey<Integer> CONSUMER_MAX_SIZE =
       ConfigKey.integer(
           "group.consumer.max.size",
           GroupConfig.DEFAULT.consumer().maxSize(),
           1,
           Integer.MAX_VALUE,
-          "Members of one consumer group; further members are refused.");
+          "Maximum number of members in a consumer group.");
   static final ConfigKey<List<String>> CONSUMER_ASSIGNORS =
       ConfigKey.list(
           "group.consumer.assignors",
@@ -88,42 +88,42 @@ public record GroupsConfig(
           GroupConfig.DEFAULT.streams().sessionTimeoutMs(),
           1,
           Integer.MAX_VALUE,
-          "A thread of a Kafka Streams program that sends no heartbeat for this long is removed.");
+          "A Kafka Streams thread that sends no heartbeat for this long is removed.");
   static final ConfigKey<Integer> STREAMS_HEARTBEAT =
       ConfigKey.integer(
           "group.streams.heartbeat.interval.ms",
           GroupConfig.DEFAULT.streams().heartbeatIntervalMs(),
           1,
           Integer.MAX_VALUE,
-          "Time between two heartbeats of a thread of a Kafka Streams program.");
+          "Heartbeat interval for Kafka Streams threads.");
   static final ConfigKey<Integer> STREAMS_MAX_SIZE =
       ConfigKey.integer(
           "group.streams.max.size",
           GroupConfig.DEFAULT.streams().maxSize(),
           1,
           Integer.MAX_VALUE,
-          "Members of one streams group; further members are refused.");
+          "Maximum number of members in a streams group.");
   static final ConfigKey<Integer> STREAMS_STANDBYS =
       ConfigKey.integer(
           "group.streams.num.standby.replicas",
           GroupConfig.DEFAULT.streams().standbyReplicas(),
           0,
           Integer.MAX_VALUE,
-          "Copies of the state of each Kafka Streams task in other processes.");
+          "Number of standby replicas for each Kafka Streams task.");
   static final ConfigKey<Integer> STREAMS_INITIAL_DELAY =
       ConfigKey.integer(
           "group.streams.initial.rebalance.delay.ms",
           GroupConfig.DEFAULT.streams().initialRebalanceDelayMs(),
           0,
           Integer.MAX_VALUE,
-          "How long an empty streams group waits for more members after its first.");
+          "How long an empty streams group waits for more members after the first one joins.");
   static final ConfigKey<Integer> STREAMS_ASSIGNMENT_INTERVAL =
       ConfigKey.integer(
           "group.streams.assignment.interval.ms",
           GroupConfig.DEFAULT.streams().assignmentIntervalMs(),
           0,
           Integer.MAX_VALUE,
-          "Least time between two assignments of tasks in a streams group.");
+          "Minimum time between task assignments in a streams group.");
   static final ConfigKey<Integer> METADATA_MAX =
       ConfigKey.integer(
               "offset.metadata.max.bytes",
@@ -151,7 +151,7 @@ public record GroupsConfig(
               600_000,
               1,
               Long.MAX_VALUE,
-              "Time between two searches for offsets that are past their retention.")
+              "Interval between checks for expired offsets.")
           .usable(1L, Long.MAX_VALUE / 1_000_000);
   static final ConfigKey<Integer> TOPIC_PARTITIONS =
       ConfigKey.integer(
@@ -159,7 +159,7 @@ public record GroupsConfig(
               50,
               1,
               Integer.MAX_VALUE,
-              "Partitions of the internal topic of groups; fixed once the topic exists.")
+              "Partitions of the offsets topic; fixed once the topic exists.")
           .usable(1, 10_000);
   static final ConfigKey<Integer> TOPIC_FACTOR =
       ConfigKey.integer(
@@ -167,15 +167,14 @@ public record GroupsConfig(
           3,
           1,
           Short.MAX_VALUE,
-          "Replicas of the internal topic of groups; when not set, 3 or as many as there are"
-              + " brokers.");
+          "Replicas of the offsets topic; when not set, 3 or as many as there are brokers.");
   static final ConfigKey<Integer> TOPIC_SEGMENT =
       ConfigKey.integer(
               "offsets.topic.segment.bytes",
               100 << 20,
               1,
               Integer.MAX_VALUE,
-              "Segment size of the internal topic of groups when it is created.")
+              "Segment size of the offsets topic when it is created.")
           .usable(1024, Integer.MAX_VALUE);
   static final ConfigKey<Integer> THREADS =
       ConfigKey.integer(
@@ -199,22 +198,22 @@ public record GroupsConfig(
           "group.consumer.migration.policy",
           GroupConfig.DEFAULT.migrationPolicy().configName(),
           Stream.of(MigrationPolicy.values()).map(MigrationPolicy::configName).toList(),
-          "Which groups with members may change their protocol: classic ones to the consumer"
-              + " protocol (upgrade), back (downgrade), both or none.");
+          "Protocol migrations allowed for non-empty groups: classic to consumer (upgrade),"
+              + " consumer to classic (downgrade), both or none.");
 
   static final ConfigKey<Boolean> HOLD_HEARTBEATS =
       ConfigKey.bool(
           "group.hold.heartbeats",
           GroupConfig.DEFAULT.classic().holdHeartbeats(),
-          "Holds back the answers to the heartbeats of classic groups, so that members hear of a"
-              + " rebalance at once; false answers immediately, as Kafka does.");
+          "Holds heartbeat responses in classic groups, so that members learn of a"
+              + " rebalance without delay; false responds immediately, as Kafka does.");
 
   static final ConfigKey<Boolean> REMOVE_LOST =
       ConfigKey.bool(
           "group.remove.lost.members",
           GroupConfig.DEFAULT.removeLostMembers(),
-          "Removes a member whose connection broke and that does not return before its next"
-              + " heartbeat is due; false waits for its session to end, as Kafka does.");
+          "Removes a member that loses its connection and does not reconnect before its"
+              + " next heartbeat is due; false waits for the session timeout, as Kafka does.");
 
   static List<ConfigKey<?>> keys() {
     return List.of(

@@ -36,7 +36,7 @@ public record NetworkConfig(
               100 * 1024 * 1024,
               1,
               Integer.MAX_VALUE,
-              "Largest request; a larger one closes its connection.")
+              "Maximum request size; the connection is closed if a request exceeds it.")
           .usable(1024, Integer.MAX_VALUE);
   static final ConfigKey<Long> IDLE =
       ConfigKey.bigInteger(
@@ -51,8 +51,8 @@ public record NetworkConfig(
               500,
               1,
               Integer.MAX_VALUE,
-              "Requests of one connection that may wait for their answers before it is no longer"
-                  + " read.")
+              "Maximum in-flight requests per connection before the broker stops reading from"
+                  + " it.")
           .usable(1, 100_000);
   static final ConfigKey<Long> QUEUED_BYTES =
       ConfigKey.bigInteger(
@@ -60,8 +60,8 @@ public record NetworkConfig(
           -1,
           -1,
           Long.MAX_VALUE,
-          "Bytes of requests in memory before connections are no longer read; -1 for a quarter of the"
-              + " heap.");
+          "Maximum bytes of requests in memory before the broker stops reading from"
+              + " connections; -1 for a quarter of the heap.");
   static final ConfigKey<Integer> SEND_BUFFER =
       ConfigKey.integer(
           "socket.send.buffer.bytes",
@@ -98,7 +98,7 @@ public record NetworkConfig(
           55 * 1024 * 1024,
           1024,
           Integer.MAX_VALUE,
-          "Most bytes in one fetch response.");
+          "Maximum size of a fetch response, in bytes.");
 
   static List<ConfigKey<?>> keys() {
     return List.of(

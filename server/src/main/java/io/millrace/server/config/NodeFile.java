@@ -120,8 +120,8 @@ final class NodeFile {
             && !settings.containsKey(QuorumConfig.BOOTSTRAP_SERVERS.name());
     if (isAlone && ignored.remove("zookeeper.connect")) {
       warnings.add(
-          "zookeeper.connect is ignored, so this node is a cluster of its own. To form one cluster,"
-              + " set controller.quorum.voters on all nodes.");
+          "zookeeper.connect is ignored, so this node forms a separate cluster. To form one"
+              + " cluster, set controller.quorum.voters on all nodes.");
     }
     if (!ignored.isEmpty()) {
       warnings.add(

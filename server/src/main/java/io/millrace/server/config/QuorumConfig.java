@@ -42,7 +42,7 @@ public record QuorumConfig(
 
   static final ConfigKey<Integer> NODE_ID =
       ConfigKey.integer(
-          "node.id", 1, 0, Integer.MAX_VALUE, "The node's number, unique in the cluster.");
+          "node.id", 1, 0, Integer.MAX_VALUE, "The node's id, unique in the cluster.");
   static final ConfigKey<String> RACK =
       ConfigKey.text(
           "broker.rack",
@@ -54,23 +54,23 @@ public record QuorumConfig(
           "process.roles",
           "broker,controller",
           "broker, controller or both",
-          "What the node does: keeps partitions, votes in the metadata quorum, or both. Only broker"
-              + " by default if there are controller.quorum.bootstrap.servers and no controller"
-              + " listener.");
+          "Whether the node hosts partitions, votes in the metadata quorum, or both."
+              + " Defaults to broker only if controller.quorum.bootstrap.servers is set and there"
+              + " is no controller listener.");
   static final ConfigKey<List<String>> VOTERS =
       ConfigKey.list(
           "controller.quorum.voters",
           "",
           "a comma-separated list of id@host:port",
-          "Voters of the metadata quorum. When neither this nor controller.quorum.bootstrap.servers"
-              + " is set, this node alone.");
+          "Voters of the metadata quorum. When neither this nor"
+              + " controller.quorum.bootstrap.servers is set, this node is the only voter.");
   static final ConfigKey<List<String>> BOOTSTRAP_SERVERS =
       ConfigKey.list(
           "controller.quorum.bootstrap.servers",
           "",
           "a comma-separated list of host:port",
-          "Controllers of all nodes, when controller.quorum.voters is not set: those that start"
-              + " together there become the voters.");
+          "Controller addresses, used when controller.quorum.voters is not set. In a new"
+              + " cluster, these controllers become the voters.");
   static final ConfigKey<Integer> SESSION_TIMEOUT =
       ConfigKey.integer(
               "broker.session.timeout.ms",
@@ -86,8 +86,9 @@ public record QuorumConfig(
               2000,
               0,
               Integer.MAX_VALUE,
-              "A voter stands for election when the leader is silent for half of this to all of it;"
-                  + " at once when the leader's process is gone. The same on all voters.")
+              "A voter starts an election after 50 to 100 percent of this time without contact"
+                  + " with the leader, or immediately if the leader's process is gone. Use the same"
+                  + " value on all voters.")
           .usable(200, 60_000);
 
   public QuorumConfig {

@@ -70,7 +70,7 @@ public record ReplicationConfig(
               100,
               0,
               Integer.MAX_VALUE,
-              "Pause of a follower after a fetch that failed.")
+              "How long a follower backs off after a failed fetch.")
           .usable(1, 600_000);
   static final ConfigKey<Integer> REQUEST_TIMEOUT =
       ConfigKey.integer(
@@ -78,7 +78,7 @@ public record ReplicationConfig(
               30_000,
               1,
               Integer.MAX_VALUE,
-              "Time after which a fetch without an answer has failed.")
+              "How long a follower waits for a fetch response.")
           .usable(500, 600_000);
   static final ConfigKey<Boolean> AUTO_LEADER_REBALANCE =
       ConfigKey.bool(
@@ -91,7 +91,7 @@ public record ReplicationConfig(
               300,
               1,
               Long.MAX_VALUE,
-              "Time between two searches for partitions that the preferred replica should lead.")
+              "Interval between checks for partitions that are not led by their preferred replica.")
           .usable(1L, (long) Integer.MAX_VALUE);
   static final ConfigKey<Boolean> CONTROLLED_SHUTDOWN =
       ConfigKey.bool(

@@ -43,13 +43,13 @@ public record SaslConfig(
   private static final ConfigKey<String> JAAS =
       ConfigKey.password(
           "sasl.jaas.config",
-          "Further users for PLAIN, as options user_NAME=\"PASSWORD\" of a login module.");
+          "Additional PLAIN users, as user_NAME=\"PASSWORD\" options of a login module.");
   private static final ConfigKey<String> INTER_BROKER =
       ConfigKey.text(
           "sasl.mechanism.inter.broker.protocol",
           "",
           "SCRAM-SHA-256, SCRAM-SHA-512 or PLAIN",
-          "How a broker without a node certificate logs in at others, with the username and password in sasl.jaas.config.");
+          "How a broker without a node certificate authenticates to other brokers, using the username and password in sasl.jaas.config.");
   private static final ConfigKey<String> INITIAL_USERS =
       ConfigKey.password(
           "sasl.initial.users",
@@ -60,7 +60,8 @@ public record SaslConfig(
           64 << 10,
           1,
           Integer.MAX_VALUE,
-          "Largest request before the login; a larger one closes its connection.");
+          "Maximum request size before authentication; the connection is closed if a"
+              + " request exceeds it.");
   private static final ConfigKey<Integer> TIMEOUT =
       ConfigKey.integer(
           "sasl.server.timeout.ms",
@@ -74,14 +75,14 @@ public record SaslConfig(
           2_000,
           1,
           Integer.MAX_VALUE,
-          "Connections that have not logged in yet; one more closes the oldest.");
+          "Maximum number of unauthenticated connections; beyond it, the oldest is closed.");
   private static final ConfigKey<Integer> FAILURE_DELAY =
       ConfigKey.integer(
           "connection.failed.authentication.delay.ms",
           100,
           0,
           Integer.MAX_VALUE,
-          "Pause before a login is refused.");
+          "Delay before a failed login is reported to the client.");
   private static final ConfigKey<Long> MAX_REAUTH =
       ConfigKey.bigInteger(
           "connections.max.reauth.ms",
@@ -92,7 +93,8 @@ public record SaslConfig(
   private static final ConfigKey<String> TOKEN_SECRET =
       ConfigKey.password(
           "delegation.token.secret.key",
-          "Turns delegation tokens on. The same on all brokers; a new value ends all tokens.");
+          "Turns delegation tokens on. Must be the same on all brokers; changing it"
+              + " invalidates all tokens.");
   private static final ConfigKey<Long> TOKEN_EXPIRY =
       ConfigKey.bigInteger(
           "delegation.token.expiry.time.ms",

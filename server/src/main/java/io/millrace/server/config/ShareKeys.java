@@ -18,14 +18,15 @@ final class ShareKeys {
           ShareConfig.DEFAULT.maxSize(),
           1,
           Integer.MAX_VALUE,
-          "Members of one share group; further members are refused.");
+          "Maximum number of members in a share group.");
   private static final ConfigKey<Integer> MAX_SESSIONS =
       ConfigKey.integer(
           "group.share.max.share.sessions",
           ShareConfig.DEFAULT.maxSessions(),
           1,
           Integer.MAX_VALUE,
-          "Members of share groups that fetch from one broker; further members must wait.");
+          "Maximum number of share group members that fetch from one broker; further"
+              + " members must wait.");
   private static final BoundedKeys LOCK_DURATION =
       BoundedKeys.of(ShareSettings.LOCK_DURATION, ShareConfig.DEFAULT.lockDurationMs());
   private static final BoundedKeys DELIVERY_COUNT_LIMIT =

@@ -14,26 +14,26 @@ public record ShareStateConfig(InternalTopicConfig topic, int loadChunkBytes) {
       positive(
               "state.topic.num.partitions",
               50,
-              "Partitions of the internal topic of queues; fixed once the topic exists.")
+              "Partitions of the share group state topic; fixed once the topic exists.")
           .usable(1, 10_000);
   private static final ConfigKey<Integer> TOPIC_FACTOR =
       positive(
               "state.topic.replication.factor",
               3,
-              "Replicas of the internal topic of queues; when not set, 3 or as many as there are"
+              "Replicas of the share group state topic; when not set, 3 or as many as there are"
                   + " brokers.")
           .usable(1, (int) Short.MAX_VALUE);
   private static final ConfigKey<Integer> TOPIC_MIN_ISR =
       positive(
           "state.topic.min.isr",
           2,
-          "min.insync.replicas of the internal topic of queues; when not set, 2 with three or"
-              + " more replicas, otherwise 1.");
+          "min.insync.replicas of the share group state topic; when not set, 2 with three"
+              + " or more replicas, otherwise 1.");
   private static final ConfigKey<Integer> TOPIC_SEGMENT =
       positive(
               "state.topic.segment.bytes",
               100 << 20,
-              "Segment size of the internal topic of queues when it is created.")
+              "Segment size of the share group state topic when it is created.")
           .usable(1024, Integer.MAX_VALUE);
   private static final ConfigKey<Integer> LOAD_CHUNK =
       positive(

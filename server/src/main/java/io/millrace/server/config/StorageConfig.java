@@ -30,8 +30,8 @@ public record StorageConfig(
           "log.dirs",
           "",
           "a comma-separated list of directories",
-          "Directories for the partitions' logs. If not set, log.dir is used, and without it data."
-              + " Relative paths in a file are relative to the file.");
+          "Directories for the partitions' logs. Defaults to log.dir, or to 'data' if"
+              + " neither is set. Relative paths in a file are relative to the file.");
   static final ConfigKey<List<String>> LOG_DIR =
       ConfigKey.list(
           "log.dir",
@@ -50,14 +50,14 @@ public record StorageConfig(
           300_000,
           1,
           Long.MAX_VALUE,
-          "Time between two searches for segments that are past their retention.");
+          "Interval between checks for segments that are past their retention.");
   static final ConfigKey<Integer> PRODUCER_EXPIRATION_CHECK =
       ConfigKey.integer(
           "producer.id.expiration.check.interval.ms",
           600_000,
           1,
           Integer.MAX_VALUE,
-          "Time between two searches for expired producers.");
+          "Interval between checks for expired producer ids.");
   static final ConfigKey<Boolean> CLEANER_ENABLE =
       ConfigKey.bool(
           "log.cleaner.enable",
@@ -95,8 +95,8 @@ public record StorageConfig(
           10L << 20,
           0,
           Long.MAX_VALUE,
-          "Bytes a second that the background check for damaged data reads in each directory; 0"
-              + " turns it off.");
+          "Bytes per second that the background check for damaged data reads in each"
+              + " directory; 0 turns it off.");
 
   static final ConfigKey<Long> JOURNAL_BYTES =
       ConfigKey.bigInteger(
@@ -113,8 +113,8 @@ public record StorageConfig(
           2,
           0,
           1_000,
-          "While flushes of the journal take less than this on average, the thread that appends"
-              + " does them itself, which saves CPU; 0 for never.");
+          "While journal flushes take less than this on average, they run on the appending"
+              + " thread, which saves CPU; 0 for never.");
 
   public StorageConfig {
     logDirs = List.copyOf(logDirs);

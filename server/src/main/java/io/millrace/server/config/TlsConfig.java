@@ -36,14 +36,15 @@ public record TlsConfig(
 
   private static final String STORE_TYPES = "JKS, PKCS12, PEM or a type of a security provider";
   private static final String STORE_TYPE =
-      "Needed only for a provider's type; the others are recognized.";
+      "Needed only for provider-specific types; the others are detected automatically.";
 
   static final ConfigKey<String> CLIENT_AUTH =
       ConfigKey.oneOfIgnoringCase(
           TlsKeys.CLIENT_AUTH,
           "none",
           List.of("none", "requested", "required"),
-          "Whether clients present a certificate. A SASL_SSL listener needs the key with its prefix.");
+          "Whether clients present a certificate. For a SASL_SSL listener, set this key"
+              + " with the listener prefix.");
   static final ConfigKey<PrincipalRules> PRINCIPALS =
       ConfigKey.parsed(
           "ssl.principal.mapping.rules",
@@ -57,14 +58,15 @@ public record TlsConfig(
           10_000,
           1,
           Integer.MAX_VALUE,
-          "A client that needs longer for its TLS handshake is disconnected.");
+          "A client that takes longer than this for its TLS handshake is disconnected.");
   static final ConfigKey<Integer> MAX_HANDSHAKES =
       ConfigKey.integer(
           "ssl.handshake.max.pending",
           1_024,
           1,
           100_000,
-          "Unfinished handshakes on a client listener; then new ones replace the oldest.");
+          "Maximum pending handshakes on a client listener; beyond it, new ones replace the"
+              + " oldest.");
   static final ConfigKey<Integer> RELOAD_INTERVAL =
       ConfigKey.integer(
           "security.reload.interval.ms",
@@ -77,7 +79,8 @@ public record TlsConfig(
           "security.transition",
           "none",
           List.of("accept", "connect", "none"),
-          "The stage of securing a running cluster. Until none, plain connections have full access.");
+          "The stage of securing a running cluster. Until it is 'none', plaintext"
+              + " connections have full access.");
 
   private static final List<ConfigKey<?>> CERTIFICATES =
       List.of(
@@ -103,22 +106,23 @@ public record TlsConfig(
           ConfigKey.password(
               TlsKeys.AUTHORITIES, "The authorities as PEM text, instead of a trust store."),
           ConfigKey.text(
-              TlsKeys.REVOCATIONS, "", "a file", "Lists of revoked certificates: PEM or DER."),
+              TlsKeys.REVOCATIONS, "", "a file", "Certificate revocation lists: PEM or DER."),
           ConfigKey.list(
               TlsKeys.PROTOCOLS,
               TlsKeys.DEFAULT_PROTOCOLS,
               "TLSv1.2, TLSv1.3 or both",
-              "The versions of TLS."),
+              "The enabled TLS versions."),
           ConfigKey.list(
               TlsKeys.CIPHERS,
               "",
-              "Java's names, comma-separated",
+              "Java cipher suite names, comma-separated",
               "The cipher suites; by default AES-GCM and ChaCha20 with forward secrecy."),
           ConfigKey.text(
               TlsKeys.PROVIDER,
               "",
               "the name of a security provider",
-              "Implements TLS; by default BoringSSL if it is on the class path, otherwise the JDK."),
+              "The TLS implementation; by default BoringSSL if it is on the class path,"
+                  + " otherwise the JDK."),
           ConfigKey.text(
               TlsKeys.HOST_CHECK,
               "https",

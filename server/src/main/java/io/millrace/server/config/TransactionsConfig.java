@@ -20,8 +20,8 @@ public record TransactionsConfig(
           (int) TransactionConfig.DEFAULT.idExpirationMs(),
           1,
           Integer.MAX_VALUE,
-          "A transactional id without transactions for this long is forgotten, and its producer must"
-              + " start again.");
+          "A transactional id without transactions for this long expires, and its producer"
+              + " must be restarted.");
   static final ConfigKey<Integer> MAX_TIMEOUT =
       ConfigKey.integer(
           "transaction.max.timeout.ms",
@@ -35,7 +35,7 @@ public record TransactionsConfig(
               50,
               1,
               Integer.MAX_VALUE,
-              "Partitions of the internal topic of transactions; fixed once the topic exists.")
+              "Partitions of the transaction state topic; fixed once the topic exists.")
           .usable(1, 10_000);
   static final ConfigKey<Integer> TOPIC_FACTOR =
       ConfigKey.integer(
@@ -43,7 +43,7 @@ public record TransactionsConfig(
           3,
           1,
           Short.MAX_VALUE,
-          "Replicas of the internal topic of transactions; when not set, 3 or as many as there are"
+          "Replicas of the transaction state topic; when not set, 3 or as many as there are"
               + " brokers.");
   static final ConfigKey<Integer> TOPIC_MIN_ISR =
       ConfigKey.integer(
@@ -51,15 +51,15 @@ public record TransactionsConfig(
           2,
           1,
           Integer.MAX_VALUE,
-          "min.insync.replicas of the internal topic of transactions; when not set, 2 with three or"
-              + " more replicas, otherwise 1.");
+          "min.insync.replicas of the transaction state topic; when not set, 2 with three"
+              + " or more replicas, otherwise 1.");
   static final ConfigKey<Integer> TOPIC_SEGMENT =
       ConfigKey.integer(
               "transaction.state.log.segment.bytes",
               100 << 20,
               1,
               Integer.MAX_VALUE,
-              "Segment size of the internal topic of transactions when it is created.")
+              "Segment size of the transaction state topic when it is created.")
           .usable(1024, Integer.MAX_VALUE);
   static final ConfigKey<Integer> LOAD_CHUNK =
       ConfigKey.integer(

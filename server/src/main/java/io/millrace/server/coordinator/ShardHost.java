@@ -227,8 +227,8 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
 
   /** Runs a turn that an earlier one asked for, unless the shard has been loaded again since. */
   private void follow(int current, Consumer<CoordinatorTurn<R>> next) {
-    if (current == load && !turn((s, turn) -> next.accept(turn), () -> "a later turn")) {
-      reload("a later turn threw");
+    if (current == load && !turn((s, turn) -> next.accept(turn), () -> "a deferred operation")) {
+      reload("a deferred operation threw");
     }
   }
 

@@ -219,7 +219,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
               : encode(ctx, slot.context, message);
     } catch (RuntimeException e) {
       LOG.error(
-          "answer cannot be encoded, closing its connection: api={} version={} remote={}",
+          "response cannot be encoded, closing its connection: api={} version={} remote={}",
           slot.context.apiKey(),
           slot.context.version(),
           peer.remote(),
@@ -368,7 +368,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
                             + frames.arrivedBytes()
                             + " of "
                             + reserved
-                            + " bytes of a request arrived, and others wait for the memory, remote="
+                            + " bytes of a request arrived, and other requests are waiting for memory, remote="
                             + peer.remote());
                   } else {
                     expectProgress(ctx);

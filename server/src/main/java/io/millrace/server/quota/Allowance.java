@@ -20,7 +20,7 @@ public final class Allowance {
   public static final Result MUTATION_REFUSED =
       Result.of(
           ErrorCode.THROTTLING_QUOTA_EXCEEDED,
-          "the quota controller_mutation_rate is used up, try again later");
+          "the controller_mutation_rate quota is exceeded, try again later");
 
   private static final int SHORT_PAUSE_MILLIS = 1_000;
 

@@ -290,7 +290,8 @@ public final class SaslSession {
   private CompletableFuture<SaslAuthenticateResponse> outOfOrder() {
     return delayedError(
         ErrorCode.ILLEGAL_SASL_STATE,
-        "A login begins with SaslHandshake, and each message waits for the answer to the last");
+        "Authentication must start with SaslHandshake, and each request must wait for the"
+            + " previous response");
   }
 
   private CompletableFuture<SaslAuthenticateResponse> delayedError(ErrorCode error, String text) {

@@ -44,7 +44,7 @@ class NodeConfigTest {
     assertThat(config("zookeeper.connect", "zk:2181").warnings())
         .singleElement()
         .asString()
-        .contains("this node is a cluster of its own", "set controller.quorum.voters");
+        .contains("this node forms a separate cluster", "set controller.quorum.voters");
     assertThat(
             config("zookeeper.connect", "zk:2181", "controller.quorum.voters", "1@a:9093")
                 .warnings())

@@ -22,8 +22,8 @@ import picocli.CommandLine.Mixin;
     footerHeading = "%nExamples:%n",
     footer = {
       "  millrace acls list",
-      "  millrace acls list --user shop        also the rules for everyone",
-      "  millrace acls list --topic orders     also the rules for its prefixes and for '*'"
+      "  millrace acls list --user shop        includes the rules for everyone",
+      "  millrace acls list --topic orders     includes the rules for its prefixes and for '*'"
     })
 final class AclsListCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster;

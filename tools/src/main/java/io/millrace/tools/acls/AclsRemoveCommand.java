@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
       "  millrace acls remove --user shop                  everything that shop was allowed",
       "  millrace acls remove --topic team- --prefixed --dry-run",
       "",
-      "Rules that deny are removed only with --deny."
+      "Deny rules are removed only with --deny."
     })
 final class AclsRemoveCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster;
@@ -52,7 +52,7 @@ final class AclsRemoveCommand implements Callable<Integer> {
         throw new CommandFailure(
             ExitCode.FAILED,
             "no ACL has these values, so nothing was removed",
-            "Prefixes need --prefixed, and denials --deny. To see all ACLs: millrace acls list");
+            "Prefixed ACLs need --prefixed, and deny rules need --deny. To see all ACLs: millrace acls list");
       }
       if (!dryRun) {
         cluster.await(admin.deleteAcls(chosen.stream().map(AclFilter::of).toList()));

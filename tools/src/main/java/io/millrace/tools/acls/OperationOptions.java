@@ -33,8 +33,8 @@ final class OperationOptions {
   @Option(
       names = "--consumer",
       description =
-          "What a consumer needs, also of a queue: Read and Describe on the topic, Read on the"
-              + " group.")
+          "What a consumer or queue receiver needs: Read and Describe on the topic, Read on"
+              + " the group.")
   private boolean consumer;
 
   boolean isEmpty() {

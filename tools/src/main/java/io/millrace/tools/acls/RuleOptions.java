@@ -9,10 +9,10 @@ import picocli.CommandLine.Option;
 
 /** The parts of an ACL besides user, resource and operation. */
 final class RuleOptions {
-  @Option(names = "--prefixed", description = "The names of the resources are prefixes.")
+  @Option(names = "--prefixed", description = "Treat resource names as prefixes.")
   private boolean prefixed;
 
-  @Option(names = "--deny", description = "Rules that deny, instead of rules that allow.")
+  @Option(names = "--deny", description = "Deny rules instead of allow rules.")
   private boolean deny;
 
   @Option(

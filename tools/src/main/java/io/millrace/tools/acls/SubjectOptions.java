@@ -15,7 +15,7 @@ final class SubjectOptions {
   @Option(
       names = {"--user", "--principal"},
       paramLabel = "NAME",
-      description = "A user, with or without User: in front. '*' is everyone. Repeatable.")
+      description = "A user, with or without the User: prefix. '*' is everyone. Repeatable.")
   private List<String> users = new ArrayList<>();
 
   @Option(
@@ -27,7 +27,7 @@ final class SubjectOptions {
   @Option(
       names = "--group",
       paramLabel = "ID",
-      description = "A group, also that of a queue. Repeatable.")
+      description = "A group, including a queue's share group. Repeatable.")
   private List<String> groups = new ArrayList<>();
 
   @Option(

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "broker",
     aliases = "brokers",
-    description = "Lists brokers, empties them and removes them from the cluster.",
+    description = "Lists brokers, drains them and removes them from the cluster.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {

@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 /** {@code millrace broker cordon}. */
 @Command(
     name = "cordon",
-    description = "Keeps new replicas away from a broker. It keeps those that it has.",
+    description = "Stops placing new replicas on a broker. Its existing replicas stay.",
     mixinStandardHelpOptions = true,
     footerHeading = "%nExamples:%n",
     footer = {

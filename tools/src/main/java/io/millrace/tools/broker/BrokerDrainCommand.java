@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
       "  millrace broker drain 4",
       "  millrace broker drain 4 --no-wait",
       "",
-      "The cluster does this, even if the command is interrupted; run it again to see the progress.",
+      "The drain continues even if the command is interrupted; run it again to see the progress.",
       "'broker uncordon' stops it. Producers and consumers continue. A broker that is down can be drained",
       "too, if other brokers have its records."
     })
@@ -112,7 +112,7 @@ final class BrokerDrainCommand implements Callable<Integer> {
       answer.put("left", left);
       console.printJson(answer);
     } else if (left > 0) {
-      console.say(left + " partitions are leaving broker " + id + ". To see the progress, run");
+      console.say(left + " partitions are moving off broker " + id + ". To see the progress, run");
       console.say("this command again without --no-wait.");
     } else {
       console.say("Broker " + id + " has no partitions left.");

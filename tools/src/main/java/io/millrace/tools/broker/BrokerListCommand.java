@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "list",
     aliases = "ls",
-    description = "Lists the brokers and what each of them has.",
+    description = "Lists the brokers with their state and replicas.",
     mixinStandardHelpOptions = true,
     footerHeading = "%nStates:%n",
     footer = {
@@ -28,7 +28,7 @@ import picocli.CommandLine.Mixin;
       "  joining    gets its share of the partitions",
       "  cordoned   keeps its replicas and gets no new ones",
       "  draining   its replicas move to other brokers",
-      "  lost       was away for too long, so its replicas are rebuilt on other brokers"
+      "  lost       was down for too long, so its replicas are rebuilt on other brokers"
     })
 final class BrokerListCommand implements Callable<Integer> {
 

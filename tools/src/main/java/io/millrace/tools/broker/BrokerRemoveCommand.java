@@ -33,7 +33,7 @@ final class BrokerRemoveCommand implements Callable<Integer> {
   @Option(
       names = "--force",
       description =
-          "Remove the broker although it has replicas. Records that only this broker has are lost.")
+          "Remove the broker even if it has replicas. Records that only this broker has are lost.")
   private boolean force;
 
   @Override

@@ -40,7 +40,7 @@ final class DrainWatch {
         : new CommandFailure(
             ExitCode.FAILED,
             partitions(replicas)
-                + " cannot leave broker "
+                + " cannot be moved off broker "
                 + broker.id()
                 + " because they have no leader: "
                 + String.join(", ", leaderless.subList(0, Math.min(5, replicas)))

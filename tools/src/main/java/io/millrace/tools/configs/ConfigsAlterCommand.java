@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
       "  millrace configs alter --broker-defaults log.retention.ms=3600000",
       "  millrace configs alter --broker-logger 1 io.millrace.replication=DEBUG",
       "",
-      "Each topic, group or broker changes completely or not at all."
+      "Each topic, group or broker is updated atomically."
     })
 final class ConfigsAlterCommand implements Callable<Integer> {
 
@@ -64,7 +64,7 @@ final class ConfigsAlterCommand implements Callable<Integer> {
     if (resources.isEmpty()) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "nothing to change the configs of",
+          "no topic, group or broker given",
           "Use --topic, --group, --broker, --broker-defaults or --broker-logger.");
     }
     List<ConfigChange> changes = new ArrayList<>();

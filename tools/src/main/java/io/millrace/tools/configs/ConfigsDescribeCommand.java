@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
       "  millrace configs describe --broker 1",
       "  millrace configs describe --broker-logger 1 root io.millrace",
       "",
-      "The first of these that sets a config counts:",
+      "Order of precedence, highest first:",
       "  topic or group > broker > broker defaults > file of the node > default"
     })
 final class ConfigsDescribeCommand implements Callable<Integer> {
@@ -79,7 +79,7 @@ final class ConfigsDescribeCommand implements Callable<Integer> {
     if (found == 0 && !keys.isEmpty()) {
       throw new CommandFailure(
           ExitCode.FAILED,
-          "no config is called " + String.join(" or ", keys),
+          "no config named " + String.join(" or ", keys),
           "To see all names, use --all. To choose a topic: --topic " + keys.get(0));
     }
     if (!table.isEmpty()) {

@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
     description = {
       "Resets the committed offsets of groups. Without --execute, only shows the new offsets.",
       "",
-      "--execute needs groups without members. An offset outside of the log is moved to the start or the end of the log."
+      "--execute needs groups without members. An offset outside the log is moved to the start or the end of the log."
     },
     mixinStandardHelpOptions = true,
     footerHeading = "%nExamples:%n",

@@ -86,7 +86,7 @@ public final class OffsetsCsv {
   private static List<String> only(List<String> groups) {
     if (groups.size() != 1) {
       throw new IllegalArgumentException(
-          "the line needs a group, because not exactly one group is given");
+          "the line needs a group, unless exactly one group is given");
     }
     return groups;
   }

@@ -43,12 +43,12 @@ import picocli.CommandLine.Option;
     customSynopsis = "millrace leaders elect [OPTIONS] (--preferred | --unclean) [TOPIC...]",
     footerHeading = "%nExamples:%n",
     footer = {
-      "  millrace leaders elect --preferred                   gives each partition its first"
-          + " replica as leader",
+      "  millrace leaders elect --preferred                   makes each partition's"
+          + " first replica its leader",
       "  millrace leaders elect --preferred orders",
-      "  millrace leaders elect --unclean orders              shows what is at stake, and asks",
+      "  millrace leaders elect --unclean orders              shows the risks and asks for confirmation",
       "",
-      "The cluster elects preferred leaders by itself, unless auto.leader.rebalance.enable=false.",
+      "The cluster elects preferred leaders automatically, unless auto.leader.rebalance.enable=false.",
       "",
       "An unclean election is for partitions without a leader whose in-sync replicas cannot come"
           + " back.",
@@ -145,8 +145,8 @@ final class LeadersElectCommand implements Callable<Integer> {
         .println(
             """
             All records beyond the end of the new leader's log are lost, even acknowledged ones.
-            The other replicas cut them off when they return. How many records that is cannot be
-            known while those brokers are down.""");
+            The other replicas truncate them when they return. The number of lost records is
+            unknown while those brokers are down.""");
     console.err().flush();
   }
 

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "history",
     description =
-        "Shows who changed what in the metadata, and when. The newest change is the last.",
+        "Shows who changed what in the metadata, and when. The newest change is shown last.",
     mixinStandardHelpOptions = true,
     footerHeading = "%nExamples:%n",
     footer = {
@@ -38,7 +38,7 @@ final class MetadataHistoryCommand implements Callable<Integer> {
       arity = "0..1",
       hideParamSyntax = true,
       paramLabel = "[PREFIX]",
-      description = "The beginning of the keys. Default: all keys.")
+      description = "Key prefix. Default: all keys.")
   private String prefix = "/";
 
   @Option(

@@ -31,7 +31,7 @@ final class MetadataWatchCommand implements Callable<Integer> {
       arity = "0..1",
       hideParamSyntax = true,
       paramLabel = "[PREFIX]",
-      description = "The beginning of the keys. Default: all keys.")
+      description = "Key prefix. Default: all keys.")
   private String prefix = "/";
 
   @Override

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
       "  millrace node start node-1.properties --daemon",
       "  millrace node start --override listeners=PLAINTEXT://:19092 --override log.dirs=data-2",
       "",
-      "The last example runs beside the first one, as a cluster of its own. MILLRACE_HEAP sets the heap size, such as 2g.",
+      "The last example runs alongside the first one, as a separate cluster. MILLRACE_HEAP sets the heap size, such as 2g.",
       "MILLRACE_JVM_OPTS adds JVM options."
     })
 final class NodeStartCommand implements Callable<Integer> {

@@ -56,7 +56,7 @@ final class QueueArgument extends TopicArgument {
           + " --from-beginning. To return them, name their queue: millrace queue redrive "
           + topic().substring(prefix.length());
     }
-    return "A queue begins with its first receiver. For another group, use --group. To see all queues: millrace queue list";
+    return "A queue is created when its first receiver connects. For another group, use --group. To see all queues: millrace queue list";
   }
 
   /** The configs of the group, by name. */

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "purge",
     description = {
-      "Removes all messages from a queue, also those that are delayed or in flight.",
+      "Removes all messages from a queue, including those that are delayed or in flight.",
       "",
       "Receivers may keep running. The records stay in the topic for other groups, and dead letters are kept."
     },

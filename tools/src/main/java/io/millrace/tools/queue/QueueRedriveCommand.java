@@ -26,9 +26,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "redrive",
     description = {
-      "Returns dead letters to their queue, each once.",
+      "Returns each dead letter to its queue once.",
       "",
-      "The group gets the original messages again, with their keys and headers and a new count of attempts. Other groups do not. If the command is interrupted, run it again. The dead-letter topic is not changed."
+      "The group gets the original messages again, with their keys and headers and a reset delivery count. Other groups do not. If the command is interrupted, run it again. The dead-letter topic is not changed."
     },
     mixinStandardHelpOptions = true,
     footerHeading = "%nExamples:%n",
@@ -53,7 +53,7 @@ final class QueueRedriveCommand implements Callable<Integer> {
   @Option(
       names = "--from",
       paramLabel = "TOPIC",
-      description = "Dead-letter topic. Default: that of the group.")
+      description = "Dead-letter topic. Default: the group's dead-letter topic.")
   private @Nullable String from;
 
   @Option(

@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  millrace quorum add 4",
       "",
-      "The node must run, with the roles broker,controller or controller. It copies the metadata"
-          + " first and votes afterwards."
+      "The node must be running, with the roles broker,controller or controller. It"
+          + " copies the metadata first and votes afterwards."
     })
 final class QuorumAddCommand implements Callable<Integer> {
 

@@ -19,6 +19,6 @@ import picocli.CommandLine.Command;
     footer = {
       "  millrace quorum describe",
       "  millrace quorum add 4",
-      "  millrace quorum replace 3 4          node 4 votes instead of node 3"
+      "  millrace quorum replace 3 4          node 4 replaces node 3"
     })
 public final class QuorumCommand extends CommandGroup {}

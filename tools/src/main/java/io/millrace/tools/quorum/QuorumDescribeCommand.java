@@ -28,8 +28,8 @@ import picocli.CommandLine.Mixin;
       "  millrace quorum describe",
       "  millrace quorum describe --json | jq '.voters[].id'",
       "",
-      "LAG is the number of entries of the metadata log that a voter does not have yet. The quorum"
-          + " works while more than half of its voters do.",
+      "LAG is the number of entries of the metadata log that a voter does not have yet."
+          + " The quorum works while a majority of its voters are up.",
       "An observer does not vote. 'millrace quorum add' makes it a voter."
     })
 final class QuorumDescribeCommand implements Callable<Integer> {

@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  millrace quorum remove 3",
       "",
-      "The node can be dead. If it runs, it goes on as a broker, and 'quorum add' makes it a voter"
-          + " again."
+      "The node may be down. If it is running, it continues as a broker, and 'quorum"
+          + " add' makes it a voter again."
     })
 final class QuorumRemoveCommand implements Callable<Integer> {
 

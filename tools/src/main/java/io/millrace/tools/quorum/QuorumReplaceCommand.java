@@ -17,11 +17,11 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
     name = "replace",
-    description = "Replaces a voter of the metadata quorum by another node.",
+    description = "Replaces a voter of the metadata quorum with another node.",
     mixinStandardHelpOptions = true,
     footerHeading = "%nExamples:%n",
     footer = {
-      "  millrace quorum replace 3 4          node 4 votes instead of node 3, which can be dead",
+      "  millrace quorum replace 3 4          node 4 replaces node 3, which may be down",
       "",
       "A node that has lost its disk needs no command: start it with its old node.id, and it votes"
           + " again."

@@ -91,7 +91,7 @@ final class VoterChanger {
         "node " + node + " does not run as a controller of this cluster",
         "Start it with the address of a voter in controller.quorum.bootstrap.servers, such as "
             + describe().voters().get(0).address()
-            + ", and a CONTROLLER listener. 'millrace quorum describe' lists it then.");
+            + ", and a CONTROLLER listener. It then appears in 'millrace quorum describe'.");
   }
 
   private void request(CompletableFuture<Void> change, int node, boolean shouldVote) {

@@ -30,8 +30,8 @@ final class PlanOptions {
       hideParamSyntax = true,
       split = ",",
       description =
-          "Brokers to use. The partitions leave all others, so this can empty a broker. Default: all"
-              + " brokers.")
+          "Brokers to use. Partitions move off all other brokers, so this can drain a"
+              + " broker. Default: all brokers.")
   private List<Integer> brokers = new ArrayList<>();
 
   List<String> topics() {

@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace reassign apply}. */
 @Command(
     name = "apply",
-    description = "Moves partitions as 'reassign plan' shows, or as a file says.",
+    description = "Moves partitions according to 'reassign plan' or a plan file.",
     mixinStandardHelpOptions = true,
     footerHeading = "%nExamples:%n",
     footer = {
@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
       "  millrace reassign apply plan.json --no-wait",
       "  millrace reassign apply --throttle 100000000     changes the speed of moves in progress",
       "",
-      "Producers and consumers continue during a move. The moves belong to the cluster: they continue",
+      "Producers and consumers continue during a move. The cluster runs the moves, so they continue",
       "if this command is interrupted. 'reassign status' shows them, 'reassign cancel' stops them."
     })
 final class ReassignApplyCommand implements Callable<Integer> {

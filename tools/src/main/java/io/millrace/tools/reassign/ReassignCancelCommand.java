@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 /** {@code millrace reassign cancel}. */
 @Command(
     name = "cancel",
-    description = "Stops moves in progress and restores the replicas from before.",
+    description = "Stops moves in progress and restores the original replicas.",
     mixinStandardHelpOptions = true,
     customSynopsis = "millrace reassign cancel [OPTIONS] [TOPIC...]",
     footerHeading = "%nExamples:%n",

@@ -38,7 +38,7 @@ final class ReassignStatusCommand implements Callable<Integer> {
   @Option(names = "--wait", description = "Show the progress until all moves have ended.")
   private boolean wait;
 
-  @Option(names = "--why", description = "Show the reason of each move.")
+  @Option(names = "--why", description = "Show the reason for each move.")
   private boolean why;
 
   @Override

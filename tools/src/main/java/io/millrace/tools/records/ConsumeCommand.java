@@ -76,7 +76,7 @@ public final class ConsumeCommand implements Callable<Integer> {
       names = {"-g", "--group"},
       paramLabel = "GROUP",
       description = {
-        "Consumer group to join. To commit no offsets:",
+        "Consumer group to join. To disable offset commits:",
         "--consumer-property enable.auto.commit=false"
       })
   private @Nullable String group;

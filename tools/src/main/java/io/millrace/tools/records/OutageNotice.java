@@ -59,7 +59,7 @@ final class OutageNotice {
   void answered() {
     if (told) {
       told = false;
-      err.println("millrace: the cluster answers again");
+      err.println("millrace: the cluster is responding again");
     }
   }
 

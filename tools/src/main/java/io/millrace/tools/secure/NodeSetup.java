@@ -224,7 +224,7 @@ final class NodeSetup {
                 new CommandFailure(
                     ExitCode.FAILED,
                     "node " + id() + " is not a broker",
-                    "Begin with the file of a broker."));
+                    "Start with a broker's properties file."));
   }
 
   private Address advertised(Endpoint bound) {

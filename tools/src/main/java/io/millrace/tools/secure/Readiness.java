@@ -81,14 +81,15 @@ final class Readiness {
   private static Map<Integer, Address> brokers(NodeSetup node, BrokerProbe plain) {
     if (!node.config().quorum().broker()) {
       throw notReady(
-          "node " + node.id() + " is not a broker, so it cannot list the others",
+          "node " + node.id() + " is not a broker, so it cannot list the other nodes",
           "Take this step on a broker first.");
     }
     try {
       return plain.brokers(node.address());
     } catch (IOException e) {
       throw notReady(
-          "cannot ask node " + node.id() + " for the others: " + e.getMessage(), "Start it first.");
+          "cannot ask node " + node.id() + " for the list of brokers: " + e.getMessage(),
+          "Start it first.");
     }
   }
 

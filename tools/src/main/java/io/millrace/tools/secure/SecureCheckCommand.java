@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 /** {@code millrace secure check}. */
 @Command(
     name = "check",
-    description = "Connects to every broker as a client would, and names what is wrong.",
+    description = "Connects to every broker as a client would, and reports any problems.",
     mixinStandardHelpOptions = true,
     footerHeading = "%nExamples:%n",
     footer = {

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  millrace secure finish node-1.properties",
       "",
-      "Move all clients to TLS first. The log of each node names the addresses that still connect without it."
+      "Move all clients to TLS first. The log of each node lists the addresses that still connect without it."
     })
 final class SecureFinishCommand implements Callable<Integer> {
   @Mixin private Console console;

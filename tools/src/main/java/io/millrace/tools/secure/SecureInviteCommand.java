@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace secure invite}. */
 @Command(
     name = "invite",
-    description = "Prints a one-time token with which another node gets its certificate.",
+    description = "Prints a one-time token that another node uses to get its certificate.",
     mixinStandardHelpOptions = true,
     footerHeading = "%nExamples:%n",
     footer = {

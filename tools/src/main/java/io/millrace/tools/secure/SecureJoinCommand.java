@@ -31,7 +31,8 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace secure join}. */
 @Command(
     name = "join",
-    description = "Uses a token to get a certificate for this node, and secures its file.",
+    description =
+        "Uses a token to get a certificate for this node, and adds security settings to its properties file.",
     mixinStandardHelpOptions = true,
     footerHeading = "%nExamples:%n",
     footer = {

@@ -67,7 +67,9 @@ final class SecurityCheck implements AutoCloseable {
       if (!bootstrap.contains(broker.getValue())) {
         checkBroker(
             broker.getValue(),
-            "Broker " + broker.getKey() + " sends clients there: check its advertised.listeners.");
+            "Broker "
+                + broker.getKey()
+                + " advertises this address: check its advertised.listeners.");
       }
     }
     for (Address controller : client.controllers(working)) {

@@ -9,7 +9,7 @@ final class HangingOptions {
   @Option(
       names = "--hanging",
       description =
-          "Transactions that no coordinator knows. Consumers of committed records wait for them. Millrace aborts them some minutes after transaction.max.timeout.ms, Kafka does not.")
+          "Transactions unknown to any coordinator. They block read_committed consumers. Millrace aborts them a few minutes after transaction.max.timeout.ms; Kafka does not.")
   private boolean chosen;
 
   @Option(

@@ -36,7 +36,7 @@ record HangingTransaction(TopicPartition partition, PartitionProducer producer) 
     KnownTransactions known = KnownTransactions.read(admin, cluster, console);
     if (!known.unanswered().isEmpty() || !isCoordinated(admin, cluster)) {
       throw new CommandFailure(
-          "cannot tell which transactions hang, because a coordinator did not answer");
+          "cannot tell which transactions are hanging, because a coordinator did not answer");
     }
     candidates.removeIf(
         each ->

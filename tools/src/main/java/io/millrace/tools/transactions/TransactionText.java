@@ -53,7 +53,7 @@ public final class TransactionText {
     return byHolder.entrySet().stream()
         .map(
             holder ->
-                "Consumers of committed records wait for "
+                "read_committed consumers are blocked by "
                     + holder.getKey()
                     + ": "
                     + holder.getValue().stream()
@@ -80,7 +80,7 @@ public final class TransactionText {
         .orElse(
             "a transaction of producer "
                 + producerId
-                + " that no coordinator knows (see millrace transactions list --hanging)");
+                + " that is unknown to any coordinator (see millrace transactions list --hanging)");
   }
 
   static Map<String, Object> json(

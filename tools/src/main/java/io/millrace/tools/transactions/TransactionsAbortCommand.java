@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Aborts open transactions.",
       "",
-      "The producer of a transaction gets an error and cannot continue: restart the application. If it is only slow, wait instead. Brokers abort a transaction when its timeout is over."
+      "The producer of a transaction gets an error and cannot continue: restart the application. If it is only slow, wait instead. Brokers abort a transaction when it times out."
     },
     mixinStandardHelpOptions = true,
     footerHeading = "%nExamples:%n",

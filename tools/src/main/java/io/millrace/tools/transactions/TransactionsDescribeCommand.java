@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Shows transactional ids and the partitions of their open transactions.",
       "",
-      "WAITING is the number of offsets that consumers of committed records cannot read yet because of the transaction."
+      "WAITING is the number of offsets that read_committed consumers cannot read yet because of the transaction."
     },
     mixinStandardHelpOptions = true,
     footerHeading = "%nExamples:%n",

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
     description = {
       "Lists open transactions.",
       "",
-      "WAITING is what consumers of committed records cannot read yet because of the transaction."
+      "WAITING is what read_committed consumers cannot read yet because of the transaction."
     },
     mixinStandardHelpOptions = true,
     footerHeading = "%nExamples:%n",
@@ -44,7 +44,7 @@ final class TransactionsListCommand implements Callable<Integer> {
 
   @Option(
       names = "--all",
-      description = "List all transactional ids, also those without an open transaction.")
+      description = "List all transactional ids, including those without an open transaction.")
   private boolean all;
 
   @Override

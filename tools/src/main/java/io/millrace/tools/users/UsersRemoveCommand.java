@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Removes a user.",
       "",
-      "The user's connections and delegation tokens end. ACLs and quotas stay."
+      "The user's connections are closed and their delegation tokens are revoked. ACLs and quotas stay."
     },
     mixinStandardHelpOptions = true,
     footerHeading = "%nExamples:%n",

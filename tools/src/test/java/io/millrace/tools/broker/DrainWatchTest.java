@@ -41,7 +41,7 @@ class DrainWatchTest {
     }
     assertThat(failure)
         .hasMessage(
-            "2 partitions cannot leave broker 4 because they have no leader: orders-0, orders-3");
+            "2 partitions cannot be moved off broker 4 because they have no leader: orders-0, orders-3");
   }
 
   private @Nullable CommandFailure lookAtStuck() {

@@ -177,7 +177,7 @@ class ClientOnNodeTest {
           .containsPattern("billing-1 +Ongoing .* 2 records in 1 partition +billing-app at /127");
       assertThat(run("transactions", "describe", "billing-1")).containsPattern("held +0 +0 +2\\R");
       assertThat(run("topics", "describe", "held"))
-          .contains("wait for the transaction of billing-1, open for")
+          .contains("blocked by the transaction of billing-1, open for")
           .contains("partition 0 at offset 0");
       assertThat(run("transactions", "abort", "billing-1")).contains("Aborted the transaction");
 

@@ -38,7 +38,7 @@ class OutageNoticeTest {
     assertThat(printed.toString().lines())
         .hasSize(2)
         .last()
-        .isEqualTo("millrace: the cluster answers again");
+        .isEqualTo("millrace: the cluster is responding again");
   }
 
   @Test

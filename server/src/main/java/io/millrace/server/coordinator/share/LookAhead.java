@@ -126,7 +126,7 @@ final class LookAhead {
         ? ""
         : "records from offset "
             + partition.nextToScan()
-            + " on wait for memory: delayed and blocked records take "
+            + " onward are waiting for memory: delayed and blocked records take "
             + usedBytes
             + " of the "
             + group.context().backlogMemoryBytes()

@@ -209,8 +209,8 @@ public final class HangingTransactions {
             error -> {
               if (error != ErrorCode.NONE) {
                 LOG.warn(
-                    "cannot abort a transaction that no coordinator knows, trying again later"
-                        + " partition={} producerId={} reason={}",
+                    "cannot abort a hanging transaction, trying again later partition={}"
+                        + " producerId={} reason={}",
                     partition.id(),
                     producer.producerId(),
                     error);
@@ -218,8 +218,8 @@ public final class HangingTransactions {
               }
               aborted.increment();
               LOG.warn(
-                  "aborted a transaction that no coordinator knows partition={} producerId={}"
-                      + " epoch={} firstOffset={} lastActiveMs={}",
+                  "aborted a hanging transaction partition={} producerId={} epoch={} firstOffset={}"
+                      + " lastActiveMs={}",
                   partition.id(),
                   producer.producerId(),
                   producer.producerEpoch(),

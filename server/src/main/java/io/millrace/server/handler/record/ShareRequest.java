@@ -180,7 +180,7 @@ final class ShareRequest {
       case INVALID_REQUEST ->
           malformed.getOrDefault(key, "a range reaches beyond the acquired records");
       case INVALID_RECORD_STATE ->
-          "some of the locks have ended"
+          "some of the locks have expired"
               + (renews ? " or may not be renewed" : "")
               + "; the other acknowledgements were applied";
       default -> null;

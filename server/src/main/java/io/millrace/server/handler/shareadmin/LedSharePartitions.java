@@ -129,13 +129,14 @@ final class LedSharePartitions {
     }
     if (operation.letters().size() > Redrive.MAX_LETTERS) {
       return invalid(
-          key, operation.letters().size() + " letters, the limit is " + Redrive.MAX_LETTERS + ".");
+          key,
+          operation.letters().size() + " dead letters, the limit is " + Redrive.MAX_LETTERS + ".");
     }
     List<Redrive.Letter> letters = new ArrayList<>();
     long previous = -1;
     for (RedrivenLetter letter : operation.letters()) {
       if (letter.offset() <= previous || letter.offset() == Long.MAX_VALUE) {
-        return invalid(key, "Letter " + letter.offset() + " cannot follow " + previous + ".");
+        return invalid(key, "Dead letter " + letter.offset() + " cannot follow " + previous + ".");
       }
       previous = letter.offset();
       letters.add(new Redrive.Letter(letter.offset(), letter.originalOffset()));

@@ -51,8 +51,8 @@ final class NewInternalTopic {
         return null;
       }
       LOG.info(
-          "creating a topic with fewer replicas than configured topic={} replicas={} configured={}; a broker"
-              + " that joins later gets none",
+          "creating a topic with fewer replicas than configured topic={} replicas={}"
+              + " configured={}; brokers that join later do not get a replica",
           config.name(),
           active,
           wanted);

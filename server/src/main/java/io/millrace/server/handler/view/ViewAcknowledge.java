@@ -60,7 +60,7 @@ record ViewAcknowledge(RequestProcessor next, ViewContext broker, Receivers rece
     static final Status LOCK_ENDED =
         new Status(
             ErrorCode.INVALID_RECORD,
-            "the lock of a message has ended, so it may be delivered again");
+            "the lock on a message has expired, so it may be delivered again");
 
     static Status of(ErrorCode error) {
       return error == ErrorCode.INVALID_RECORD_STATE || error == ErrorCode.INVALID_REQUEST

@@ -242,7 +242,7 @@ class QueueDeliveryTest extends QueueFixture {
     log.send(List.of(new Job(null, 0, 9)));
 
     assertThat(cy.fetch(1)).isEmpty();
-    assertThat(world.describe().problem()).contains("wait for memory");
+    assertThat(world.describe().problem()).contains("waiting for memory");
     world.loop.advanceMillis(5_000);
     assertThat(cy.fetch(1)).containsOnlyKeys(20_000L);
   }

@@ -40,7 +40,7 @@ final class MemberReplacement {
       VacantPlaces.Place place,
       Answer<JoinGroupResponse> answer) {
     LOG.info(
-        "member fills a vacancy group={} generation={} member={} replaces={}",
+        "new member replaces a departed member group={} generation={} member={} replaces={}",
         group.id(),
         group.generation(),
         member.id(),

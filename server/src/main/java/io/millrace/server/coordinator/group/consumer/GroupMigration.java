@@ -106,7 +106,7 @@ public final class GroupMigration {
 
   private void convert(CoordinatorTurn<GroupRecord> turn, ClassicGroup group) {
     LOG.info(
-        "classic group becomes a consumer group group={} generation={} state={} members={}",
+        "upgrading classic group to consumer group group={} generation={} state={} members={}",
         group.id(),
         group.generation(),
         group.state(),
@@ -184,7 +184,7 @@ public final class GroupMigration {
   private ClassicGroup convert(
       CoordinatorTurn<GroupRecord> turn, ConsumerGroup group, String protocol) {
     LOG.info(
-        "consumer group becomes a classic group group={} epoch={} members={}",
+        "downgrading consumer group to classic group group={} epoch={} members={}",
         group.id(),
         group.epoch(),
         group.members().size());

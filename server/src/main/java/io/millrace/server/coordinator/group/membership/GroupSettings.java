@@ -30,7 +30,7 @@ public record GroupSettings(int sessionTimeoutMs, int heartbeatIntervalMs) {
           GroupConfig.DEFAULT.consumer().heartbeatIntervalMs(),
           1,
           Integer.MAX_VALUE,
-          "Time between two heartbeats of a member.");
+          "Heartbeat interval for members.");
 
   /** The configs of groups of all types. */
   public static final List<ConfigKey<?>> KEYS =

@@ -31,7 +31,7 @@ public final class Presence {
   private static final Logger LOG = LoggerFactory.getLogger(Presence.class);
 
   /** The reason for removing a lost member. */
-  public static final String LOST = "its connection broke and it did not come back";
+  public static final String LOST = "it lost its connection and did not reconnect";
 
   /** Minimum time for a client to find its coordinator and to connect again. */
   private static final int GRACE_MILLIS = 1_000;

@@ -32,35 +32,35 @@ public record StreamsSettings(
           DEFAULT.sessionTimeoutMs(),
           1,
           Integer.MAX_VALUE,
-          "A thread of a Kafka Streams program that sends no heartbeat for this long is removed.");
+          "A Kafka Streams thread that sends no heartbeat for this long is removed.");
   public static final ConfigKey<Integer> HEARTBEAT_INTERVAL =
       ConfigKey.integer(
           "streams.heartbeat.interval.ms",
           DEFAULT.heartbeatIntervalMs(),
           1,
           Integer.MAX_VALUE,
-          "Time between two heartbeats of a thread of a Kafka Streams program.");
+          "Heartbeat interval for Kafka Streams threads.");
   public static final ConfigKey<Integer> STANDBY_REPLICAS =
       ConfigKey.integer(
           "streams.num.standby.replicas",
           DEFAULT.standbyReplicas(),
           0,
           MAX_STANDBY_REPLICAS,
-          "Copies of the state of each task in other processes, which can take over quickly.");
+          "Number of standby replicas for each task, which can take over quickly.");
   public static final ConfigKey<Integer> INITIAL_REBALANCE_DELAY =
       ConfigKey.integer(
           "streams.initial.rebalance.delay.ms",
           DEFAULT.initialRebalanceDelayMs(),
           0,
           Integer.MAX_VALUE,
-          "How long an empty group waits for more members after its first.");
+          "How long an empty group waits for more members after the first one joins.");
   public static final ConfigKey<Integer> ASSIGNMENT_INTERVAL =
       ConfigKey.integer(
           "streams.assignment.interval.ms",
           DEFAULT.assignmentIntervalMs(),
           0,
           Integer.MAX_VALUE,
-          "Least time between two assignments of tasks.");
+          "Minimum time between task assignments.");
 
   static final List<ConfigKey<Integer>> KEYS =
       List.of(

@@ -240,14 +240,15 @@ public final class StreamsGroups {
     return allKilled
         ? new Refusal(
             ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, // clients try again
-            "The members with the former topology are lost, but still have their sessions.")
+            "The members with the previous topology are disconnected, but their sessions have"
+                + " not expired yet.")
         : new Refusal(
             ErrorCode.INVALID_REQUEST,
             "The topology differs from that of the "
                 + group.size()
                 + " running members of group "
                 + group.id()
-                + ". Stop them before you start a changed program, or change its application.id.");
+                + ". Stop them before you start a modified application, or change its application.id.");
   }
 
   /** Remembers the processors of the topology, unless the description is too large. */
@@ -525,7 +526,7 @@ public final class StreamsGroups {
       remove(turn, group, session.memberId(), "session timed out");
     } else if (timer instanceof GroupTimer.Revocation revocation) {
       if (group.current(revocation.memberId()).state() == MemberState.UNREVOKED) {
-        remove(turn, group, revocation.memberId(), "did not give up its tasks in time");
+        remove(turn, group, revocation.memberId(), "did not revoke its tasks in time");
       }
     } else if (timer instanceof GroupTimer.Departure departure
         && presence.mustRemove(turn, departure)) {

@@ -279,7 +279,7 @@ record TopologyPlan(
       }
       return all <= MAX_TASKS
           ? null
-          : "The program has " + all + " tasks, limit " + MAX_TASKS + " in a streams group";
+          : "The topology has " + all + " tasks, limit " + MAX_TASKS + " in a streams group";
     }
 
     private int taskCount(Subtopology subtopology) {

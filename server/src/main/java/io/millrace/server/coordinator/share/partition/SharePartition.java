@@ -441,9 +441,9 @@ public final class SharePartition {
   /** Why no new records are delivered; empty if they are. */
   public String problem() {
     return backlog.hasTooManyFailures()
-        ? "new records wait until fewer than "
+        ? "delivery of new records is paused until fewer than "
             + Backlog.MAX_FAILED_RECORDS
-            + " wait for a retry or a dead letter"
+            + " are waiting to be retried or dead-lettered"
         : "";
   }
 

@@ -68,7 +68,7 @@ public record ShareSettings(
           ShareConfig.DEFAULT.heartbeatIntervalMs(),
           1,
           Integer.MAX_VALUE,
-          "Time between two heartbeats of a member of a share group.");
+          "Heartbeat interval for members of a share group.");
   public static final ConfigKey<OffsetReset> OFFSET_RESET =
       ConfigKey.parsed(
           "share.auto.offset.reset",
@@ -96,7 +96,7 @@ public record ShareSettings(
           ShareConfig.DEFAULT.deliveryCountLimit().byDefault(),
           2,
           100,
-          "How often a record is delivered to a share group before it is set aside.");
+          "Maximum number of delivery attempts for a record in a share group.");
   public static final ConfigKey<Integer> MAX_RECORD_LOCKS =
       ConfigKey.integer(
           "share.partition.max.record.locks",
@@ -130,14 +130,14 @@ public record ShareSettings(
           0,
           0,
           Integer.MAX_VALUE,
-          "Pause before the second delivery of a record. It doubles with each further one.");
+          "Backoff before the first redelivery of a record. It doubles with each further attempt.");
   public static final ConfigKey<Integer> RETRY_BACKOFF_MAX =
       ConfigKey.integer(
           "share.retry.backoff.max.ms",
           900_000,
           0,
           Integer.MAX_VALUE,
-          "The pause between two deliveries of a record stops growing at this length.");
+          "Maximum backoff between deliveries of a record.");
   public static final ConfigKey<String> ORDER =
       ConfigKey.oneOf(
           "share.order",
