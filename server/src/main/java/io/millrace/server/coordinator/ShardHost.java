@@ -69,6 +69,9 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
   private BatchQueue.@Nullable Batch inFlight;
   private boolean flushScheduled;
 
+  /** Why the log could not be read; null while the shard is active. Each reason is logged once. */
+  private @Nullable String readFailure;
+
   /** Counts the loads, so that results of an earlier one are ignored. */
   private int load;
 
@@ -122,7 +125,7 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
       // Another broker may be the coordinator by now. Appends would fail, but reads would not, and
       // members that wait for others would never get a response here.
       shard.onRequestsRejected();
-      sendAllAway();
+      rejectOutstanding();
       fail(answer, ErrorCode.NOT_COORDINATOR);
       return;
     }
@@ -247,7 +250,7 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
     inFlight = batch;
     int current = load;
     if (patience == null) {
-      patience = loop.schedule(() -> loseNoMoreTime(current, batch), ANSWER_NANOS);
+      patience = loop.schedule(() -> onSlowCommit(current, batch), ANSWER_NANOS);
     }
     CompletableFuture<Void> appended;
     try {
@@ -263,7 +266,7 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
    * but the waiting requests get a retriable error. Otherwise the clients would time out and give
    * up on this broker.
    */
-  private void loseNoMoreTime(int current, BatchQueue.Batch asOf) {
+  private void onSlowCommit(int current, BatchQueue.Batch asOf) {
     patience = null;
     BatchQueue.Batch now = inFlight;
     if (current != load || now == null) {
@@ -279,13 +282,13 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
           now.records.size(),
           now.deliveries.size());
       shard.onRequestsRejected();
-      turnAway(now);
-      waiting.forEach(this::turnAway);
+      rejectWaiting(now);
+      waiting.forEach(this::rejectWaiting);
     }
-    patience = loop.schedule(() -> loseNoMoreTime(current, now), ANSWER_NANOS);
+    patience = loop.schedule(() -> onSlowCommit(current, now), ANSWER_NANOS);
   }
 
-  private void turnAway(BatchQueue.Batch batch) {
+  private void rejectWaiting(BatchQueue.Batch batch) {
     batch.deliveries.forEach(
         delivery -> fail(delivery.answer(), ErrorCode.COORDINATOR_NOT_AVAILABLE));
     batch.deliveries.clear();
@@ -386,15 +389,23 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
       return;
     }
     if (failure != null || chunk == null) {
-      LOG.warn(
-          "cannot read the log of a shard topic={} partition={} offset={} because={}",
-          setup.topic(),
-          partition,
-          offset,
-          String.valueOf(failure));
+      String reason = String.valueOf(failure);
+      if (!reason.equals(readFailure)) {
+        readFailure = reason;
+        LOG.warn(
+            "cannot read the log of a shard, retrying topic={} partition={} offset={} because={}",
+            setup.topic(),
+            partition,
+            offset,
+            reason);
+      }
       // From the start, because retention may have removed the records at the offset.
       loop.schedule(
-          () -> reloadIf(current, "its log could not be read"),
+          () -> {
+            if (current == load) {
+              loadAgain();
+            }
+          },
           TimeUnit.MILLISECONDS.toNanos(READ_RETRY_MILLIS));
       return;
     }
@@ -410,6 +421,7 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
       return;
     }
     state = State.ACTIVE;
+    readFailure = null;
     committedEnd = chunk.nextOffset();
     long millis = nowMillis() - loadBeganMillis;
     setup.stats().loaded(millis);
@@ -435,6 +447,10 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
       return;
     }
     LOG.warn("reloading shard topic={} partition={} because={}", setup.topic(), partition, reason);
+    loadAgain();
+  }
+
+  private void loadAgain() {
     drop(State.LOADING);
     shard = setup.factory().apply(partition);
     start();
@@ -469,10 +485,10 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
       patience.cancel();
       patience = null;
     }
-    sendAllAway();
+    rejectOutstanding();
   }
 
-  private void sendAllAway() {
+  private void rejectOutstanding() {
     for (Answer<?> answer : List.copyOf(outstanding)) {
       fail(answer, ErrorCode.NOT_COORDINATOR);
     }

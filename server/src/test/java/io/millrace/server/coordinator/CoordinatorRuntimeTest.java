@@ -2,6 +2,10 @@ package io.millrace.server.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.millrace.concurrent.ManualLoop;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.ErrorCode;
@@ -12,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Tests the runtime with a shard that adds numbers. */
 class CoordinatorRuntimeTest {
@@ -114,6 +119,35 @@ class CoordinatorRuntimeTest {
     log.commitOne();
     loop.run();
     assertThat(answer).isCompletedWithValue(3);
+  }
+
+  @Test
+  void unreadableLog_isRetriedWithOneWarning() {
+    add(3);
+    loop.run();
+    MemoryLog next = log.next();
+    next.failReads(true);
+    Logger logger = (Logger) LoggerFactory.getLogger(ShardHost.class);
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    logger.addAppender(lines);
+    try {
+      runtime.start(0, 6, next);
+      loop.run();
+      loop.advanceMillis(1_000);
+      next.failReads(false);
+      loop.advanceMillis(1_000);
+    } finally {
+      logger.detachAppender(lines);
+    }
+
+    CompletableFuture<Integer> sum = get();
+    loop.run();
+    assertThat(sum).isCompletedWithValue(3);
+    assertThat(lines.list)
+        .filteredOn(line -> line.getLevel().equals(Level.WARN))
+        .filteredOn(line -> line.getFormattedMessage().contains("__numbers"))
+        .hasSize(1);
   }
 
   @Test

@@ -18,6 +18,7 @@ public final class MemoryLog implements CoordinatorLog {
   private final AtomicLong start;
   private boolean held;
   private boolean led = true;
+  private boolean readsFail;
   private int maxBatchBytes = 1 << 20;
 
   private record Pending(List<StoredRecord> records, CompletableFuture<Void> done) {}
@@ -115,8 +116,15 @@ public final class MemoryLog implements CoordinatorLog {
     start.accumulateAndGet(offset, Math::max);
   }
 
+  public void failReads(boolean fail) {
+    readsFail = fail;
+  }
+
   @Override
   public CompletableFuture<Chunk> read(long fromOffset) {
+    if (readsFail) {
+      return CompletableFuture.failedFuture(new IllegalStateException("the read failed"));
+    }
     int from = (int) fromOffset;
     int to = Math.min(committed.size(), from + CHUNK);
     return CompletableFuture.completedFuture(
