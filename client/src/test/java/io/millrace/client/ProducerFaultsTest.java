@@ -178,7 +178,7 @@ class ProducerFaultsTest {
     try (Producer<String, String> producer =
         builder()
             .requestTimeout(Duration.ofMillis(200))
-            .deliveryTimeout(Duration.ofMillis(400))
+            .deliveryTimeout(Duration.ofMillis(2_000))
             .build()) {
       CompletableFuture<RecordMetadata> lost =
           producer.send(ProducerRecord.<String, String>of(TOPIC, "lost").withPartition(0));

@@ -269,6 +269,7 @@ final class PartitionLane {
       if (isExpired(batch, nowNanos)) {
         batch.noteUnknownOutcome();
         batch.fail(expiry(batch), budget);
+        recovering = true; // a batch sent behind it would probably fail with it
       }
     }
     while (!waiting.isEmpty() && isExpired(waiting.getFirst(), nowNanos)) {

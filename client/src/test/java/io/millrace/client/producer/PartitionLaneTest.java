@@ -1,0 +1,41 @@
+package io.millrace.client.producer;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.client.TopicPartition;
+import io.millrace.client.producer.PartitionLane.BatchRules;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.record.Compression;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PartitionLaneTest {
+
+  private static final long DELIVERY_NANOS = 1_000;
+
+  private final PartitionLane lane =
+      new PartitionLane(
+          new TopicPartition("orders", 0),
+          new BatchRules(false, false, Compression.NONE, 1_000, 0, DELIVERY_NANOS, 5),
+          new MemoryBudget(1 << 20, () -> {}));
+
+  private static PendingRecord record(long nanos) {
+    return new PendingRecord("orders", 0, 0, null, new byte[1], List.of(), 0, nanos, null);
+  }
+
+  @Test
+  void newBatch_waitsForTheResponseToAnExpiredOne() {
+    PendingRecord first = record(0);
+    lane.append(first);
+    ProducerBatch expired = requireNonNull(lane.take());
+    lane.expire(DELIVERY_NANOS);
+    assertThat(first).isCompletedExceptionally();
+
+    lane.append(record(DELIVERY_NANOS));
+    assertThat(lane.readyAtNanos(true)).isEqualTo(Long.MAX_VALUE);
+
+    lane.failed(expired, ErrorCode.REQUEST_TIMED_OUT, "no response", DELIVERY_NANOS, 0);
+    assertThat(lane.readyAtNanos(true)).isEqualTo(DELIVERY_NANOS);
+  }
+}
