@@ -13,6 +13,7 @@ import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.output.Table;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -160,9 +161,13 @@ final class ClusterStatusCommand implements Callable<Integer> {
     return new DiskReport(disks);
   }
 
+  /** Internal topics come last, so that their many partitions do not hide the others. */
   private List<TopicDescription> describeAll(Admin admin) {
     List<String> names =
-        cluster.await(admin.listTopics()).stream().map(TopicListing::name).sorted().toList();
+        cluster.await(admin.listTopics()).stream()
+            .sorted(Comparator.comparing(TopicListing::internal).thenComparing(TopicListing::name))
+            .map(TopicListing::name)
+            .toList();
     Map<String, CompletableFuture<TopicDescription>> answers =
         names.isEmpty() ? Map.of() : admin.describeTopics(names);
     return names.stream().map(answers::get).map(cluster::await).toList();
