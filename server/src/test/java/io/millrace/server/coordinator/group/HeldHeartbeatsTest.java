@@ -386,7 +386,7 @@ class HeldHeartbeatsTest {
   void newMemberThatCannotFillTheVacancy_startsARebalance() {
     List<String> two = stableGroupOfTwo();
     fixture.leave(two.get(0));
-    // The leader's vacancy: an old client would send a new assignment.
+    // The leader has left. As its replacement, an old client would send a new assignment.
     assertThat(fixture.join(3, joining("").build())).isNotDone();
     assertThat(fixture.state()).isEqualTo("PreparingRebalance");
   }

@@ -116,7 +116,7 @@ public final class ClassicGroup implements Group {
     return value != null;
   }
 
-  /** Restores members that support more protocols than the chosen one, which the record has. */
+  /** Also restores all protocols of each member; the record has only the chosen one. */
   void restore(ClassicGroupValue value, Map<String, List<JoinGroupRequestProtocol>> protocols) {
     restore(value);
     members.forEach(

@@ -104,7 +104,7 @@ public final class Presence {
       return wasLate || isOverdue(nowMillis);
     }
 
-    /** A classic member may have a heartbeat that the coordinator holds, or an unknown interval. */
+    /** Classic members get more time: their heartbeat may be held, or their interval unknown. */
     boolean isOverdue(long nowMillis) {
       if (promisedMs > 0) {
         return nowMillis > deadlineMillis();
