@@ -70,7 +70,7 @@ public final class MetadataNode implements AutoCloseable {
     this.fatal = fatal;
     this.voters = config.voters();
     this.network =
-        ControllerNetwork.of(
+        new ControllerNetwork(
             new NetworkLoops("metadata-network-" + config.nodeId(), NETWORK_THREADS),
             config.trust());
     this.clientLoop = loop("metadata-client-" + config.nodeId(), clock);

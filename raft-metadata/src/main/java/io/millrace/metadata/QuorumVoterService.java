@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import com.google.protobuf.ByteString;
 import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.kv.MetadataLog;
 import io.millrace.metadata.kv.QuorumStatus;
@@ -8,9 +9,9 @@ import io.millrace.metadata.quorum.RatisQuorum;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.quorum.proto.JoinAnswer;
 import io.millrace.metadata.quorum.proto.JoinRequest;
+import io.millrace.metadata.quorum.proto.RaftCall;
 import io.millrace.metadata.quorum.proto.VoterIdentity;
 import io.millrace.metadata.quorum.proto.VoterStatus;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -30,8 +31,8 @@ record QuorumVoterService(
     implements VoterService {
 
   @Override
-  public @Nullable InetSocketAddress raftAddress() {
-    return quorum.raftBindAddress();
+  public CompletableFuture<ByteString> receive(RaftCall call) {
+    return quorum.receive(call);
   }
 
   @Override

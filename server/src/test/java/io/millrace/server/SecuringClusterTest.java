@@ -217,7 +217,7 @@ class SecuringClusterTest {
     try (VoterConnection connection =
         await(
             VoterConnection.connect(
-                ControllerNetwork.of(loops, trust),
+                new ControllerNetwork(loops, trust),
                 Advertised.controller(nodes.get(0).config()),
                 TIMEOUT))) {
       return await(connection.call(request, TIMEOUT.toNanos()));

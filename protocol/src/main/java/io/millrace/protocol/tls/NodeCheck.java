@@ -3,7 +3,6 @@ package io.millrace.protocol.tls;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -12,10 +11,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * certificate, at any address. Thread-safe.
  */
 final class NodeCheck extends X509ExtendedTrustManager {
-  private final Supplier<Credentials> credentials;
+  private final Credentials credentials;
   private final NodeRule rule;
 
-  NodeCheck(Supplier<Credentials> credentials, NodeRule rule) {
+  NodeCheck(Credentials credentials, NodeRule rule) {
     this.credentials = credentials;
     this.rule = rule;
   }
@@ -23,9 +22,8 @@ final class NodeCheck extends X509ExtendedTrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    Credentials now = credentials.get();
-    now.peers().checkClientTrusted(chain, authType);
-    rule.nodeOf(chain[0], now.certificate());
+    credentials.peers().checkClientTrusted(chain, authType);
+    rule.nodeOf(chain[0], credentials.certificate());
   }
 
   @Override
@@ -43,9 +41,8 @@ final class NodeCheck extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    Credentials now = credentials.get();
-    now.peers().checkServerTrusted(chain, authType);
-    rule.nodeOf(chain[0], now.certificate());
+    credentials.peers().checkServerTrusted(chain, authType);
+    rule.nodeOf(chain[0], credentials.certificate());
   }
 
   @Override
@@ -62,6 +59,6 @@ final class NodeCheck extends X509ExtendedTrustManager {
 
   @Override
   public X509Certificate[] getAcceptedIssuers() {
-    return credentials.get().peers().getAcceptedIssuers();
+    return credentials.peers().getAcceptedIssuers();
   }
 }

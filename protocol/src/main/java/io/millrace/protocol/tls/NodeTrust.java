@@ -11,10 +11,8 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLParameters;
-import javax.net.ssl.TrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,16 +54,12 @@ public final class NodeTrust {
     return transition.acceptsPlain();
   }
 
-  public boolean connectsWithTls() {
-    return transition != Transition.ACCEPT;
-  }
-
   /**
-   * Adds TLS to a new connection to another node, if {@link #connectsWithTls}. Logs a refusal,
-   * because the callers only retry.
+   * Adds TLS to a new connection to another node, except during the first step of the move to TLS.
+   * Logs a refusal, because the callers only retry.
    */
   public void secure(Channel channel, String host, int port) {
-    if (!connectsWithTls()) {
+    if (transition == Transition.ACCEPT) {
       return;
     }
     // Without a host, no session is resumed: each connection checks the certificates.
@@ -102,16 +96,6 @@ public final class NodeTrust {
                 ctx.fireExceptionCaught(cause);
               }
             });
-  }
-
-  /** For a library that connects to nodes itself. Follows reloads. */
-  public KeyManager keyManager() {
-    return new CurrentKeys(context);
-  }
-
-  /** See {@link #keyManager}. */
-  public TrustManager trustManager() {
-    return new NodeCheck(context::credentials, rule);
   }
 
   int nodeOf(X509Certificate peer) throws CertificateException {

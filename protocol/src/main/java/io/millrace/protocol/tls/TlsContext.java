@@ -2,7 +2,6 @@ package io.millrace.protocol.tls;
 
 import io.millrace.protocol.security.SecuritySettings;
 import io.netty.channel.Channel;
-import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -31,14 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class TlsContext {
   private static final Logger LOG = LoggerFactory.getLogger(TlsContext.class);
-
-  /** Ratis uses gRPC, which requires the server to choose HTTP/2 in the handshake. */
-  private static final ApplicationProtocolConfig HTTP2 =
-      new ApplicationProtocolConfig(
-          ApplicationProtocolConfig.Protocol.ALPN,
-          ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
-          ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
-          "h2");
 
   /**
    * The result of one reading of the files.
@@ -91,9 +82,8 @@ public final class TlsContext {
     return new TlsContext(
         settings,
         own -> {
-          NodeCheck peers = new NodeCheck(() -> own, rule);
-          SslContextBuilder server =
-              server(own, peers, ClientAuth.REQUIRE).applicationProtocolConfig(HTTP2);
+          NodeCheck peers = new NodeCheck(own, rule);
+          SslContextBuilder server = server(own, peers, ClientAuth.REQUIRE);
           try {
             rule.checkOwn(own);
           } catch (CertificateException e) {

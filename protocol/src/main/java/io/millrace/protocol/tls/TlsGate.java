@@ -158,7 +158,6 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
 
     @Override
     protected Future<Boolean> lookup(ChannelHandlerContext ctx, @Nullable String name) {
-      // Ratis cannot send the name, but its port is only for nodes.
       return ctx.executor()
           .newSucceededFuture(port.clients() == null || NodeTrust.SERVER_NAME.equals(name));
     }

@@ -34,7 +34,6 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -195,17 +194,13 @@ class TlsPortTest {
     NodeTrust own =
         trust(2, CA.trusting(CA.node("a", 2)).with(TlsKeys.REVOCATIONS, write("crl", CA.revoke())));
     Connection connection = connect("localhost", ConnectionSecurity.of(own));
-    X509ExtendedTrustManager ofRatis = (X509ExtendedTrustManager) own.trustManager();
 
     write("crl", CA.revoke(stolen));
     own.context().reload();
 
     connection.closed().get();
-    assertThatThrownBy(
-            () ->
-                ofRatis.checkServerTrusted(
-                    new X509Certificate[] {stolen.certificate()}, PeerCheck.ANY_KEY_EXCHANGE))
-        .hasMessageContaining("is revoked");
+    assertThatThrownBy(() -> connect("localhost", ConnectionSecurity.of(own)))
+        .hasCauseInstanceOf(ConnectionException.class);
   }
 
   @Test

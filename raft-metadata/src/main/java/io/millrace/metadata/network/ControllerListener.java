@@ -29,9 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The controller port of a voter, for brokers, other voters and Ratis. The first bytes of a
- * connection tell which one it is. The port is bound before the quorum forms, because the voters
- * need it for that.
+ * The controller port of a voter, for brokers and other voters. The port is bound before the quorum
+ * forms, because the voters need it for that.
  *
  * <p>Thread-safe.
  */
@@ -143,9 +142,7 @@ public final class ControllerListener implements AutoCloseable {
   }
 
   private void serve(Channel channel, int node) {
-    channel
-        .pipeline()
-        .addLast(new FirstBytes(ctx -> toOurs(ctx, node), this::toRaft, this::refused));
+    channel.pipeline().addLast(new FirstBytes(ctx -> toOurs(ctx, node), this::refused));
   }
 
   private void toOurs(ChannelHandlerContext ctx, int node) {
@@ -153,15 +150,6 @@ public final class ControllerListener implements AutoCloseable {
         .addLast(
             new FrameDecoder(ControllerProtocol.MAX_REQUEST_BYTES),
             new VoterSession(service, clock, connectionIds.incrementAndGet(), node));
-  }
-
-  private void toRaft(ChannelHandlerContext ctx) {
-    InetSocketAddress target = service.raftAddress();
-    if (target == null) {
-      ctx.close(); // the peer retries; then the quorum may run here
-    } else {
-      Splice.join(ctx, network, target);
-    }
   }
 
   private void refused(ChannelHandlerContext ctx, String seen) {

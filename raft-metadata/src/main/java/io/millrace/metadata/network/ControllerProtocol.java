@@ -17,16 +17,12 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   opener:  "MILLRAC1"  { length:int32  Request }*
  *   voter:               { length:int32  Response }*
- *
- *   or, from Ratis on another voter, HTTP/2 from its first byte on: "PRI * HTTP/2.0..."
  * </pre>
  */
 final class ControllerProtocol {
 
-  /** The first bytes of brokers and voters; as long as the compared part of HTTP/2's preface. */
+  /** The first bytes of brokers and voters. */
   static final byte[] MAGIC = "MILLRAC1".getBytes(StandardCharsets.US_ASCII);
-
-  static final byte[] HTTP2_PREFACE = "PRI * HT".getBytes(StandardCharsets.US_ASCII);
 
   /** A longer request closes the connection. No valid request is nearly as long. */
   static final int MAX_REQUEST_BYTES = 8 << 20;

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the first eight bytes of a connection and adds the right handlers. Closes a connection with
- * other bytes, or with none in ten seconds.
+ * Reads the first eight bytes of a connection and adds the handlers of our protocol. Closes a
+ * connection with other bytes, or with none in ten seconds.
  *
  * <p>Confined to the channel's loop.
  */
@@ -22,21 +22,16 @@ final class FirstBytes extends ByteToMessageDecoder {
   private static final long PATIENCE_SECONDS = 10;
 
   private final Consumer<ChannelHandlerContext> toOurs;
-  private final Consumer<ChannelHandlerContext> toRaft;
   private final BiConsumer<ChannelHandlerContext, String> refused;
   private @Nullable Future<?> patience;
 
   /**
    * @param toOurs adds the handlers of our protocol to the pipeline
-   * @param toRaft adds the handlers that forward everything to Ratis
    * @param refused called with the received bytes before the connection is closed
    */
   FirstBytes(
-      Consumer<ChannelHandlerContext> toOurs,
-      Consumer<ChannelHandlerContext> toRaft,
-      BiConsumer<ChannelHandlerContext, String> refused) {
+      Consumer<ChannelHandlerContext> toOurs, BiConsumer<ChannelHandlerContext, String> refused) {
     this.toOurs = toOurs;
-    this.toRaft = toRaft;
     this.refused = refused;
   }
 
@@ -49,15 +44,13 @@ final class FirstBytes extends ByteToMessageDecoder {
 
   @Override
   protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-    boolean maybeOurs = startsLike(in, ControllerProtocol.MAGIC);
-    boolean maybeRaft = startsLike(in, ControllerProtocol.HTTP2_PREFACE);
     if (WrongProtocol.isTls(in)) {
       ctx.writeAndFlush(WrongProtocol.answerToTls());
       in.skipBytes(in.readableBytes());
       refuse(ctx, "TLS, which this port does not use");
       return;
     }
-    if (!maybeOurs && !maybeRaft) {
+    if (!startsLike(in, ControllerProtocol.MAGIC)) {
       StringBuilder seen = new StringBuilder();
       for (int i = 0; i < Math.min(8, in.readableBytes()); i++) {
         seen.append(String.format("%02x", in.getByte(in.readerIndex() + i)));
@@ -74,12 +67,8 @@ final class FirstBytes extends ByteToMessageDecoder {
       return;
     }
     cancelPatience();
-    if (maybeOurs) {
-      in.skipBytes(ControllerProtocol.MAGIC.length);
-      toOurs.accept(ctx);
-    } else {
-      toRaft.accept(ctx);
-    }
+    in.skipBytes(ControllerProtocol.MAGIC.length);
+    toOurs.accept(ctx);
     ctx.pipeline().remove(this); // the remaining bytes go to the next handler
   }
 

@@ -3,7 +3,6 @@ package io.millrace.metadata.network;
 import io.millrace.metadata.network.proto.ProbeCall;
 import io.millrace.metadata.network.proto.Request;
 import io.millrace.metadata.network.proto.Response;
-import io.millrace.metadata.quorum.RaftAccess;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.quorum.VoterDirectory;
 import io.millrace.metadata.quorum.proto.JoinAnswer;
@@ -13,7 +12,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Asks other voters over their controller ports, with a new connection for each request.
+ * Asks other voters over their controller ports, with a new connection for each probe and join.
  * Thread-safe.
  */
 public final class NetworkVoterDirectory implements VoterDirectory {
@@ -58,8 +57,8 @@ public final class NetworkVoterDirectory implements VoterDirectory {
   }
 
   @Override
-  public RaftAccess raftAccess() {
-    return network.raftAccess();
+  public Link link(VoterAddress voter) {
+    return new RaftLink(network, voter);
   }
 
   private CompletableFuture<Response> ask(

@@ -54,8 +54,8 @@ public final class VoterConnection implements AutoCloseable {
   }
 
   /**
-   * Connects. The host name is looked up on another thread, because the loops also carry heartbeats
-   * and the connections of Ratis.
+   * Connects. The host name is looked up on another thread, because the loops also carry
+   * heartbeats.
    */
   public static CompletableFuture<VoterConnection> connect(
       ControllerNetwork network, VoterAddress voter, Duration connectTimeout) {

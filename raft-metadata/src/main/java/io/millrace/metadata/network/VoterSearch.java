@@ -1,5 +1,6 @@
 package io.millrace.metadata.network;
 
+import com.google.protobuf.ByteString;
 import io.millrace.concurrent.Clock;
 import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.kv.MetadataLog;
@@ -8,6 +9,7 @@ import io.millrace.metadata.quorum.BootstrapRule;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.quorum.proto.JoinAnswer;
 import io.millrace.metadata.quorum.proto.JoinRequest;
+import io.millrace.metadata.quorum.proto.RaftCall;
 import io.millrace.metadata.quorum.proto.VoterIdentity;
 import io.millrace.metadata.quorum.proto.VoterStatus;
 import io.millrace.protocol.network.NetworkLoops;
@@ -55,7 +57,7 @@ public final class VoterSearch implements AutoCloseable {
     this.nodeId = nodeId;
     this.servers = List.copyOf(servers);
     this.network = new NetworkLoops("voter-search-" + nodeId, 1);
-    ControllerNetwork controllers = ControllerNetwork.of(network, trust);
+    ControllerNetwork controllers = new ControllerNetwork(network, trust);
     this.directory = new NetworkVoterDirectory(controllers);
     if (bind == null) {
       incarnation = null;
@@ -178,8 +180,8 @@ public final class VoterSearch implements AutoCloseable {
   private record Searching(int nodeId, String incarnation) implements VoterService {
 
     @Override
-    public @Nullable InetSocketAddress raftAddress() {
-      return null;
+    public CompletableFuture<ByteString> receive(RaftCall call) {
+      return CompletableFuture.failedFuture(notYet());
     }
 
     @Override

@@ -1,13 +1,13 @@
 package io.millrace.metadata.network;
 
+import com.google.protobuf.ByteString;
 import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.kv.MetadataLog;
 import io.millrace.metadata.quorum.proto.JoinAnswer;
 import io.millrace.metadata.quorum.proto.JoinRequest;
+import io.millrace.metadata.quorum.proto.RaftCall;
 import io.millrace.metadata.quorum.proto.VoterStatus;
-import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The services of a voter at its controller port. Thread-safe. Called on network threads, so the
@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 public interface VoterService {
 
-  /** The address of Ratis, for HTTP/2 connections; null if it is not running. */
-  @Nullable InetSocketAddress raftAddress();
+  /** The encoded reply to a request of Ratis on another voter. Fails if Ratis is not running. */
+  CompletableFuture<ByteString> receive(RaftCall call);
 
   /** The answer to a probe. */
   VoterStatus voterStatus();

@@ -95,6 +95,13 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
                     ctx, service.log(), request.getId(), request.getWatch().getAfterRevision());
       }
       case OPERATION -> answerLater(ctx, request.getId(), control(request.getOperation()));
+      case RAFT ->
+          answerLater(
+              ctx,
+              request.getId(),
+              service
+                  .receive(request.getRaft())
+                  .thenApply(one -> Response.newBuilder().setRaft(one)));
       case KIND_NOT_SET ->
           answer(
               ctx,

@@ -3,16 +3,10 @@ package io.millrace.metadata.quorum;
 import java.io.IOException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.LeaderElectionManagementRequest;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import org.apache.ratis.thirdparty.io.grpc.Metadata;
-import org.apache.ratis.thirdparty.io.grpc.ServerCall;
-import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
-import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +19,9 @@ import org.slf4j.LoggerFactory;
  * 4.1). Ratis refuses until the leader has said that the node has caught up, and closes the server
  * if it starts an election before its log names it as a voter.
  *
- * <p>Thread-safe: called by gRPC's threads and the maintenance thread.
+ * <p>Thread-safe: called by {@link RaftReceiver} and the maintenance thread.
  */
-final class NewVoter implements ServerInterceptor {
+final class NewVoter {
 
   private static final Logger LOG = LoggerFactory.getLogger(NewVoter.class);
 
@@ -38,21 +32,8 @@ final class NewVoter implements ServerInterceptor {
     waiting = division;
   }
 
-  @Override
-  public <Q, R> ServerCall.Listener<Q> interceptCall(
-      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    return new SimpleForwardingServerCallListener<Q>(next.startCall(call, headers)) {
-      @Override
-      public void onMessage(Q message) {
-        if (message instanceof RequestVoteRequestProto) {
-          prepareToVote();
-        }
-        super.onMessage(message);
-      }
-    };
-  }
-
-  private synchronized void prepareToVote() {
+  /** Call it before Ratis gets a request for a vote. */
+  synchronized void prepareToVote() {
     RaftServer.Division division = waiting;
     if (division == null) {
       return;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   an entry is acknowledged         forceNewSegment, before each flush of the log
- *   a vote is given                  forceNames, before the answer is sent ({@link DurableVotes})
+ *   a vote is given                  forceNames, before the answer is sent ({@link RaftReceiver})
  *   a leader sends its first entry   forceNames, when it is elected: it voted for itself
  *   a snapshot replaces the log      forceSnapshot, before Ratis moves it into place; forceAll after
  * </pre>

@@ -4,8 +4,6 @@ import io.millrace.metadata.kv.AppliedLog;
 import io.millrace.metadata.kv.QuorumStatus;
 import io.millrace.metadata.quorum.proto.VoterIdentity;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
@@ -65,6 +63,7 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
   private final RaftServer server;
   private final MetadataStateMachine machine;
   private final NewVoter newVoter;
+  private final RaftReceiver receiver;
   private final ClientId adminClient = ClientId.randomId();
   private final AtomicLong adminCalls = new AtomicLong();
 
@@ -83,6 +82,7 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
     this.server = server;
     this.machine = machine;
     this.newVoter = newVoter;
+    this.receiver = new RaftReceiver(nodeId, server, machine, newVoter);
     this.moved = moved;
   }
 
@@ -100,7 +100,7 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
    */
   static RaftNode start(
       QuorumConfig config,
-      RaftAccess access,
+      VoterDirectory directory,
       RaftDirectory names,
       VoterIdentity self,
       List<VoterIdentity> members,
@@ -115,16 +115,11 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
     MetadataStateMachine machine =
         new MetadataStateMachine(applied, storage, names, snapshots, events);
     NewVoter newVoter = new NewVoter();
+    RaftProperties properties =
+        RaftSettings.of(
+            config, VoterStorage.raftDirectory(config), config.directory().resolve("removed"));
     Parameters parameters = new Parameters();
-    access.secureClients(parameters);
-    GrpcConfigKeys.Server.setServicesCustomizer(
-        parameters,
-        (builder, types) ->
-            access.secureServer(
-                builder
-                    .intercept(newVoter)
-                    .intercept(new DurableVotes(machine::forceVote))
-                    .intercept(new IdentityCheck(Voters.peerId(self)))));
+    new RaftTransport(Voters.address(self), directory).install(properties, parameters);
     RaftServer server =
         RaftServer.newBuilder()
             .setServerId(Voters.peerId(self))
@@ -133,11 +128,7 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
             // Recovers existing data or formats the directory. The default requires an empty
             // directory.
             .setOption(RaftStorage.StartupOption.RECOVER)
-            .setProperties(
-                RaftSettings.of(
-                    config,
-                    VoterStorage.raftDirectory(config),
-                    config.directory().resolve("removed")))
+            .setProperties(properties)
             .setParameters(parameters)
             .setStateMachine(machine)
             .build();
@@ -177,10 +168,8 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
     return server;
   }
 
-  /** Where Ratis listens: on the loopback interface. */
-  InetSocketAddress bindAddress() {
-    return new InetSocketAddress(
-        InetAddress.getLoopbackAddress(), server.getServerRpc().getInetSocketAddress().getPort());
+  RaftReceiver receiver() {
+    return receiver;
   }
 
   long appliedIndex() {
@@ -436,28 +425,18 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
     }
   }
 
-  /**
-   * Returns when the log is closed. Closing gRPC takes two more seconds, Netty's quiet period, and
-   * continues in the background.
-   */
+  /** Returns when the log is closed. */
   void close() {
     RaftServer.Division division = division();
     if (division != null) {
       CacheEviction.stop(division.getRaftLog());
       division.close();
     }
-    Thread rest =
-        new Thread(
-            () -> {
-              try {
-                server.close();
-              } catch (IOException | RuntimeException e) {
-                LOG.debug("gRPC did not close cleanly", e);
-              }
-            },
-            "metadata-close-" + nodeId);
-    rest.setDaemon(true);
-    rest.start();
+    try {
+      server.close();
+    } catch (IOException | RuntimeException e) {
+      LOG.debug("Ratis did not close cleanly", e);
+    }
   }
 
   private RaftServer.@Nullable Division division() {

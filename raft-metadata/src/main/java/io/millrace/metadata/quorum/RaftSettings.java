@@ -4,10 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.grpc.GrpcConfigKeys;
-import org.apache.ratis.rpc.SupportedRpcType;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
@@ -22,8 +19,6 @@ final class RaftSettings {
 
   static RaftProperties of(QuorumConfig config, Path raftDirectory, Path removedDirectory) {
     RaftProperties properties = new RaftProperties();
-    RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);
-    network(properties);
     elections(properties, config);
     log(properties, config);
     snapshots(properties, config);
@@ -32,16 +27,6 @@ final class RaftSettings {
     RaftServerConfigKeys.setStorageDir(properties, List.of(raftDirectory.toFile()));
     RaftServerConfigKeys.setRemovedGroupsDir(properties, removedDirectory.toFile());
     return properties;
-  }
-
-  private static void network(RaftProperties properties) {
-    // Other voters connect through the controller port. Ratis itself listens on the loopback
-    // interface, on a free port.
-    GrpcConfigKeys.Server.setHost(properties, "127.0.0.1");
-    GrpcConfigKeys.Server.setPort(properties, 0);
-    GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf("64MB"));
-    GrpcConfigKeys.Server.setBossGroupSize(properties, 1);
-    GrpcConfigKeys.Server.setWorkerGroupSize(properties, 2);
   }
 
   private static void elections(RaftProperties properties, QuorumConfig config) {
@@ -81,11 +66,13 @@ final class RaftSettings {
     RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("5MB"));
     RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
     RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("32MB"));
-    RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf("4MB"));
     RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, true);
-    // By default, a leader contacts a disconnected voter only every five seconds, which delays a
-    // voter that returns.
-    RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "10ms,10, 200ms,100000000");
+    // Entries and snapshot chunks must fit in a request to the controller port.
+    RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf("4MB"));
+    RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
+        properties, SizeInBytes.valueOf("1MB"));
+    // RaftReceiver passes on one request at a time, so Ratis needs no thread to order them.
+    RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
     // Otherwise one dead voter keeps the log from being purged.
     RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
     RaftServerConfigKeys.Log.setPurgeGap(properties, 1);

@@ -1,5 +1,6 @@
 package io.millrace.metadata.quorum;
 
+import com.google.protobuf.ByteString;
 import io.millrace.metadata.kv.AppliedLog;
 import io.millrace.metadata.kv.KvView;
 import io.millrace.metadata.kv.MetadataLog;
@@ -12,12 +13,12 @@ import io.millrace.metadata.kv.proto.KvCommand;
 import io.millrace.metadata.kv.proto.KvResult;
 import io.millrace.metadata.quorum.proto.JoinAnswer;
 import io.millrace.metadata.quorum.proto.JoinRequest;
+import io.millrace.metadata.quorum.proto.RaftCall;
 import io.millrace.metadata.quorum.proto.VoterIdentity;
 import io.millrace.metadata.quorum.proto.VoterStatus;
 import io.millrace.metadata.quorum.proto.VoterStatus.Formation;
 import io.millrace.storage.DurableFiles;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -216,7 +217,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
     RaftNode running =
         RaftNode.start(
             members.isEmpty() ? config : config.withVoters(Voters.addresses(members)),
-            directory.raftAccess(),
+            directory,
             new RaftDirectory(VoterStorage.raftDirectory(config), force),
             file.self(),
             members,
@@ -231,10 +232,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
     proposals = submitting;
     node = running;
     leaderWatch.start(running);
-    LOG.info(
-        "Metadata quorum started, voter={} raftAddress={}",
-        Voters.describe(file.self()),
-        running.bindAddress());
+    LOG.info("Metadata quorum started, voter={}", Voters.describe(file.self()));
     maintenance.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     leadership.enable();
     started.complete(null);
@@ -363,12 +361,13 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
 
   // ---- for the controller port
 
-  /**
-   * The address for HTTP/2 connections that arrive at the controller port; null before Ratis runs.
-   */
-  public @Nullable InetSocketAddress raftBindAddress() {
+  /** Handles {@link VoterDirectory.Link#call}. Fails if Ratis is not running. */
+  public CompletableFuture<ByteString> receive(RaftCall call) {
     RaftNode running = node;
-    return running == null ? null : running.bindAddress();
+    return running == null
+        ? CompletableFuture.failedFuture(
+            new IOException("node " + config.nodeId() + " has no quorum yet"))
+        : running.receiver().receive(call);
   }
 
   /** The answer to {@link VoterDirectory#probe}. */

@@ -1,13 +1,16 @@
 package io.millrace.metadata.quorum;
 
+import com.google.protobuf.ByteString;
 import io.millrace.metadata.quorum.proto.JoinAnswer;
 import io.millrace.metadata.quorum.proto.JoinRequest;
+import io.millrace.metadata.quorum.proto.RaftCall;
 import io.millrace.metadata.quorum.proto.VoterStatus;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Connects a voter with the controller ports of the others, apart from Ratis. They answer with
- * {@code RatisQuorum.voterStatus()} and {@code RatisQuorum.admit(request)}.
+ * Connects a voter with the controller ports of the others. They answer with the methods {@code
+ * voterStatus}, {@code admit} and {@code receive} of their {@code RatisQuorum}.
  *
  * <p>Thread-safe. Futures fail if the other voter does not answer in time (a few seconds for a
  * probe, a minute for a join).
@@ -28,9 +31,19 @@ public interface VoterDirectory {
    */
   Line keepLine(VoterAddress voter, Runnable gone);
 
-  /** How Ratis is secured on the same ports. */
-  default RaftAccess raftAccess() {
-    return new RaftAccess(null);
+  /** A link to a voter for the requests of Ratis. It connects when it is first used. */
+  Link link(VoterAddress voter);
+
+  /** A connection that is opened again for the next request after it has ended. */
+  interface Link {
+    /**
+     * Sends a request. The future has the encoded reply. It fails if the connection ends, if the
+     * voter refuses, or with a {@code TimeoutException} as the cause.
+     */
+    CompletableFuture<ByteString> call(RaftCall call, Duration timeout);
+
+    /** Closes the connection, if there is one. Open requests fail. */
+    void disconnect();
   }
 
   /** A connection that stays open. */

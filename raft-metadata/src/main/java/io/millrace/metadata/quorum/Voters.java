@@ -46,9 +46,11 @@ final class Voters {
   }
 
   static List<VoterAddress> addresses(Collection<VoterIdentity> voters) {
-    return voters.stream()
-        .map(voter -> new VoterAddress(voter.getNodeId(), voter.getHost(), voter.getPort()))
-        .toList();
+    return voters.stream().map(Voters::address).toList();
+  }
+
+  static VoterAddress address(VoterIdentity voter) {
+    return new VoterAddress(voter.getNodeId(), voter.getHost(), voter.getPort());
   }
 
   static List<VoterIdentity> identities(Collection<RaftPeer> peers) {

@@ -2,6 +2,7 @@ package io.millrace.metadata.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ThreadEventLoop;
 import io.millrace.metadata.controller.Controller;
@@ -21,6 +22,7 @@ import io.millrace.metadata.network.proto.Response;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.quorum.proto.JoinAnswer;
 import io.millrace.metadata.quorum.proto.JoinRequest;
+import io.millrace.metadata.quorum.proto.RaftCall;
 import io.millrace.metadata.quorum.proto.VoterStatus;
 import io.millrace.metadata.request.AlterConfigs;
 import io.millrace.metadata.request.ConfigValidator;
@@ -31,11 +33,8 @@ import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.network.NetworkLoops;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
@@ -47,8 +46,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -71,10 +68,9 @@ class ControllerListenerTest {
   private static final CreateTopics CREATE_TOPIC =
       new CreateTopics(List.of(new NewTopic("t", 1, 1)), false);
 
-  private final AtomicReference<@Nullable InetSocketAddress> raft = new AtomicReference<>();
   private final SkippingClock clock = new SkippingClock();
   private final ControllerListener listener =
-      new ControllerListener(ControllerNetwork.of(loops, null), new Service(1), clock, 10);
+      new ControllerListener(new ControllerNetwork(loops, null), new Service(1), clock, 10);
   private InetSocketAddress address = new InetSocketAddress(0);
 
   @BeforeEach
@@ -110,8 +106,7 @@ class ControllerListenerTest {
             frame(0, new byte[0]),
             frame(Integer.MAX_VALUE, new byte[10]),
             frame(20, Arrays.copyOf(noise, 20)),
-            "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
-                .getBytes(StandardCharsets.US_ASCII)); // while Ratis does not run
+            "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
 
     for (byte[] opening : openings) {
       assertThat(closedAfter(opening))
@@ -134,30 +129,18 @@ class ControllerListenerTest {
   }
 
   @Test
-  void http2_goesToRatis_andBack_unchanged() throws Exception {
-    try (ServerSocket echo = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
-      raft.set((InetSocketAddress) echo.getLocalSocketAddress());
-      CompletableFuture<Void> echoing = CompletableFuture.runAsync(() -> echoOne(echo));
-      byte[] data = new byte[4 << 20];
-      new SplittableRandom(5).nextBytes(data);
-      System.arraycopy("PRI * HTTP/2.0".getBytes(StandardCharsets.US_ASCII), 0, data, 0, 14);
+  void raftLink_carriesLargeRequests_andConnectsAgain() throws Exception {
+    byte[] data = new byte[4 << 20];
+    new SplittableRandom(5).nextBytes(data);
+    RaftCall call = RaftCall.newBuilder().setRequest(ByteString.copyFrom(data)).build();
+    RaftLink link =
+        new RaftLink(
+            new ControllerNetwork(loops, null),
+            new VoterAddress(1, address.getHostString(), address.getPort()));
 
-      try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
-        socket.setSoTimeout(10_000);
-        CompletableFuture<Void> writing =
-            CompletableFuture.runAsync(
-                () -> {
-                  try {
-                    socket.getOutputStream().write(data);
-                  } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                  }
-                });
-        assertThat(socket.getInputStream().readNBytes(data.length)).isEqualTo(data);
-        writing.get(10, TimeUnit.SECONDS);
-      }
-      echoing.get(10, TimeUnit.SECONDS);
-      assertServes();
+    for (int connection = 0; connection < 2; connection++) {
+      assertThat(link.call(call, Duration.ofSeconds(30)).get().toByteArray()).isEqualTo(data);
+      link.disconnect();
     }
   }
 
@@ -203,7 +186,7 @@ class ControllerListenerTest {
 
     assertThat(
             VoterConnection.connect(
-                ControllerNetwork.of(asking, null), voter, Duration.ofSeconds(5)))
+                new ControllerNetwork(asking, null), voter, Duration.ofSeconds(5)))
         .failsWithin(Duration.ofSeconds(60))
         .withThrowableThat()
         .withMessageContaining("no-such-host.invalid");
@@ -280,7 +263,7 @@ class ControllerListenerTest {
 
   private VoterConnection connect() throws Exception {
     VoterAddress voter = new VoterAddress(1, address.getHostString(), address.getPort());
-    return VoterConnection.connect(ControllerNetwork.of(loops, null), voter, Duration.ofSeconds(5))
+    return VoterConnection.connect(new ControllerNetwork(loops, null), voter, Duration.ofSeconds(5))
         .get(10, TimeUnit.SECONDS);
   }
 
@@ -304,18 +287,6 @@ class ControllerListenerTest {
         .array();
   }
 
-  private static void echoOne(ServerSocket server) {
-    try (Socket socket = server.accept()) {
-      InputStream in = socket.getInputStream();
-      byte[] buffer = new byte[8_192];
-      for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-        socket.getOutputStream().write(buffer, 0, read);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   private final class Service implements VoterService {
     private final long term;
 
@@ -324,8 +295,8 @@ class ControllerListenerTest {
     }
 
     @Override
-    public @Nullable InetSocketAddress raftAddress() {
-      return raft.get();
+    public CompletableFuture<ByteString> receive(RaftCall call) {
+      return CompletableFuture.completedFuture(call.getRequest());
     }
 
     @Override

@@ -26,7 +26,7 @@ class VoterLineTest {
           new VoterAddress(
               2, InetAddress.getLoopbackAddress().getHostAddress(), port.getLocalPort());
       try (VoterDirectory.Line line =
-          new NetworkVoterDirectory(ControllerNetwork.of(loops, null))
+          new NetworkVoterDirectory(new ControllerNetwork(loops, null))
               .keepLine(voter, gone::countDown)) {
         assertThat(line).isNotNull();
         // when the connection breaks, it is reopened
@@ -52,11 +52,11 @@ class VoterLineTest {
       VoterAddress voter =
           new VoterAddress(2, InetAddress.getLoopbackAddress().getHostAddress(), port);
       try (VoterDirectory.Line line =
-          new NetworkVoterDirectory(ControllerNetwork.of(loops, null))
+          new NetworkVoterDirectory(new ControllerNetwork(loops, null))
               .keepLine(voter, gone::countDown)) {
         assertThat(line).isNotNull();
         // it is refused at least once, and keeps retrying
-        VoterConnection.connect(ControllerNetwork.of(loops, null), voter, Duration.ofSeconds(30))
+        VoterConnection.connect(new ControllerNetwork(loops, null), voter, Duration.ofSeconds(30))
             .handle((c, e) -> e)
             .join();
         try (ServerSocket late = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {

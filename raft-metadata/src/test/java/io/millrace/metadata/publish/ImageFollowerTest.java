@@ -35,7 +35,7 @@ class ImageFollowerTest {
         Voter leader = new Voter(2)) {
       VoterConnections connections =
           new VoterConnections(
-              ControllerNetwork.of(network, null),
+              new ControllerNetwork(network, null),
               loop,
               0,
               List.of(first.address(), leader.address()),

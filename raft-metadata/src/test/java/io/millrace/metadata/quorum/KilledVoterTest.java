@@ -3,9 +3,9 @@ package io.millrace.metadata.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.kv.proto.KvResult;
-import io.millrace.metadata.quorum.proto.JoinAnswer;
-import io.millrace.metadata.quorum.proto.JoinRequest;
-import io.millrace.metadata.quorum.proto.VoterStatus;
+import io.millrace.metadata.network.ControllerNetwork;
+import io.millrace.metadata.network.NetworkVoterDirectory;
+import io.millrace.protocol.network.NetworkLoops;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -75,13 +75,16 @@ class KilledVoterTest {
   }
 
   /** The process: one voter that puts forever, many at a time. */
-  static final class Writer implements VoterDirectory {
+  static final class Writer {
 
     public static void main(String[] args) throws Exception {
       QuorumConfig config =
           QuorumConfig.of(1, Path.of(args[0]), List.of(new VoterAddress(1, "localhost", 9093)));
       RatisQuorum quorum =
-          new RatisQuorum(config, new Writer(), (what, cause) -> Runtime.getRuntime().halt(1));
+          new RatisQuorum(
+              config,
+              new NetworkVoterDirectory(new ControllerNetwork(new NetworkLoops("test", 1), null)),
+              (what, cause) -> Runtime.getRuntime().halt(1));
       quorum.start().get(20, TimeUnit.SECONDS);
       TestVoters.await("leadership", quorum::isLeader);
       long term = quorum.status().term();
@@ -99,21 +102,6 @@ class KilledVoterTest {
           }
         }
       }
-    }
-
-    @Override
-    public CompletableFuture<VoterStatus> probe(VoterAddress voter) {
-      return CompletableFuture.failedFuture(new IOException("alone"));
-    }
-
-    @Override
-    public CompletableFuture<JoinAnswer> join(VoterAddress voter, JoinRequest request) {
-      return CompletableFuture.failedFuture(new IOException("alone"));
-    }
-
-    @Override
-    public Line keepLine(VoterAddress voter, Runnable gone) {
-      return () -> {};
     }
   }
 }

@@ -157,6 +157,11 @@ class LeaderWatchTest {
     }
 
     @Override
+    public Link link(VoterAddress voter) {
+      throw new AssertionError("the watch sends no Raft requests");
+    }
+
+    @Override
     public int leaderId() {
       return leader;
     }

@@ -2,6 +2,8 @@ package io.millrace.metadata.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.millrace.metadata.quorum.proto.RaftCall;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,10 +11,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
-import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,24 +79,24 @@ class PowerCutTest {
     return disk;
   }
 
-  private static RequestVoteReplyProto requestVote(RatisQuorum voter, String candidate, long term) {
+  private static RequestVoteReplyProto requestVote(RatisQuorum voter, String candidate, long term)
+      throws IOException {
     RaftPeerId self = Voters.peerId(voter.voterStatus().getSelf());
-    ManagedChannel channel =
-        NettyChannelBuilder.forAddress(voter.raftBindAddress()).usePlaintext().build();
-    try {
-      return RaftServerProtocolServiceGrpc.newBlockingStub(channel)
-          .requestVote(
-              RequestVoteRequestProto.newBuilder()
-                  .setServerRequest(
-                      RaftRpcRequestProto.newBuilder()
-                          .setRequestorId(RaftPeerId.valueOf(candidate).toByteString())
-                          .setReplyId(self.toByteString())
-                          .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(RaftNode.GROUP)))
-                  .setCandidateTerm(term)
-                  .setCandidateLastEntry(TermIndexProto.newBuilder().setTerm(term).setIndex(1_000))
-                  .build());
-    } finally {
-      channel.shutdownNow();
-    }
+    RequestVoteRequestProto request =
+        RequestVoteRequestProto.newBuilder()
+            .setServerRequest(
+                RaftRpcRequestProto.newBuilder()
+                    .setRequestorId(RaftPeerId.valueOf(candidate).toByteString())
+                    .setReplyId(self.toByteString())
+                    .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(RaftNode.GROUP)))
+            .setCandidateTerm(term)
+            .setCandidateLastEntry(TermIndexProto.newBuilder().setTerm(term).setIndex(1_000))
+            .build();
+    RaftCall call =
+        RaftCall.newBuilder()
+            .setKind(RaftCall.Kind.VOTE)
+            .setRequest(ByteString.copyFrom(request.toByteArray()))
+            .build();
+    return RequestVoteReplyProto.parseFrom(voter.receive(call).join().toByteArray());
   }
 }

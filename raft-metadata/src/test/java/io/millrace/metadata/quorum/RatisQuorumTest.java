@@ -7,6 +7,7 @@ import io.millrace.metadata.kv.MetadataLogListener;
 import io.millrace.metadata.kv.VoterChange;
 import io.millrace.metadata.kv.proto.KvDelta;
 import io.millrace.metadata.kv.proto.KvResult;
+import io.millrace.metadata.quorum.proto.RaftCall;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -65,14 +66,14 @@ class RatisQuorumTest {
   }
 
   @Test
-  void threeVoters_behindSplicingPorts_electReplicateAndFailOver() throws Exception {
+  void threeVoters_electReplicateAndFailOver() throws Exception {
     try (TestVoters voters = new TestVoters(directory, 3)) {
       // given three voters with empty storage, the last of them late
       Recorder recorder = new Recorder();
       voters.start(1).subscribe(-1, recorder);
       voters.start(2);
       TestVoters.await("voter 1 to wait", () -> voters.voter(1).voterStatus().hasSelf());
-      assertThat(voters.voter(1).raftBindAddress()).isNull();
+      assertThat(voters.voter(1).receive(RaftCall.getDefaultInstance())).isCompletedExceptionally();
       voters.start(3);
       int first = voters.awaitLeader();
       voters.put("/a", "1");

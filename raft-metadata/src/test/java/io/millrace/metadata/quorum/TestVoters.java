@@ -3,7 +3,10 @@ package io.millrace.metadata.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.millrace.concurrent.Clock;
+import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.kv.KvFormat;
+import io.millrace.metadata.kv.MetadataLog;
 import io.millrace.metadata.kv.NotLeaderException;
 import io.millrace.metadata.kv.OutcomeUnknownException;
 import io.millrace.metadata.kv.QuorumStatus;
@@ -12,13 +15,21 @@ import io.millrace.metadata.kv.proto.KvCommand;
 import io.millrace.metadata.kv.proto.KvEntry;
 import io.millrace.metadata.kv.proto.KvPut;
 import io.millrace.metadata.kv.proto.KvResult;
+import io.millrace.metadata.network.ControllerListener;
+import io.millrace.metadata.network.ControllerNetwork;
+import io.millrace.metadata.network.NetworkVoterDirectory;
+import io.millrace.metadata.network.VoterService;
 import io.millrace.metadata.quorum.proto.JoinAnswer;
 import io.millrace.metadata.quorum.proto.JoinRequest;
+import io.millrace.metadata.quorum.proto.RaftCall;
 import io.millrace.metadata.quorum.proto.VoterStatus;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.storage.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,10 +50,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Several voters in one process: real disks, real gRPC, each behind its own splicing controller
- * port.
- */
+/** Several voters in one process, with real disks. Raft uses their controller ports. */
 final class TestVoters implements AutoCloseable, VoterDirectory {
 
   static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -50,7 +58,9 @@ final class TestVoters implements AutoCloseable, VoterDirectory {
   final List<String> fatal = new CopyOnWriteArrayList<>();
   private final Path root;
   private final List<VoterAddress> addresses = new ArrayList<>();
-  private final Map<Integer, SpliceProxy> doors = new ConcurrentHashMap<>();
+  private final NetworkLoops loops = new NetworkLoops("test-voters", 1);
+  private final ControllerNetwork network = new ControllerNetwork(loops, null);
+  private final Map<Integer, ControllerListener> ports = new ConcurrentHashMap<>();
   private final List<KeptLine> lines = new CopyOnWriteArrayList<>();
   private final Map<Integer, RatisQuorum> running = new ConcurrentHashMap<>();
   private final Map<Integer, RaftDirectory.Force> disks = new ConcurrentHashMap<>();
@@ -65,21 +75,23 @@ final class TestVoters implements AutoCloseable, VoterDirectory {
 
   /** Opens a controller port for a voter. */
   private VoterAddress open(int nodeId) {
-    SpliceProxy door =
-        new SpliceProxy(
-            () -> {
-              RatisQuorum quorum = running.get(nodeId);
-              return quorum == null ? null : quorum.raftBindAddress();
-            });
-    doors.put(nodeId, door);
-    return new VoterAddress(nodeId, "localhost", door.port());
+    ControllerListener port =
+        new ControllerListener(network, new OnlyRaft(nodeId), Clock.system(), 100);
+    ports.put(nodeId, port);
+    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    return new VoterAddress(nodeId, "localhost", port.bind(any).join().getPort());
   }
 
   /** Gives all voters other controller ports. They must be stopped. */
   void moveAll() {
-    List<SpliceProxy> former = List.copyOf(doors.values());
+    List<ControllerListener> former = List.copyOf(ports.values());
     addresses.replaceAll(voter -> open(voter.nodeId()));
-    former.forEach(SpliceProxy::close);
+    former.forEach(ControllerListener::close);
+  }
+
+  /** Closes all connections to a voter. */
+  void disconnect(int nodeId) {
+    Objects.requireNonNull(ports.get(nodeId)).replaceService(new OnlyRaft(nodeId));
   }
 
   TestVoters tuned(UnaryOperator<QuorumConfig> newTuning) {
@@ -121,10 +133,6 @@ final class TestVoters implements AutoCloseable, VoterDirectory {
 
   RatisQuorum voter(int nodeId) {
     return Objects.requireNonNull(running.get(nodeId), () -> "voter " + nodeId + " does not run");
-  }
-
-  SpliceProxy door(int nodeId) {
-    return Objects.requireNonNull(doors.get(nodeId), () -> "no voter " + nodeId);
   }
 
   /** Stops a voter cleanly: the others reach it until it has stopped. */
@@ -272,6 +280,44 @@ final class TestVoters implements AutoCloseable, VoterDirectory {
   private record KeptLine(int to, Runnable gone) {}
 
   @Override
+  public Link link(VoterAddress voter) {
+    return new NetworkVoterDirectory(network).link(voter);
+  }
+
+  private final class OnlyRaft implements VoterService {
+    private final int nodeId;
+
+    OnlyRaft(int nodeId) {
+      this.nodeId = nodeId;
+    }
+
+    @Override
+    public CompletableFuture<ByteString> receive(RaftCall call) {
+      return voter(nodeId).receive(call); // if it does not run, the connection is closed
+    }
+
+    @Override
+    public VoterStatus voterStatus() {
+      return voter(nodeId).voterStatus();
+    }
+
+    @Override
+    public CompletableFuture<JoinAnswer> admit(JoinRequest request) {
+      return voter(nodeId).admit(request);
+    }
+
+    @Override
+    public MetadataLog log() {
+      return voter(nodeId);
+    }
+
+    @Override
+    public Controller controller() {
+      throw new IllegalStateException("these voters have no controller");
+    }
+  }
+
+  @Override
   public void close() {
     try {
       CompletableFuture.allOf(
@@ -280,7 +326,8 @@ final class TestVoters implements AutoCloseable, VoterDirectory {
     } catch (InterruptedException | ExecutionException | TimeoutException e) {
       throw new UncheckedIOException(new IOException(e));
     } finally {
-      doors.values().forEach(SpliceProxy::close);
+      ports.values().forEach(ControllerListener::close);
+      loops.close();
     }
   }
 }

@@ -40,8 +40,6 @@ public record LogSettings(String level, @Nullable Path file) {
   /** Applies these settings to the process. */
   public void apply() {
     System.setProperty(LEVEL_PROPERTY, level);
-    // gRPC inside Ratis writes to java.util.logging, which would print outside our log.
-    java.util.logging.LogManager.getLogManager().reset();
     if (file != null) {
       System.setProperty(FILE_PROPERTY, file.toString());
     }

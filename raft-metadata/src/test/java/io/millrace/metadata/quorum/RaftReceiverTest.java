@@ -1,0 +1,99 @@
+package io.millrace.metadata.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.millrace.metadata.quorum.proto.RaftCall;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.util.CodeInjectionForTesting;
+import org.apache.ratis.util.ProtoUtils;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Requests to one voter of three, after the others have stopped. */
+class RaftReceiverTest {
+
+  /** A point in Ratis after it has checked the term of a request, and before it answers. */
+  private static final String DURING_APPEND = "RaftServerImpl.appendEntries.logComplete";
+
+  @TempDir Path directory;
+
+  @Test
+  void requestOfATermThatEndsMeanwhile_isNotAcknowledged() throws Exception {
+    try (TestVoters voters = new TestVoters(directory, 3)) {
+      // given
+      RatisQuorum voter = lastVoter(voters);
+      RaftPeerId self = Voters.peerId(voter.voterStatus().getSelf());
+      long term = voter.status().term() + 100;
+      CompletableFuture<Void> appending = new CompletableFuture<>();
+      CompletableFuture<Void> termHasEnded = new CompletableFuture<>();
+      CodeInjectionForTesting.put(
+          DURING_APPEND,
+          (local, remote, arguments) -> {
+            if (appending.complete(null)) {
+              termHasEnded.join();
+            }
+            return true;
+          });
+
+      try {
+        // when
+        CompletableFuture<ByteString> reply =
+            voter.receive(append(RaftCall.Kind.ENTRIES, self, term));
+        appending.get();
+        voter.receive(append(RaftCall.Kind.HEARTBEAT, self, term + 1)).get();
+        termHasEnded.complete(null);
+
+        // then
+        assertThatThrownBy(reply::get).hasMessageContaining("term " + term + " has ended");
+      } finally {
+        termHasEnded.complete(null);
+        CodeInjectionForTesting.remove(DURING_APPEND);
+      }
+    }
+  }
+
+  @Test
+  void requestsForAnotherIncarnation_andInvalidOnes_areRefused() throws Exception {
+    try (TestVoters voters = new TestVoters(directory, 3)) {
+      RatisQuorum voter = lastVoter(voters);
+      RaftCall forAnother = append(RaftCall.Kind.HEARTBEAT, RaftPeerId.valueOf("1-other"), 1_000);
+      RaftCall invalid =
+          forAnother.toBuilder().setRequest(ByteString.copyFromUtf8("noise")).build();
+
+      assertThatThrownBy(voter.receive(forAnother)::get).hasMessageContaining("not 1-other");
+      assertThatThrownBy(voter.receive(invalid)::get).hasMessageContaining("InvalidProtocolBuffer");
+      assertThat(voter.status().term()).isLessThan(1_000);
+    }
+  }
+
+  private static RatisQuorum lastVoter(TestVoters voters) {
+    voters.startAll();
+    voters.put("/k", "v");
+    voters.awaitValue(1, "/k", "v");
+    voters.stop(2);
+    voters.stop(3);
+    return voters.voter(1);
+  }
+
+  private static RaftCall append(RaftCall.Kind kind, RaftPeerId to, long term) {
+    AppendEntriesRequestProto request =
+        AppendEntriesRequestProto.newBuilder()
+            .setServerRequest(
+                RaftRpcRequestProto.newBuilder()
+                    .setRequestorId(RaftPeerId.valueOf("2-leader").toByteString())
+                    .setReplyId(to.toByteString())
+                    .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(RaftNode.GROUP)))
+            .setLeaderTerm(term)
+            .build();
+    return RaftCall.newBuilder()
+        .setKind(kind)
+        .setRequest(ByteString.copyFrom(request.toByteArray()))
+        .build();
+  }
+}
