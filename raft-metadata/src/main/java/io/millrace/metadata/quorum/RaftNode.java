@@ -110,7 +110,7 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
       Runnable onSnapshotWritten,
       MetadataStateMachine.Events events)
       throws IOException {
-    SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
+    SimpleStateMachineStorage storage = new SnapshotStorage();
     SnapshotFiles snapshots = new SnapshotFiles(storage, snapshotWriter, onSnapshotWritten);
     MetadataStateMachine machine =
         new MetadataStateMachine(applied, storage, names, snapshots, events);
