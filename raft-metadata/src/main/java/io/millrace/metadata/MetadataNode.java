@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class MetadataNode implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(MetadataNode.class);
-  private static final int NETWORK_THREADS = 2;
+  private static final int NETWORK_THREADS = Runtime.getRuntime().availableProcessors() > 2 ? 2 : 1;
   private static final long STOP_SECONDS = 15;
 
   private final MetadataConfig config;
