@@ -6,7 +6,6 @@ import io.millrace.protocol.acl.Acl;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,7 +104,12 @@ public sealed interface RecordKey {
   record Partition(Uuid topicId, int index) implements RecordKey {
     @Override
     public String text() {
-      return "/topics/" + topicId + "/partitions/" + String.format(Locale.ROOT, "%06d", index);
+      String digits = Integer.toString(index);
+      return "/topics/"
+          + topicId
+          + "/partitions/"
+          + "0".repeat(Math.max(0, 6 - digits.length()))
+          + digits;
     }
   }
 
