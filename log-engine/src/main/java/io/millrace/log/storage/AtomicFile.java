@@ -2,6 +2,7 @@ package io.millrace.log.storage;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,9 +40,6 @@ public final class AtomicFile {
 
   /** All bytes of a file, or null when it is missing. */
   public static byte @Nullable [] read(LogStorage storage, String path) throws IOException {
-    if (!storage.exists(path)) {
-      return null;
-    }
     try (LogFile file = storage.open(path, false)) {
       long size = file.size();
       if (size > MAX_BYTES) {
@@ -57,6 +55,8 @@ public final class AtomicFile {
       ByteBuffer bytes = ByteBuffer.allocate((int) size);
       file.read(bytes, 0);
       return bytes.array();
+    } catch (NoSuchFileException e) {
+      return null;
     }
   }
 

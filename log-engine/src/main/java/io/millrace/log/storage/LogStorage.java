@@ -38,6 +38,8 @@ public interface LogStorage {
 
   /**
    * Opens a file for reading and writing; creates it when it is missing and {@code create} is set.
+   *
+   * @throws java.nio.file.NoSuchFileException if it is missing and {@code create} is false
    */
   LogFile open(String path, boolean create) throws IOException;
 
