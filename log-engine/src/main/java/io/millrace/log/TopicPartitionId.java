@@ -27,6 +27,17 @@ public record TopicPartitionId(Uuid topicId, String topic, int partition) {
     }
   }
 
+  /**
+   * The inverse of {@link #directoryName}.
+   *
+   * @throws IllegalArgumentException if the name is not that of a partition's directory
+   */
+  public static TopicPartitionId ofDirectory(Uuid topicId, String name) {
+    int dash = name.lastIndexOf('-');
+    return new TopicPartitionId(
+        topicId, name.substring(0, Math.max(0, dash)), Integer.parseInt(name.substring(dash + 1)));
+  }
+
   /** The name of the partition's directory, {@code <topic>-<partition>}. */
   public String directoryName() {
     return topic + "-" + partition;

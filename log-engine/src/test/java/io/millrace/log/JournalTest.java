@@ -25,6 +25,7 @@ final class JournalTest {
   /** The first record is flushed with the log's files. Each of the others gets a frame. */
   private static LogFixture with(String... values) {
     LogFixture fixture = new LogFixture(JournalConfig.DEFAULT);
+    fixture.killAndReopen(); // a new log would begin in the journal
     for (String value : values) {
       fixture.append(value);
     }
@@ -59,6 +60,78 @@ final class JournalTest {
     fixture.crashAndReopen();
     assertThat(logs)
         .allMatch(log -> fixture.manager.getOrCreate(log.id(), fixture.config).logEndOffset() == 2);
+  }
+
+  @Test
+  void newLogs_needOneFlushForTheirFirstRecords_andSurviveAPowerCut() {
+    LogFixture fixture = with();
+    long before = fixture.disk.forces();
+
+    List<PartitionLog> logs =
+        IntStream.range(0, 50)
+            .mapToObj(partition -> new TopicPartitionId(new Uuid(7, 7), "new", partition))
+            .map(id -> fixture.manager.getOrCreate(id, fixture.config))
+            .toList();
+    logs.forEach(log -> log.appendAsLeader(Batches.of(1, "first"), 4));
+    fixture.run();
+
+    assertThat(fixture.disk.forces() - before).isEqualTo(1);
+    assertThat(logs).allMatch(log -> log.durableEndOffset() == 1);
+    fixture.crashAndReopen();
+    assertThat(logs)
+        .map(log -> fixture.manager.getOrCreate(log.id(), fixture.config))
+        .allMatch(log -> log.logEndOffset() == 1 && log.latestEpoch() == 4);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 600_000})
+  void deletedNewLog_doesNotComeBack_beforeOrAfterItsFilesAreRemoved(int millis)
+      throws IOException {
+    LogFixture fixture = new LogFixture(JournalConfig.DEFAULT);
+    fixture.append("a");
+    fixture.manager.delete(LogFixture.ID);
+    fixture.run();
+    fixture.clock.advanceMillis(millis);
+    fixture.run();
+
+    fixture.disk.crash();
+    fixture.reopenDirectory();
+
+    assertThat(fixture.disk.exists("orders-3")).isFalse();
+  }
+
+  @Test
+  void deletedNewLog_freesItsSpace_afterTheDirectoryHasFailed() throws IOException {
+    LogFixture fixture = new LogFixture(JournalConfig.DEFAULT);
+    fixture.append("a");
+    fixture.append("x".repeat(200_000));
+    fixture.disk.limitBytes(fixture.disk.usedBytes());
+    fixture.append("x".repeat(200_000));
+    assertThat(fixture.log.isOffline()).isTrue();
+
+    fixture.manager.delete(LogFixture.ID);
+    fixture.run();
+    fixture.clock.advanceMillis(600_000);
+    fixture.run();
+
+    assertThat(fixture.disk.usedBytes()).isLessThan(100_000);
+    fixture.disk.kill();
+    fixture.reopenDirectory();
+    assertThat(fixture.disk.exists("orders-3")).isFalse();
+  }
+
+  @Test
+  void removedFirstSegmentOfANewLog_doesNotComeBack() throws IOException {
+    LogFixture fixture = new LogFixture(JournalConfig.DEFAULT, "segment.bytes", "100");
+    List.of("a", "b", "c").forEach(fixture::append);
+    fixture.log.setHighWatermark(3);
+    fixture.log.advanceLogStart(2);
+    fixture.run();
+
+    fixture.crashAndReopen();
+
+    assertThat(fixture.disk.exists(SEGMENT)).isFalse();
+    assertThat(fixture.values()).containsExactly("c");
   }
 
   @Test

@@ -190,6 +190,77 @@ final class KilledInTheMiddleTest {
   }
 
   @Test
+  void newLog_keepsItsAcknowledgedRecords_whileItsJournalIsReused_andItRolls() {
+    int changes =
+        dieAtEachChange(
+            new Scene() {
+              private int acknowledged;
+
+              @Override
+              public LogFixture prepare() {
+                acknowledged = 0;
+                return new LogFixture("segment.bytes", "600");
+              }
+
+              @Override
+              public void act(LogFixture fixture) {
+                fixture.log.onDurable(end -> acknowledged = (int) end);
+                for (int i = 0; i < 12; i++) {
+                  fixture.log.appendAsLeader(Batches.of(1, "v" + i), i / 4);
+                  fixture.run();
+                }
+              }
+
+              @Override
+              public void check(LogFixture fixture) {
+                List<String> values = fixture.values();
+                assertThat(values)
+                    .hasSizeGreaterThanOrEqualTo(acknowledged)
+                    .isEqualTo(TwelveRecords.from(0, values.size()));
+                assertThat(fixture.log.damage()).isNull();
+                for (int i = 0; i < values.size(); i++) {
+                  assertThat(fixture.log.endOffsetForEpoch(i / 4).endOffset())
+                      .isEqualTo(Math.min(values.size(), i / 4 * 4 + 4));
+                }
+              }
+            });
+    assertThat(changes).as("changes of the disk").isGreaterThan(30);
+  }
+
+  @Test
+  void logThatIsCreatedAgain_isNeverMixedWithTheDeletedOne() {
+    dieAtEachChange(
+        new Scene() {
+          private boolean acknowledged;
+
+          @Override
+          public LogFixture prepare() {
+            acknowledged = false;
+            LogFixture fixture = new LogFixture(JournalConfig.DEFAULT, "file.delete.delay.ms", "0");
+            List.of("a", "b").forEach(fixture::append);
+            return fixture;
+          }
+
+          @Override
+          public void act(LogFixture fixture) {
+            fixture.manager.delete(LogFixture.ID);
+            fixture.log = fixture.manager.getOrCreate(LogFixture.ID, fixture.config);
+            fixture.log.onDurable(end -> acknowledged = true);
+            fixture.append("z");
+          }
+
+          @Override
+          public void check(LogFixture fixture) {
+            if (acknowledged) {
+              assertThat(fixture.values()).containsExactly("z");
+            } else {
+              assertThat(fixture.values()).isIn(List.of("a", "b"), List.of(), List.of("z"));
+            }
+          }
+        });
+  }
+
+  @Test
   void swapOfSeveralSegments_keepsTheLatestOfEachKey() {
     int changes =
         dieAtEachChange(

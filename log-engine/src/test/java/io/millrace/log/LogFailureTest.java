@@ -44,7 +44,7 @@ final class LogFailureTest {
 
   @Test
   void tooManyOpenFiles_delayAFlushAndACheckpoint() {
-    LogFixture fixture = new LogFixture();
+    LogFixture fixture = LogFixture.withoutJournal();
     fixture.disk.refuseToOpen(true);
     fixture.append("a"); // its epoch goes to a new file
     fixture.clock.advanceMillis(10_000);
@@ -161,7 +161,7 @@ final class LogFailureTest {
 
   @Test
   void recreatedTopic_replacesADamagedLogOfTheEarlierOne() throws IOException {
-    LogFixture fixture = new LogFixture();
+    LogFixture fixture = LogFixture.withoutJournal();
     fixture.append("a");
     fixture.clock.advanceMillis(10_000); // a checkpoint records it as flushed
     fixture.run();
@@ -380,7 +380,7 @@ final class LogFailureTest {
 
   @Test
   void flushLoopThatIsFull_doesNotEndCheckpoints() throws IOException {
-    LogFixture fixture = new LogFixture();
+    LogFixture fixture = LogFixture.withoutJournal();
     fixture.append("a");
     fixture.flushLoop.room(0);
     fixture.clock.advanceMillis(10_000);

@@ -109,7 +109,7 @@ final class LogRecoveryTest {
 
   @Test
   void damageBelowTheRecoveryPoint_isAnErrorThatNamesThePath() throws IOException {
-    LogFixture fixture = new LogFixture();
+    LogFixture fixture = LogFixture.withoutJournal();
     fixture.append("a");
     fixture.append("b");
     fixture.clock.advanceMillis(10_000); // lets the checkpoint be written
@@ -191,7 +191,7 @@ final class LogRecoveryTest {
 
   @Test
   void damagedNameOfALogThatWasFlushed_isRefusedAndNothingIsRemoved() throws IOException {
-    LogFixture fixture = new LogFixture();
+    LogFixture fixture = LogFixture.withoutJournal();
     fixture.append("a");
     fixture.clock.advanceMillis(10_000); // a checkpoint
     fixture.run();

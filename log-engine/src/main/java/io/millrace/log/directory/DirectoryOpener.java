@@ -4,6 +4,7 @@ import io.millrace.concurrent.Clock;
 import io.millrace.log.LogManagerConfig;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.journal.Journal;
+import io.millrace.log.partition.LogCreation;
 import io.millrace.log.partition.LogDamage;
 import io.millrace.log.partition.LogRecovery;
 import io.millrace.log.partition.OffsetsCheckpoint;
@@ -115,7 +116,7 @@ final class DirectoryOpener {
     Map<String, OffsetsCheckpoint.Entry> stored = new OffsetsCheckpoint(storage).read();
     Map<String, OffsetsCheckpoint.Entry> checkpoint = stored == null ? Map.of() : stored;
     checkpointLost = stored == null;
-    journal = runtime.journal().open(clean);
+    journal = runtime.journal().open(clean, this::createAgain);
     if (!clean && !isNew && runtime.journal().wasDamaged()) {
       LOG.warn(
           "the journal is missing or damaged after an unclean stop. The"
@@ -131,15 +132,20 @@ final class DirectoryOpener {
     int count = 0;
     List<String> names = storage.list("");
     for (String name : names) {
-      if (isLeftover(name) || isUnfinishedCopy(name)) {
+      boolean isKnownLog = clean && checkpoint.containsKey(name);
+      if (isLeftover(name) || (!isKnownLog && isUnfinishedCopy(name))) {
         storage.delete(name);
       } else if (looksLikePartition(name) && open(runtime, name, clean, checkpoint)) {
         count++;
       }
     }
+    // Their records must stay in the journal, so no new log may take these names.
+    journal.failures().keySet().stream()
+        .filter(name -> !names.contains(name))
+        .forEach(unreadable::add);
     findMissing(runtime, names, checkpoint.values());
+    storage.syncDirectory("");
     if (!clean) {
-      storage.syncDirectory("");
       // After an interrupted truncation, a log may end below its checkpointed recovery point. New
       // appends must not count as flushed.
       runtime.checkpointNow();
@@ -151,6 +157,12 @@ final class DirectoryOpener {
         unopened.size(),
         clean ? "clean" : isNew ? "none" : "unclean",
         (clock.monotonicNanos() - startNanos) / 1_000_000);
+  }
+
+  private void createAgain(TopicPartitionId id) throws IOException {
+    if (!storage.exists(deletedName(id))) {
+      LogCreation.restore(storage, id);
+    }
   }
 
   /**

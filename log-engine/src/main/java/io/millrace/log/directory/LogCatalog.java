@@ -52,6 +52,12 @@ final class LogCatalog {
   /** Unfinished copies of logs in other directories. */
   private final ConcurrentHashMap<String, SegmentedLog> copies = new ConcurrentHashMap<>();
 
+  /**
+   * The number of deleted logs with each directory name whose files may still exist. A new log with
+   * such a name flushes its own files first, which also makes the deletion durable.
+   */
+  private final ConcurrentHashMap<String, Integer> deletions = new ConcurrentHashMap<>();
+
   private final LogStorage storage;
   private final Clock clock;
   private final EventLoop appendLoop;
@@ -118,7 +124,7 @@ final class LogCatalog {
 
   /**
    * Creates an empty log, replacing any leftovers of a log with that name. Its directory and files
-   * become durable with its first flush.
+   * become durable with its first records.
    *
    * @throws LogStorageException when the disk fails, or the name is taken: by files that are not a
    *     log, which are kept, or by this log, which could not be read at start
@@ -167,7 +173,6 @@ final class LogCatalog {
       moveAway(name, id);
     }
     try {
-
       if (occupant == Occupant.LOG) {
         storage.delete(name);
       }
@@ -179,7 +184,7 @@ final class LogCatalog {
       mark(id, occupant);
       Segment first = Segment.create(storage, name, 0);
       LogState state = stateOf(id, logConfig, LogRecovery.RecoveredLog.empty(first));
-      state.created(first);
+      state.created(first, occupant == Occupant.NOBODY && !isCopy && !deletions.containsKey(name));
       return new SegmentedLog(state, appendLoop, host);
     } catch (IOException e) {
       disk.failed(e);
@@ -478,6 +483,7 @@ final class LogCatalog {
     copies.remove(log.directory(), log);
     log.retire("log " + log.id() + " was deleted", true);
     String aside = DirectoryOpener.deletedName(log.id());
+    deletions.merge(log.directory(), 1, Integer::sum);
     try {
       storage.delete(aside);
       storage.rename(log.directory(), aside);
@@ -497,7 +503,7 @@ final class LogCatalog {
           disk.runLater(
               () -> {
                 log.closeFiles();
-                storage.delete(aside);
+                removeDeleted(log.id());
               },
               log.config().fileDeleteDelayMs());
         });
@@ -508,8 +514,10 @@ final class LogCatalog {
   CompletableFuture<Void> deleteUnopened(TopicPartitionId id) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     String name = id.directoryName();
+    deletions.merge(name, 1, Integer::sum);
     try {
       if (logs.get(name) == null && storage.exists(name)) {
+        host.journal().release(name);
         storage.delete(DirectoryOpener.deletedName(id));
         storage.rename(name, DirectoryOpener.deletedName(id));
       }
@@ -522,10 +530,25 @@ final class LogCatalog {
     disk.runThen(
         () -> {
           storage.syncDirectory("");
-          storage.delete(DirectoryOpener.deletedName(id));
+          removeDeleted(id);
         },
         () -> done.complete(null));
     return done;
+  }
+
+  private void removeDeleted(TopicPartitionId id) throws IOException {
+    String aside = DirectoryOpener.deletedName(id);
+    if (storage.exists(aside)) {
+      for (String file : storage.list(aside)) {
+        storage.delete(AtomicFile.join(aside, file));
+      }
+    }
+    // This fails if the disk is full. The empty directory then keeps a replay from recreating the
+    // log.
+    host.journal().releaseCreation(id.directoryName());
+    storage.delete(aside);
+    storage.syncDirectory("");
+    deletions.computeIfPresent(id.directoryName(), (name, count) -> count == 1 ? null : count - 1);
   }
 
   private String path(String name) {

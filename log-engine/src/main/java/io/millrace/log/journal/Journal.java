@@ -1,5 +1,6 @@
 package io.millrace.log.journal;
 
+import io.millrace.log.TopicPartitionId;
 import io.millrace.log.storage.DiskWork;
 import io.millrace.log.storage.LogStorage;
 import java.io.Closeable;
@@ -20,15 +21,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes small writes to many logs durable with one flush. It holds copies of bytes that were
- * appended to segments but not flushed there. After a crash, they are written again.
+ * appended to segments but not flushed there. After a crash, they are written again. It also
+ * records the creation of logs.
  *
  * <p>It uses two files in turn. When one is full, its segments are flushed in the background, and
  * then it is emptied. Invariants:
  *
  * <ol>
- *   <li>An entry is dropped only after its segment was flushed.
+ *   <li>An entry is dropped only after its write was flushed in the files of its log.
  *   <li>While a log has entries, its segments only grow or are deleted. Call {@link #release}
  *       before any other change.
+ *   <li>Replaying a creation would recreate the first segment of its log. Call {@link
+ *       #releaseCreation} before that is deleted.
  *   <li>After a failure, nothing is written any more, so the next start finds all entries.
  * </ol>
  *
@@ -40,10 +44,11 @@ public final class Journal implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
 
   /** For more bytes, the second copy costs more than a flush of the segment. */
-  private static final int MAX_ENTRY_BYTES = 128 << 10;
+  public static final int MAX_ENTRY_BYTES = 128 << 10;
 
   /**
-   * Bytes that were appended to a segment. All bytes before them are durable, and so is its name.
+   * The creation of a log, or bytes that were appended to a segment. All bytes before them are
+   * durable, and so is the name of the segment.
    */
   public interface Write {
     JournalEntry entry();
@@ -51,8 +56,13 @@ public final class Journal implements Closeable {
     /** Copies the bytes; false if they are no longer in memory, or the log is out of service. */
     boolean copyTo(ByteBuffer frame);
 
-    /** Any thread. */
-    void flushSegment() throws IOException;
+    /** Makes it durable without the journal. Any thread. */
+    void flush() throws IOException;
+  }
+
+  /** Replays the creation of a log. */
+  public interface Creator {
+    void create(TopicPartitionId id) throws IOException;
   }
 
   /**
@@ -64,7 +74,10 @@ public final class Journal implements Closeable {
    */
   public record Replayed(Map<String, Long> durableEnds, Map<String, IOException> failures) {}
 
-  /** A file, and one write for each segment that has entries in it, by log and base offset. */
+  /**
+   * A file, and one write for each segment or creation that has entries in it, by log and base
+   * offset.
+   */
   private record Half(JournalFile file, Map<String, Map<Long, Write>> writes) {}
 
   private final LogStorage storage;
@@ -97,8 +110,8 @@ public final class Journal implements Closeable {
    *
    * @param clean whether the last stop was clean, so that no entry counts
    */
-  public Replayed open(boolean clean) throws IOException {
-    try (JournalReplay replay = new JournalReplay(storage)) {
+  public Replayed open(boolean clean, Creator creator) throws IOException {
+    try (JournalReplay replay = new JournalReplay(storage, creator)) {
       change(
           () -> {
             for (String name : List.of("journal.0", "journal.1")) {
@@ -141,14 +154,14 @@ public final class Journal implements Closeable {
   }
 
   /**
-   * Adds a write to the next {@link #commit}.
+   * Adds a write of at most {@link #MAX_ENTRY_BYTES} to the next {@link #commit}.
    *
    * @return false if the caller must flush the segment instead
    */
   // hot: LogBenchmark
   public boolean tryAdd(Write write) {
     JournalEntry entry = write.entry();
-    if (suspended || entry.size() > MAX_ENTRY_BYTES || !lock.tryLock()) {
+    if (suspended || !lock.tryLock()) {
       return false;
     }
     try {
@@ -186,15 +199,23 @@ public final class Journal implements Closeable {
     if (locked(() -> halves.stream().noneMatch(half -> half.writes.containsKey(directory)))) {
       return;
     }
-    flushSegments(writesOf(directory)); // most of the work, while others can commit
+    flush(writesOf(directory)); // most of the work, while others can commit
     change(
         () -> {
-          flushSegments(writesOf(directory));
+          flush(writesOf(directory));
           writeFrame();
           writeReleases(List.of(directory));
           halves.forEach(half -> half.writes.remove(directory));
           switchIfFull();
         });
+  }
+
+  /** As {@link #release}, but only if the journal has the creation of the log. */
+  public void releaseCreation(String directory) throws IOException {
+    if (writesOf(directory).stream()
+        .anyMatch(write -> write.entry().segment() == JournalEntry.CREATION)) {
+      release(directory);
+    }
   }
 
   /** Twice, because with a damaged release, old entries would overwrite newer records. */
@@ -265,7 +286,7 @@ public final class Journal implements Closeable {
     if (stopped) {
       return;
     }
-    flushSegments(locked(() -> writesIn(full)));
+    flush(locked(() -> writesIn(full)));
     change(
         () -> {
           reset(full);
@@ -311,9 +332,9 @@ public final class Journal implements Closeable {
     return half.writes.values().stream().flatMap(log -> log.values().stream()).toList();
   }
 
-  private static void flushSegments(List<Write> writes) throws IOException {
+  private static void flush(List<Write> writes) throws IOException {
     for (Write write : writes) {
-      write.flushSegment();
+      write.flush();
     }
   }
 

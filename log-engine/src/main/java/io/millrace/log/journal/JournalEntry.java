@@ -12,16 +12,22 @@ import java.nio.charset.StandardCharsets;
  *
  * @param directory the name of the log's directory
  * @param segment the base offset of the segment; -1 in a release, which cancels all earlier entries
- *     of the log
+ *     of the log; -2 in the creation of a log, whose bytes are the topic id
  * @param position where the bytes begin in the segment's file
  * @param size how many bytes follow
  */
 public record JournalEntry(String directory, long segment, long position, int size) {
 
+  static final long CREATION = -2;
+  private static final long RELEASE = -1;
   private static final int FIXED_BYTES = 22;
 
   static JournalEntry release(String directory) {
-    return new JournalEntry(directory, -1, 0, 0);
+    return new JournalEntry(directory, RELEASE, 0, 0);
+  }
+
+  public static JournalEntry creation(String directory) {
+    return new JournalEntry(directory, CREATION, 0, 2 * Long.BYTES);
   }
 
   static JournalEntry read(ByteBuffer frame) {
@@ -40,7 +46,7 @@ public record JournalEntry(String directory, long segment, long position, int si
   }
 
   boolean isRelease() {
-    return segment < 0;
+    return segment == RELEASE;
   }
 
   int bytesInFrame() {

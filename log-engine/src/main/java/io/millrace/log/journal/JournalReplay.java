@@ -1,11 +1,13 @@
 package io.millrace.log.journal;
 
+import io.millrace.log.TopicPartitionId;
 import io.millrace.log.segment.DamagedSegmentException;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.DiskFullException;
 import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.RecordBatch;
 import java.io.Closeable;
@@ -33,6 +35,7 @@ final class JournalReplay implements Closeable {
   }
 
   private final LogStorage storage;
+  private final Journal.Creator creator;
 
   /** By log. Only the entries after its last release count. */
   private final Map<String, Integer> releasesAhead = new HashMap<>();
@@ -43,8 +46,9 @@ final class JournalReplay implements Closeable {
   private final Map<String, Long> durableEnds = new HashMap<>();
   private long restoredBytes;
 
-  JournalReplay(LogStorage storage) {
+  JournalReplay(LogStorage storage, Journal.Creator creator) {
     this.storage = storage;
+    this.creator = creator;
   }
 
   /** When this returns, the segments of the {@link #restored} logs are flushed. */
@@ -100,7 +104,12 @@ final class JournalReplay implements Closeable {
       return;
     }
     try {
-      restore(entry, bytes);
+      if (entry.segment() == JournalEntry.CREATION) {
+        Uuid topicId = new Uuid(bytes.getLong(), bytes.getLong());
+        creator.create(TopicPartitionId.ofDirectory(topicId, entry.directory()));
+      } else {
+        restore(entry, bytes);
+      }
       restored.add(entry.directory());
     } catch (DiskFullException e) {
       LOG.error(

@@ -32,6 +32,10 @@ public final class FlushUnit {
   private byte @Nullable [] epochs;
   private boolean namesChanged;
   private boolean directoryNew;
+
+  /** Set if the log began in the journal. */
+  private @Nullable LogCreation creation;
+
   private long appendedBytes;
   private long end = -1;
   private boolean underWay;
@@ -51,7 +55,8 @@ public final class FlushUnit {
   }
 
   /**
-   * How many bytes were appended to the active segment, if nothing else has changed; otherwise 0.
+   * How many bytes were appended to the active segment, if nothing else has changed or the log is
+   * new; otherwise 0.
    */
   int plainAppendBytes() {
     return namesChanged ? 0 : (int) appendedBytes;
@@ -70,16 +75,30 @@ public final class FlushUnit {
 
   void epochs(byte[] bytes) {
     epochs = bytes;
-    namesChanged = true;
+    namesChanged |= !directoryNew;
   }
 
   void namesChanged() {
     namesChanged = true;
   }
 
+  /** The log is new. It needs no flush before it has records. */
   void directoryNew() {
     directoryNew = true;
-    namesChanged = true;
+  }
+
+  /** The journal has the creation of the log, with the epochs so far. */
+  void beganInJournal(LogCreation entry) {
+    creation = entry;
+    directoryNew = false;
+    epochs = null;
+  }
+
+  /** An empty unit to follow this one. */
+  FlushUnit next() {
+    FlushUnit next = new FlushUnit(directory);
+    next.creation = creation;
+    return next;
   }
 
   public boolean makesRootEntry() {
@@ -130,6 +149,9 @@ public final class FlushUnit {
     if (deleted.getAsBoolean()) {
       return;
     }
+    if (creation != null) {
+      creation.flush();
+    }
     if (directoryNew) {
       PartitionMetadata.force(storage, directory);
     }
@@ -139,7 +161,7 @@ public final class FlushUnit {
     if (!overtaken && !deleted.getAsBoolean()) {
       describe(storage);
     }
-    if (namesChanged && !deleted.getAsBoolean()) {
+    if ((namesChanged || directoryNew) && !deleted.getAsBoolean()) {
       storage.syncDirectory(directory);
     }
   }

@@ -130,10 +130,18 @@ public final class LogState {
     offsets.releaseLogStart(offset);
   }
 
-  /** The log and its first segment were just created, so the first flush covers their names. */
-  public void created(Segment first) {
+  /**
+   * The log and its first segment were just created. Their names become durable with the first
+   * records.
+   *
+   * @param mayUseJournal false if a crash could bring back other files with these names
+   */
+  public void created(Segment first, boolean mayUseJournal) {
     unit.directoryNew();
-    unit.segmentWritten(first);
+    if (!mayUseJournal) {
+      unit.segmentWritten(first);
+      unit.namesChanged();
+    }
   }
 
   /** The log continues with damage that was found before. */
@@ -197,7 +205,7 @@ public final class LogState {
   /** Takes what must be flushed up to here. */
   FlushUnit takeUnit() {
     FlushUnit taken = unit.upTo(offsets.logEndAcquire());
-    unit = new FlushUnit(directory);
+    unit = taken.next();
     handedOver = taken;
     return taken;
   }

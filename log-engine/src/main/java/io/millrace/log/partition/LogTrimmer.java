@@ -174,7 +174,8 @@ final class LogTrimmer {
 
   /** Replaces the flush that was gathered, because some of its files may be gone. */
   private void restartUnit(List<Segment> kept) throws IOException {
-    FlushUnit fresh = new FlushUnit(state.directory());
+    FlushUnit fresh = state.unit.next();
+    fresh.namesChanged();
     if (state.unit.makesRootEntry()) {
       fresh.directoryNew();
     }
@@ -281,6 +282,9 @@ final class LogTrimmer {
   private void storeStart(long start) {
     int generation = state.generation;
     storingStart = true;
+    if (state.segments.first().baseOffset() == 0) { // it runs before the checkpoint is written
+      log.onFlushLoop(() -> host.journal().releaseCreation(state.directory()));
+    }
     host.checkpointSoon(
         () -> {
           storingStart = false;

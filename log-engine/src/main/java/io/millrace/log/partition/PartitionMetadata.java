@@ -27,7 +27,7 @@ public final class PartitionMetadata {
 
   private PartitionMetadata() {}
 
-  /** Writes the file; it becomes durable with the log's first flush. */
+  /** Writes the file; it becomes durable with the log's first records. */
   public static void write(LogStorage storage, TopicPartitionId id) throws IOException {
     String text = VERSION_LINE + "\n" + ID_PREFIX + id.topicId() + "\n";
     try (LogFile file = storage.open(AtomicFile.join(id.directoryName(), FILE), true)) {
@@ -56,8 +56,7 @@ public final class PartitionMetadata {
    */
   public static @Nullable TopicPartitionId read(LogStorage storage, String directory)
       throws IOException {
-    int dash = directory.lastIndexOf('-');
-    if (dash <= 0) {
+    if (directory.lastIndexOf('-') <= 0) {
       return null;
     }
     byte[] bytes = AtomicFile.read(storage, AtomicFile.join(directory, FILE));
@@ -70,8 +69,7 @@ public final class PartitionMetadata {
     }
     try {
       Uuid topicId = Uuid.parse(lines[1].substring(ID_PREFIX.length()));
-      int partition = Integer.parseInt(directory.substring(dash + 1));
-      TopicPartitionId id = new TopicPartitionId(topicId, directory.substring(0, dash), partition);
+      TopicPartitionId id = TopicPartitionId.ofDirectory(topicId, directory);
       return id.directoryName().equals(directory) ? id : null;
     } catch (IllegalArgumentException e) {
       return null;

@@ -15,7 +15,7 @@ record SegmentWrite(LogState state, Segment segment, JournalEntry entry) impleme
   }
 
   @Override
-  public void flushSegment() throws IOException {
+  public void flush() throws IOException {
     try {
       segment.file().force();
     } catch (IOException e) {

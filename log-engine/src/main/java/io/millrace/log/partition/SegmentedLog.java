@@ -15,6 +15,7 @@ import io.millrace.log.TopicPartitionId;
 import io.millrace.log.TransactionMarker;
 import io.millrace.log.compact.Compaction;
 import io.millrace.log.epoch.LeaderEpochs;
+import io.millrace.log.journal.Journal;
 import io.millrace.log.journal.JournalEntry;
 import io.millrace.log.producer.ProducerBatch;
 import io.millrace.log.segment.DamagedSegmentException;
@@ -227,8 +228,15 @@ public final class SegmentedLog implements PartitionLog {
   /** Adds everything that waits for a flush to the journal, if possible. */
   public boolean tryJournal() {
     int size = state.unit.plainAppendBytes();
-    if (size == 0 || !state.config.flushBeforeAck()) {
+    if (size == 0 || size > Journal.MAX_ENTRY_BYTES || !state.config.flushBeforeAck()) {
       return false;
+    }
+    if (state.unit.makesRootEntry()) {
+      LogCreation creation = new LogCreation(state);
+      if (!host.journal().tryAdd(creation)) {
+        return false;
+      }
+      state.unit.beganInJournal(creation);
     }
     Segment active = state.segments.active();
     JournalEntry entry =
@@ -320,7 +328,9 @@ public final class SegmentedLog implements PartitionLog {
         () -> {
           writeStaged();
           trimmer.truncateTo(offset);
-          host.flushSoon(this);
+          if (waitsForFlush()) {
+            host.flushSoon(this);
+          }
         });
   }
 
