@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A partition is not fetched while its data is being flushed. The others wait briefly so that
  * they can share a fetch with it; a disk that takes longer holds up only its own partitions. If a
- * partition becomes ready while a fetch waits at the leader, that wait is ended.
+ * partition becomes ready while a fetch waits at the leader, that wait is ended; for new and empty
+ * partitions, at most five times a second.
  *
  * <p>Partitions that had no activity for a second or two are idle. They wait in a fetch of their
  * own, so a round costs the same however many of them there are. That fetch has a session, so the
@@ -64,6 +65,9 @@ public final class ReplicaFetcher {
 
   private static final long MAX_IDLE_PAUSE_NANOS = 50_000_000;
 
+  /** While topics are created one after the other, their partitions join the fetch in groups. */
+  private static final long NEW_PARTITION_PAUSE_NANOS = 200_000_000;
+
   /** Most errors end as soon as the leader has the same metadata. */
   private static final long FIRST_BACKOFF_NANOS = 10_000_000;
 
@@ -72,7 +76,7 @@ public final class ReplicaFetcher {
     final FetchLanes lanes = new FetchLanes();
     @Nullable FetchRequest inFlight;
 
-    /** Whether a partition has become ready since the last fetch was sent. */
+    /** Whether a partition that should not wait has become ready since the last fetch. */
     boolean hasNewcomer;
 
     boolean waitEnded;
@@ -105,6 +109,8 @@ public final class ReplicaFetcher {
   private final FollowerSession idleSession = new FollowerSession();
   private boolean idleCheckDue = true;
   private boolean idlePaused;
+  private boolean newPartitionsPaused;
+  private boolean hasNewPartition;
 
   /** Set while partitions wait because of the limit. */
   private EventLoop.@Nullable Timer limitTimer;
@@ -188,6 +194,9 @@ public final class ReplicaFetcher {
     if (idleCheckDue && active.inFlight == null && limit == CopyLimit.NONE) {
       setIdleLanesAside();
     }
+    if (hasNewPartition && !newPartitionsPaused && active.inFlight != null) {
+      admitNewPartitions();
+    }
     if (active.lanes.anyReady()) {
       if (active.lanes.anyBusy() && !graceOver) {
         startGrace();
@@ -213,6 +222,18 @@ public final class ReplicaFetcher {
       group.waitEnded = true;
       endpoint.endWait(group.inFlight);
     }
+  }
+
+  private void admitNewPartitions() {
+    active.hasNewcomer = true;
+    hasNewPartition = false;
+    newPartitionsPaused = true;
+    loop.schedule(
+        () -> {
+          newPartitionsPaused = false;
+          sendIfWorthwhile();
+        },
+        NEW_PARTITION_PAUSE_NANOS);
   }
 
   private void setIdleLanesAside() {
@@ -282,6 +303,7 @@ public final class ReplicaFetcher {
             : complete(builder.minBytes(config.minBytes()), asked);
     group.inFlight = request;
     group.hasNewcomer = false;
+    hasNewPartition &= group != active;
     group.waitEnded = false;
     ask(request)
         .whenComplete(
@@ -476,9 +498,16 @@ public final class ReplicaFetcher {
       public void onPosition(FetchPosition position) {
         inbox.offer(
             () -> {
+              boolean isNew = !lane.hasStarted && position.fetchOffset() == 0;
+              lane.hasStarted = true;
               lane.position = position;
               lane.backoffNanos = 0;
-              becomeReady(lane);
+              if (isNew) {
+                active.lanes.become(lane, State.READY);
+                hasNewPartition = true;
+              } else {
+                becomeReady(lane);
+              }
             });
       }
 

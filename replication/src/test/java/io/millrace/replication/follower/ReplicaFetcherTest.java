@@ -86,6 +86,7 @@ class ReplicaFetcherTest {
     int starts;
     int taken;
     long logStart;
+    long logEnd;
     boolean breaks;
     boolean following = true;
 
@@ -136,7 +137,7 @@ class ReplicaFetcherTest {
     @Override
     public void start(Listener listener) {
       starts++;
-      listener.onPosition(new FetchPosition(0, -1, 0, 0));
+      listener.onPosition(new FetchPosition(logEnd, -1, 0, 0));
     }
 
     @Override
@@ -495,9 +496,11 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void newPartitions_endTheWaitOfTheFetchOnce_andJoinTheNext() {
+  void partitionsWithRecords_endTheWaitOfTheFetchOnce_andJoinTheNext() {
     for (int partition = 0; partition < 3; partition++) {
-      fetcher.add(new Target(partition));
+      Target target = new Target(partition);
+      target.logEnd = 1;
+      fetcher.add(target);
       run();
     }
     assertThat(leader.endedWaits).isEqualTo(1);
@@ -507,6 +510,28 @@ class ReplicaFetcherTest {
 
     assertThat(leader.asked).hasSize(2);
     assertThat(leader.lastAsked()).containsExactly(0, 1, 2);
+  }
+
+  @Test
+  void emptyPartitionsInQuickSuccession_joinTheFetchTogether() {
+    for (int partition = 0; partition < 2; partition++) {
+      fetcher.add(new Target(partition));
+      run();
+    }
+    assertThat(leader.endedWaits).isEqualTo(1);
+    leader.answer.complete(NO_NEWS);
+    run();
+
+    fetcher.add(new Target(2));
+    fetcher.add(new Target(3));
+    run();
+    assertThat(leader.endedWaits).isEqualTo(1);
+    clock.advanceMillis(200);
+    run();
+    assertThat(leader.endedWaits).isEqualTo(2);
+    leader.answer.complete(NO_NEWS);
+    run();
+    assertThat(leader.lastAsked()).containsExactly(0, 1, 2, 3);
   }
 
   /** Leaves a fetch of partition 0 in flight, and returns the answer to that of the 49 others. */
