@@ -35,7 +35,7 @@ public final class ReplicationThrottle implements CopyLimit {
    */
   private static final int FETCHES_PER_SECOND = 4;
 
-  private static final int SMALLEST_FETCH = 64 << 10;
+  private static final int SMALLEST_FETCH = 1 << 10;
 
   /** The configs in one image. */
   private record Settings(

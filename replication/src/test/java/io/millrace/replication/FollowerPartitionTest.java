@@ -316,7 +316,7 @@ class FollowerPartitionTest {
             new PartitionImage(0, List.of(1, 2), List.of(1, 2), 2, 3, 0),
             1,
             0,
-            new CopyProgress(1 << 20),
+            new CopyProgress(1 << 20, () -> false),
             (role, purpose) -> {});
 
     assertThatThrownBy(() -> follower.start(listener)).isInstanceOf(OutOfMemoryError.class);

@@ -67,6 +67,13 @@ class ReplicationThrottleTest {
   }
 
   @Test
+  void lowRate_allowsOnlyASmallFirstFetch() {
+    set(ConfigResource.broker(3), RATE, "8000");
+
+    assertThat(throttle.bytesPerFetch()).isEqualTo(2_000);
+  }
+
+  @Test
   void copiesAtTheRateOnAverage_andFollowsANewRateAtOnce() {
     set(ConfigResource.broker(3), RATE, "1000000");
     long copied = 0;

@@ -2,6 +2,7 @@ package io.millrace.replication.follower;
 
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.replication.follower.FetchTarget.Purpose;
+import java.util.function.BooleanSupplier;
 
 /**
  * How a replica approaches its leader. Decides for what purpose it is fetched next.
@@ -27,13 +28,17 @@ public final class CopyProgress {
   private static final int LOST_UNTIL_OUTRUN = 10;
 
   private final long bytesPerFetch;
+  private final BooleanSupplier isThrottled;
   private long missingBefore = Long.MAX_VALUE;
   private int lost;
 
   /**
    * @param bytesPerFetch a replica that is at most one fetch behind is close to its leader
+   * @param isThrottled whether an operator's limit applies to the replica. It then catches up
+   *     completely before it follows, because following has no limit.
    */
-  public CopyProgress(long bytesPerFetch) {
+  public CopyProgress(long bytesPerFetch, BooleanSupplier isThrottled) {
+    this.isThrottled = isThrottled;
     this.bytesPerFetch = bytesPerFetch;
   }
 
@@ -54,7 +59,8 @@ public final class CopyProgress {
     }
     double missingBytes = (double) fetchedBytes / fetchedOffsets * missingOffsets;
     int allowed = now == Purpose.FOLLOW ? FETCHES_UNTIL_FAR : 1;
-    if (missingBytes <= (double) allowed * bytesPerFetch) {
+    boolean mayFollow = now == Purpose.FOLLOW || !isThrottled.getAsBoolean();
+    if (mayFollow && missingBytes <= (double) allowed * bytesPerFetch) {
       return Purpose.FOLLOW;
     }
     lost = missingOffsets > missingBefore ? lost + 1 : Math.max(0, lost - 1);

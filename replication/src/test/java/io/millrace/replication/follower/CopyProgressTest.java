@@ -7,7 +7,8 @@ import org.junit.jupiter.api.Test;
 
 class CopyProgressTest {
 
-  private final CopyProgress progress = new CopyProgress(1_000);
+  private boolean throttled;
+  private final CopyProgress progress = new CopyProgress(1_000, () -> throttled);
 
   /** After a fetch with 10 offsets and 100 bytes. */
   private Purpose next(Purpose now, long missingOffsets) {
@@ -21,6 +22,16 @@ class CopyProgressTest {
     assertThat(next(Purpose.MOVE, 100)).isEqualTo(Purpose.FOLLOW);
     assertThat(next(Purpose.FOLLOW, 400)).isEqualTo(Purpose.FOLLOW);
     assertThat(next(Purpose.FOLLOW, 401)).isEqualTo(Purpose.CATCH_UP);
+  }
+
+  @Test
+  void throttledReplica_followsOnlyWhenNothingIsMissing() {
+    throttled = true;
+
+    assertThat(next(Purpose.MOVE, 1)).isEqualTo(Purpose.MOVE);
+    assertThat(next(Purpose.CATCH_UP, 1)).isEqualTo(Purpose.CATCH_UP);
+    assertThat(next(Purpose.CATCH_UP, 0)).isEqualTo(Purpose.FOLLOW);
+    assertThat(next(Purpose.FOLLOW, 1)).isEqualTo(Purpose.FOLLOW);
   }
 
   @Test

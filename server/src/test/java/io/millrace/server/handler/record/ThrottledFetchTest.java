@@ -102,12 +102,12 @@ class ThrottledFetchTest {
 
   @Test
   void throttledFollower_getsALimitedAmountPerFetch() {
-    PartitionLookup partitions = partitionsAfterRestart(40, 5_000);
+    PartitionLookup partitions = partitionsAfterRestart(40, 100);
 
     CompletableFuture<Reply> answer = fetch(partitions, 0, 1 << 20);
     ManualLoop.runAll(readers, connection);
 
-    assertThat(bytes(answer)).isBetween(50_000, 64 << 10);
+    assertThat(bytes(answer)).isBetween(800, 1 << 10);
   }
 
   @Test
