@@ -146,13 +146,13 @@ final class RaftTransport implements RaftServerRpc, ServerFactory {
     if (request.getEntriesCount() > 0) {
       return send(Kind.ENTRIES, request.getServerRequest(), request, Links::log);
     }
-    // Heartbeats name the previous entry only while the log's connection is free. They use both
-    // then, so that a firewall drops neither, and a broken one is noticed.
-    return send(
-        Kind.HEARTBEAT,
-        request.getServerRequest(),
-        request,
-        request.hasPreviousLog() ? Links::inTurn : Links::heartbeats);
+    if (!request.hasPreviousLog()) {
+      // Ratis would let the follower commit its first entry without comparing it.
+      MessageLite heartbeat = request.toBuilder().setLeaderCommit(-1).build();
+      return send(Kind.HEARTBEAT, request.getServerRequest(), heartbeat, Links::heartbeats);
+    }
+    // No entries are in flight. Alternate, so that a firewall drops neither connection as idle.
+    return send(Kind.HEARTBEAT, request.getServerRequest(), request, Links::inTurn);
   }
 
   /** Does not block. The result is the encoded reply. */
