@@ -179,7 +179,8 @@ final class DirectoryOpener {
           && !storage.exists(id.directoryName())
           && !names.contains(deletedName(id))
           && names.stream().noneMatch(name -> name.startsWith(strayPrefix(id)))) {
-        refuse(runtime, id, known, "the directory is missing", 0);
+        boolean isInJournal = unreadable.contains(id.directoryName());
+        refuse(runtime, id, known, "the directory is missing", isInJournal ? UNREADABLE : 0);
       }
     }
   }

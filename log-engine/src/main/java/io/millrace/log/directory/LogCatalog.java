@@ -516,8 +516,10 @@ final class LogCatalog {
     String name = id.directoryName();
     deletions.merge(name, 1, Integer::sum);
     try {
-      if (logs.get(name) == null && storage.exists(name)) {
+      if (logs.get(name) == null) {
         host.journal().release(name);
+      }
+      if (logs.get(name) == null && storage.exists(name)) {
         storage.delete(DirectoryOpener.deletedName(id));
         storage.rename(name, DirectoryOpener.deletedName(id));
       }
@@ -538,11 +540,7 @@ final class LogCatalog {
 
   private void removeDeleted(TopicPartitionId id) throws IOException {
     String aside = DirectoryOpener.deletedName(id);
-    if (storage.exists(aside)) {
-      for (String file : storage.list(aside)) {
-        storage.delete(AtomicFile.join(aside, file));
-      }
-    }
+    storage.deleteContents(aside);
     // This fails if the disk is full. The empty directory then keeps a replay from recreating the
     // log.
     host.journal().releaseCreation(id.directoryName());

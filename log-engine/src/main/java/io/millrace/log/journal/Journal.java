@@ -210,8 +210,13 @@ public final class Journal implements Closeable {
         });
   }
 
-  /** As {@link #release}, but only if the journal has the creation of the log. */
+  /**
+   * As {@link #release}, but only if the journal has the creation of the log.
+   *
+   * @throws IOException also if this journal is stopped, because its successor may have one
+   */
   public void releaseCreation(String directory) throws IOException {
+    checkRunning();
     if (writesOf(directory).stream()
         .anyMatch(write -> write.entry().segment() == JournalEntry.CREATION)) {
       release(directory);
@@ -347,15 +352,19 @@ public final class Journal implements Closeable {
     }
   }
 
+  private void checkRunning() throws IOException {
+    if (stopped) {
+      throw new IOException("the journal of " + storage.describe() + " is closed");
+    }
+  }
+
   private void change(DiskWork work) throws IOException {
     lock.lock();
     try {
       if (failure != null) {
         throw failure; // rethrown as is, so that a full disk is still recognized
       }
-      if (stopped) {
-        throw new IOException("the journal of " + storage.describe() + " is closed");
-      }
+      checkRunning();
       work.run();
     } catch (IOException e) {
       failure = e;

@@ -2,6 +2,7 @@ package io.millrace.log.storage;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
 
 /**
@@ -29,6 +30,17 @@ public interface LogStorage {
 
   boolean isDirectory(String path);
 
+  /** Deletes everything in a directory, but not the directory itself. */
+  default void deleteContents(String directory) throws IOException {
+    try {
+      for (String name : list(directory)) {
+        delete(AtomicFile.join(directory, name));
+      }
+    } catch (NoSuchFileException e) {
+      // The directory is gone already.
+    }
+  }
+
   /**
    * Whether a path exists. Throws if that cannot be determined, instead of reporting it as missing.
    */
@@ -39,7 +51,7 @@ public interface LogStorage {
   /**
    * Opens a file for reading and writing; creates it when it is missing and {@code create} is set.
    *
-   * @throws java.nio.file.NoSuchFileException if it is missing and {@code create} is false
+   * @throws NoSuchFileException if it is missing and {@code create} is false
    */
   LogFile open(String path, boolean create) throws IOException;
 
