@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * log need no flush of their own. The entry has only the topic id: if the file of the leader epochs
  * is missing, recovery reads them from the batches. See decision 162.
  *
- * <p>Invariant: it is flushed before any other file of the log.
+ * <p>Invariant: it is flushed before any later version of the epochs file, and before the log
+ * relies on a flush of its own.
  *
  * <p>Thread-safe.
  */

@@ -489,9 +489,7 @@ public final class LogRecovery {
     }
   }
 
-  /**
-   * Reads the epochs that were flushed; false when the file is damaged, or missing beside records.
-   */
+  /** Reads the epochs that were flushed; false when the file is damaged or missing. */
   private boolean readEpochs() throws IOException {
     String path = AtomicFile.join(directory, FlushUnit.EPOCHS_FILE);
     byte[] bytes = AtomicFile.read(storage, path);

@@ -134,7 +134,8 @@ public final class LogState {
    * The log and its first segment were just created. Their names become durable with the first
    * records.
    *
-   * @param mayUseJournal false if a crash could bring back other files with these names
+   * @param mayUseJournal false if a crash could bring back other files with these names, or the log
+   *     is a copy
    */
   public void created(Segment first, boolean mayUseJournal) {
     unit.directoryNew();

@@ -282,7 +282,7 @@ final class LogTrimmer {
   private void storeStart(long start) {
     int generation = state.generation;
     storingStart = true;
-    if (state.segments.first().baseOffset() == 0) { // it runs before the checkpoint is written
+    if (state.segments.first().baseOffset() == 0) { // the release precedes the checkpoint
       log.onFlushLoop(() -> host.journal().releaseCreation(state.directory()));
     }
     host.checkpointSoon(

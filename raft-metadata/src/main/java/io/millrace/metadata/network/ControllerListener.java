@@ -142,10 +142,10 @@ public final class ControllerListener implements AutoCloseable {
   }
 
   private void serve(Channel channel, int node) {
-    channel.pipeline().addLast(new FirstBytes(ctx -> toOurs(ctx, node), this::refused));
+    channel.pipeline().addLast(new FirstBytes(ctx -> addHandlers(ctx, node), this::refused));
   }
 
-  private void toOurs(ChannelHandlerContext ctx, int node) {
+  private void addHandlers(ChannelHandlerContext ctx, int node) {
     ctx.pipeline()
         .addLast(
             new FrameDecoder(ControllerProtocol.MAX_REQUEST_BYTES),

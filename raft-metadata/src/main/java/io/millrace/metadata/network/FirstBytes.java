@@ -21,17 +21,18 @@ final class FirstBytes extends ByteToMessageDecoder {
 
   private static final long PATIENCE_SECONDS = 10;
 
-  private final Consumer<ChannelHandlerContext> toOurs;
+  private final Consumer<ChannelHandlerContext> addHandlers;
   private final BiConsumer<ChannelHandlerContext, String> refused;
   private @Nullable Future<?> patience;
 
   /**
-   * @param toOurs adds the handlers of our protocol to the pipeline
+   * @param addHandlers adds the handlers of our protocol to the pipeline
    * @param refused called with the received bytes before the connection is closed
    */
   FirstBytes(
-      Consumer<ChannelHandlerContext> toOurs, BiConsumer<ChannelHandlerContext, String> refused) {
-    this.toOurs = toOurs;
+      Consumer<ChannelHandlerContext> addHandlers,
+      BiConsumer<ChannelHandlerContext, String> refused) {
+    this.addHandlers = addHandlers;
     this.refused = refused;
   }
 
@@ -68,7 +69,7 @@ final class FirstBytes extends ByteToMessageDecoder {
     }
     cancelPatience();
     in.skipBytes(ControllerProtocol.MAGIC.length);
-    toOurs.accept(ctx);
+    addHandlers.accept(ctx);
     ctx.pipeline().remove(this); // the remaining bytes go to the next handler
   }
 

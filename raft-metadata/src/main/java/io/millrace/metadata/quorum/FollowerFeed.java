@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends the leader's log to one follower, one request at a time. While the follower flushes,
- * heartbeats go on. With the simple appender of Ratis they would not, and the leader would step
+ * heartbeats go on. With the default appender of Ratis they would not, and the leader would step
  * down if the disks of its followers were slow.
  *
  * <p>Runs on its own thread, which Ratis starts, and interrupts when the leadership ends.

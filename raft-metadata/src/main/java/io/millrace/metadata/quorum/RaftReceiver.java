@@ -22,7 +22,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 /**
  * Passes the requests of other voters to Ratis, on two threads.
  *
- * <p>Entries and snapshots are handled one at a time, until they are flushed. Ratis acknowledges
+ * <p>A request with entries or a snapshot is flushed before the next one starts. Ratis acknowledges
  * entries that it already has at once, so a repeated request must not overtake the first one.
  * Heartbeats and votes have their own thread, so that a voter with a slow disk stays in touch.
  *
