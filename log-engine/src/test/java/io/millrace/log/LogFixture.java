@@ -111,7 +111,7 @@ final class LogFixture {
     ManualLoop.runAll(appendLoop, flushLoop, cleanerLoop);
   }
 
-  /** Lets enough time pass for all appended records to reach their files. */
+  /** Lets enough time pass for small writes to be done, and for large ones to be queued. */
   void awaitWriteBehind() {
     clock.advanceMillis(200);
     ManualLoop.runAll(appendLoop);

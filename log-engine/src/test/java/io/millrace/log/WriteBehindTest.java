@@ -2,10 +2,12 @@ package io.millrace.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.concurrent.ManualLoop;
 import io.millrace.log.simulated.Batches;
 import io.millrace.log.storage.LogFile;
 import io.millrace.protocol.Uuid;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -144,6 +146,79 @@ final class WriteBehindTest {
 
       assertThat(fixture.log.logEndOffset()).as("after %d steps", steps).isEqualTo(durable);
     }
+  }
+
+  @Test
+  void largeWrites_areLeftToTheFlushLoop() throws IOException {
+    appendSeveralChunks();
+
+    fixture.awaitWriteBehind();
+    assertThat(pendingBytes()).isGreaterThan(100_000);
+    fixture.run();
+
+    assertThat(pendingBytes()).isZero();
+  }
+
+  @Test
+  void pendingRecordsInSeveralChunks_areFoundByTime_andSurviveAKill() throws IOException {
+    List<String> values = appendSeveralChunks();
+
+    for (int offset = 2; offset < values.size(); offset++) {
+      assertThat(fixture.log.offsetForTimestamp(100 + offset))
+          .isEqualTo(new TimestampOffset(100 + offset, offset, LogFixture.EPOCH));
+    }
+    assertThat(pendingBytes()).isGreaterThan(100_000);
+    fixture.killAndReopen();
+
+    assertThat(fixture.values()).isEqualTo(values);
+  }
+
+  @Test
+  void truncation_keepsThePendingRecordsBeforeIt() {
+    List<String> values = appendSeveralChunks();
+    fixture.awaitWriteBehind();
+
+    fixture.log.truncateTo(10);
+    fixture.append("new");
+    fixture.crashAndReopen();
+
+    assertThat(fixture.values())
+        .hasSize(11)
+        .startsWith(values.subList(0, 10).toArray(String[]::new))
+        .endsWith("new");
+  }
+
+  @Test
+  void largeWriteThatFails_takesTheDirectoryOffline() {
+    appendSeveralChunks();
+    fixture.disk.failWrites(true);
+
+    fixture.awaitWriteBehind();
+    fixture.run();
+
+    assertThat(fixture.log.isOffline()).isTrue();
+  }
+
+  @Test
+  void largeWriteOfADeletedLog_isNoFailure() {
+    appendSeveralChunks();
+    fixture.awaitWriteBehind();
+
+    fixture.manager.delete(LogFixture.ID);
+    ManualLoop.runAll(fixture.appendLoop);
+    fixture.run();
+
+    assertThat(fixture.manager.directories()).allMatch(DirectoryStatus::isOnline);
+  }
+
+  /** Returns all values of the log. */
+  private List<String> appendSeveralChunks() {
+    List<String> values = new ArrayList<>(List.of("written", "pending"));
+    for (int offset = 2; offset < 50; offset++) {
+      values.add(offset + "x".repeat(3_000));
+      fixture.append(Batches.of(100 + offset, values.get(offset)));
+    }
+    return values;
   }
 
   private long pendingBytes() throws IOException {

@@ -22,9 +22,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -43,9 +41,6 @@ final class DirectoryRuntime implements LogHost {
 
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryRuntime.class);
 
-  /** How long records may be only in memory and in the journal. */
-  private static final long WRITE_BEHIND_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-
   private final LogStorage storage;
   private final EventLoop appendLoop;
   private final EventLoop flushLoop;
@@ -63,12 +58,12 @@ final class DirectoryRuntime implements LogHost {
   private final TailCache tails;
   private final Journal journal;
   private final FlushStage flush;
+  private final WriteBehind writeBehind;
   private final Checkpointer checkpointer;
   private final LogCatalog catalog;
   private final LogCleaner cleaner;
   private final LogScrubber scrubber;
   private final ArrayDeque<SegmentedLog> toWrite = new ArrayDeque<>();
-  private final Set<SegmentedLog> toWriteOut = new HashSet<>();
   private boolean writeScheduled;
   private final List<Runnable> awaitingCheckpoint = new ArrayList<>();
   private boolean stopped;
@@ -99,6 +94,7 @@ final class DirectoryRuntime implements LogHost {
     this.removals = new FlushLoopWork(appendLoop, flushLoop, this);
     this.journal = new Journal(storage, config.journal().bytes(), disk::run);
     this.flush = new FlushStage(directory, journal, config.journal(), clock, this::failed);
+    this.writeBehind = new WriteBehind(appendLoop, flushLoop, this::failed);
     this.checkpointer = new Checkpointer(storage);
     this.catalog = new LogCatalog(storage, clock, appendLoop, this, disk, tails, checkpointer);
     this.cleaner =
@@ -212,29 +208,12 @@ final class DirectoryRuntime implements LogHost {
           log.writeStaged();
           if (log.config().flushBeforeAck()) {
             flush.add(log);
-            writeOutLater(log);
+            writeBehind.add(log);
           }
         }
       }
       tails.trim();
       flush.start();
-    } catch (IOException e) {
-      failed(e);
-    }
-  }
-
-  private void writeOutLater(SegmentedLog log) {
-    if (toWriteOut.add(log)) {
-      appendLoop.schedule(() -> writeOut(log), WRITE_BEHIND_NANOS);
-    }
-  }
-
-  private void writeOut(SegmentedLog log) {
-    toWriteOut.remove(log);
-    try {
-      if (!log.isOffline()) {
-        log.writeOut();
-      }
     } catch (IOException e) {
       failed(e);
     }

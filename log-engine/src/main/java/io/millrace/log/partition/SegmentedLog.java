@@ -24,6 +24,7 @@ import io.millrace.log.segment.Segment;
 import io.millrace.log.storage.DiskWork;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.log.storage.TooManyOpenFilesException;
+import io.millrace.log.tail.WriteBehindFile;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.RecordBatch;
@@ -219,6 +220,11 @@ public final class SegmentedLog implements PartitionLog {
   /** Hands all appended records to the operating system. */
   public void writeOut() throws IOException {
     state.tail.writeOut();
+  }
+
+  /** The file that has records which are only in memory, if there can be any. */
+  public @Nullable WriteBehindFile unwrittenFile() {
+    return state.tail.newestFile();
   }
 
   public boolean waitsForFlush() {

@@ -37,6 +37,10 @@ public final class LogTail {
   private final TailCache cache;
   private TailChunk[] chunks = NONE;
   private @Nullable TailChunk current;
+
+  /** The file that was appended to before the last chunk began; null after a roll or truncation. */
+  private @Nullable WriteBehindFile earlierFile;
+
   private int capacity = FIRST_CAPACITY;
 
   public LogTail(TailCache cache) {
@@ -49,8 +53,8 @@ public final class LogTail {
   }
 
   /** Begins a chunk that has room for a batch; a busy log gets larger ones each time. */
-  public TailChunk begin(long firstOffset, int size) throws IOException {
-    writeOut();
+  public TailChunk begin(long firstOffset, int size) {
+    earlierFile = newestFile();
     TailChunk chunk = new TailChunk(firstOffset, Math.max(capacity, size));
     capacity = (int) Math.min(Integer.highestOneBit(chunk.capacity()) * 2L, LARGEST_CAPACITY);
     TailChunk[] next = Arrays.copyOf(chunks, chunks.length + 1);
@@ -68,19 +72,28 @@ public final class LogTail {
   public void interrupt() throws IOException {
     writeOut();
     current = null;
+    earlierFile = null;
   }
 
   /** Writes the batches that were appended to a file but are only in memory so far. */
   public void writeOut() throws IOException {
-    if (current != null) {
-      current.writeOut();
+    WriteBehindFile file = newestFile();
+    if (file != null) {
+      file.detachAll();
     }
+  }
+
+  /** The only file that can have pending bytes; null if none can. */
+  public @Nullable WriteBehindFile newestFile() {
+    WriteBehindFile file = current == null ? null : current.file();
+    return file == null ? earlierFile : file;
   }
 
   /** Drops all chunks after a truncation. */
   public void clear() {
-    if (current != null) {
-      current.discardPending();
+    WriteBehindFile file = newestFile();
+    if (file != null) {
+      file.discardPending();
     }
     for (TailChunk chunk : chunks) {
       cache.removed(chunk);
@@ -88,6 +101,7 @@ public final class LogTail {
     }
     CHUNKS.setRelease(this, NONE);
     current = null;
+    earlierFile = null;
     capacity = FIRST_CAPACITY;
   }
 
@@ -120,7 +134,10 @@ public final class LogTail {
     if (at < 0) {
       return false;
     }
-    chunk.writeOut();
+    WriteBehindFile file = chunk.file();
+    if (file != null) {
+      file.detach(chunk);
+    }
     TailChunk[] next = new TailChunk[chunks.length - 1];
     System.arraycopy(chunks, 0, next, 0, at);
     System.arraycopy(chunks, at + 1, next, at, next.length - at);

@@ -5,7 +5,6 @@ import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.RecordBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
-import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -155,17 +154,9 @@ public final class TailChunk {
     file = segment;
   }
 
-  /** Writes what its file still needs from this chunk. */
-  void writeOut() throws IOException {
-    if (file != null) {
-      file.detach(this);
-    }
-  }
-
-  void discardPending() {
-    if (file != null) {
-      file.discardPending();
-    }
+  /** The file that it was appended to; null before that. */
+  @Nullable WriteBehindFile file() {
+    return file;
   }
 
   /** Copies the last appended bytes so that they end at an index, and returns their number. */

@@ -5,13 +5,15 @@ import io.millrace.log.storage.LogFile;
 import io.millrace.protocol.record.Records;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A segment's file whose newest bytes can still be in a {@link TailChunk}. They are written later,
+ * A segment's file whose newest bytes can still be in {@link TailChunk}s. They are written later,
  * because one large write costs much less than many small ones. Reads and flushes include them.
  *
- * <p>Invariant: the pending bytes are in one chunk, and they are written or discarded before the
+ * <p>Invariant: pending bytes are written in order, and they are written or discarded before their
  * chunk is released.
  *
  * <p>The append loop appends. Any thread may read, or write the pending bytes. Only writing takes a
@@ -20,13 +22,19 @@ import org.jspecify.annotations.Nullable;
 @SingleWriter
 public final class WriteBehindFile implements LogFile {
 
-  /** The file ends with a part of this chunk, whose first byte belongs at {@code start}. */
-  private record Appended(TailChunk chunk, long start, long end) {}
+  /** The bytes that a chunk adds to the file. Its first byte belongs at {@code start}. */
+  private record Piece(TailChunk chunk, long start, long end) {
+    ByteBuffer bytes(long from, long to) {
+      return chunk.slice((int) (from - start), (int) (to - from));
+    }
+  }
 
   private final LogFile file;
-  private volatile @Nullable Appended appended;
 
-  /** Where the pending bytes begin. Changed under the lock. */
+  /** The file ends with these pieces, which include all pending bytes. Replaced as a whole. */
+  private volatile List<Piece> pieces = List.of();
+
+  /** Where the pending bytes begin. While there are pieces, it is changed under the lock. */
   private volatile long written;
 
   /** Why the pending bytes will never be written. Guarded by this. */
@@ -38,57 +46,85 @@ public final class WriteBehindFile implements LogFile {
 
   /** Appends the staged batches of a chunk at the end of the file, without writing them. */
   // hot: LogBenchmark
-  public void append(TailChunk chunk, long position) throws IOException {
-    Appended before = appended;
-    if (before == null || before.chunk() != chunk) {
-      beginAt(position);
-      chunk.belongsTo(this);
+  public void append(TailChunk chunk, long position) {
+    List<Piece> before = pieces;
+    if (before.isEmpty()) {
+      written = position;
     }
-    appended = new Appended(chunk, position - chunk.shownBytes(), position + chunk.stagedBytes());
+    List<Piece> next = new ArrayList<>(before.size() + 1);
+    for (Piece piece : before) {
+      if (piece.chunk() != chunk && piece.end() > written) {
+        next.add(piece);
+      }
+    }
+    next.add(new Piece(chunk, position - chunk.shownBytes(), position + chunk.stagedBytes()));
+    chunk.belongsTo(this);
+    pieces = next;
   }
 
-  private synchronized void beginAt(long position) throws IOException {
-    writePending();
-    appended = null;
-    written = position;
+  /** How many appended bytes the operating system does not have yet. */
+  public long pendingBytes() {
+    List<Piece> now = pieces;
+    return now.isEmpty() ? 0 : Math.max(0, last(now).end() - written);
+  }
+
+  private static Piece last(List<Piece> pieces) {
+    return pieces.get(pieces.size() - 1);
   }
 
   /** Hands the pending bytes to the operating system. A failure is final. */
-  public synchronized void writePending() throws IOException {
-    Appended now = appended;
-    if (now == null || written == now.end()) {
-      return;
+  public void writePending() throws IOException {
+    writeUpTo(Long.MAX_VALUE);
+  }
+
+  private synchronized void writeUpTo(long end) throws IOException {
+    for (Piece piece : pieces) {
+      if (written < piece.end() && piece.end() <= end) {
+        write(piece);
+      }
     }
+  }
+
+  private void write(Piece piece) throws IOException {
     if (failure != null) {
       throw failure;
     }
-    if (!now.chunk().retain()) {
+    if (!piece.chunk().retain()) {
       throw closed();
     }
     try {
-      file.write(bytes(now, written, now.end()), written);
-      written = now.end();
+      file.write(piece.bytes(written, piece.end()), written);
+      written = piece.end();
     } catch (IOException e) {
       failure = e;
       throw e;
     } finally {
-      now.chunk().release();
+      piece.chunk().release();
     }
   }
 
-  /** Must be called before a chunk is released. */
+  /** Writes the pending bytes and forgets their chunks. Append loop. */
+  synchronized void detachAll() throws IOException {
+    writePending();
+    pieces = List.of();
+  }
+
+  /** Must be called before a chunk is released. Append loop. */
   void detach(TailChunk chunk) throws IOException {
-    Appended now = appended;
-    if (now != null && now.chunk() == chunk) {
-      beginAt(now.end());
+    List<Piece> now = pieces;
+    for (Piece piece : now) {
+      if (piece.chunk() == chunk && piece.end() == last(now).end()) {
+        detachAll();
+      } else if (piece.chunk() == chunk && piece.end() > written) {
+        writeUpTo(piece.end());
+      }
     }
   }
 
   /** Makes sure that the pending bytes are never written. If there are any, later flushes fail. */
   synchronized void discardPending() {
-    Appended now = appended;
-    if (now == null || written == now.end()) {
-      appended = null;
+    if (pendingBytes() == 0) {
+      pieces = List.of();
     } else if (failure == null) {
       failure = closed();
     }
@@ -100,45 +136,46 @@ public final class WriteBehindFile implements LogFile {
 
   /** A {@link #slice} that ends here or earlier needs no write. */
   public long writtenEnd() {
-    return appended == null ? Long.MAX_VALUE : written;
+    return pieces.isEmpty() ? Long.MAX_VALUE : written;
   }
 
   @Override
   public long size() throws IOException {
-    Appended now = appended;
-    return now == null ? file.size() : now.end();
+    List<Piece> now = pieces;
+    return now.isEmpty() ? file.size() : last(now).end();
   }
 
   @Override
   public int read(ByteBuffer into, long position, int needed) throws IOException {
-    Appended now = appended;
-    long from = Math.max(position, written); // read second: not older than the chunk
-    long to = now == null ? from : Math.min(now.end(), position + into.remaining());
-    // After a truncation, an old chunk can begin after the position.
-    if (now == null || from >= to || from < now.start() || !now.chunk().retain()) {
-      return file.read(into, position, needed);
-    }
-    try {
-      int inFile = (int) (from - position);
-      int read = file.read(into.slice(into.position(), inFile), position, needed);
-      into.position(into.position() + read);
-      if (read < inFile) {
-        return read;
+    List<Piece> now = pieces;
+    long pending = written; // read second: not older than the pieces
+    int total = 0;
+    for (Piece piece : now) {
+      long next = position + total;
+      long from = Math.max(next, Math.max(pending, piece.start()));
+      long to = Math.min(piece.end(), next + into.remaining());
+      if (from >= to || !piece.chunk().retain()) {
+        continue; // a released chunk is in the file
       }
-      into.put(bytes(now, from, to));
-      return (int) (to - position);
-    } finally {
-      now.chunk().release();
+      try {
+        int inFile = (int) (from - next);
+        int read = file.read(into.slice(into.position(), inFile), next, needed - total);
+        into.position(into.position() + read);
+        if (read < inFile) {
+          return total + read;
+        }
+        into.put(piece.bytes(from, to));
+        total = (int) (to - position);
+      } finally {
+        piece.chunk().release();
+      }
     }
+    return total + file.read(into, position + total, needed - total);
   }
 
   @Override
   public boolean isCached(long position, int length) throws IOException {
     return file.isCached(position, length);
-  }
-
-  private static ByteBuffer bytes(Appended appended, long from, long to) {
-    return appended.chunk().slice((int) (from - appended.start()), (int) (to - from));
   }
 
   @Override
@@ -151,13 +188,13 @@ public final class WriteBehindFile implements LogFile {
 
   @Override
   public void write(ByteBuffer from, long position) throws IOException {
-    beginAt(position);
+    detachAll();
     file.write(from, position);
   }
 
   @Override
   public void truncate(long size) throws IOException {
-    beginAt(size);
+    detachAll();
     file.truncate(size);
   }
 

@@ -1,0 +1,97 @@
+package io.millrace.log.directory;
+
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.concurrent.EventLoop;
+import io.millrace.log.partition.SegmentedLog;
+import io.millrace.log.tail.WriteBehindFile;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Decides when records that are only in memory and in the journal are written to their segments.
+ * Large writes run on a flush loop, so that acknowledgements do not wait for them.
+ *
+ * <p>Durability does not depend on this class. A flush of a segment writes its records first, and
+ * so does the tail cache before it evicts them.
+ */
+@ConfinedTo("the append loop, except for the large writes")
+final class WriteBehind {
+
+  private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  /** With this many pending bytes, the write starts at once. */
+  private static final int LARGE_BYTES = 1 << 20;
+
+  /** Writing fewer bytes costs less than waking another thread. */
+  private static final int SMALL_BYTES = 64 << 10;
+
+  private final EventLoop appendLoop;
+  private final EventLoop flushLoop;
+  private final Consumer<IOException> failure;
+  private final Set<SegmentedLog> scheduled = new HashSet<>();
+  private final Set<SegmentedLog> onFlushLoop = ConcurrentHashMap.newKeySet();
+
+  WriteBehind(EventLoop appendLoop, EventLoop flushLoop, Consumer<IOException> failure) {
+    this.appendLoop = appendLoop;
+    this.flushLoop = flushLoop;
+    this.failure = failure;
+  }
+
+  /** Takes note that a log has new records. */
+  void add(SegmentedLog log) {
+    if (pendingBytes(log) >= LARGE_BYTES) {
+      writeOnFlushLoop(log);
+    }
+    if (scheduled.add(log)) {
+      appendLoop.schedule(() -> onTimer(log), DELAY_NANOS);
+    }
+  }
+
+  private void onTimer(SegmentedLog log) {
+    scheduled.remove(log);
+    if (log.isOffline() || pendingBytes(log) < SMALL_BYTES) {
+      writeHere(log);
+    } else {
+      writeOnFlushLoop(log);
+      add(log); // a write that has already begun leaves out the newest records
+    }
+  }
+
+  private static long pendingBytes(SegmentedLog log) {
+    WriteBehindFile file = log.unwrittenFile();
+    return file == null ? 0 : file.pendingBytes();
+  }
+
+  private void writeOnFlushLoop(SegmentedLog log) {
+    WriteBehindFile file = log.unwrittenFile();
+    if (file != null && onFlushLoop.add(log) && !flushLoop.tryExecute(() -> write(log, file))) {
+      onFlushLoop.remove(log); // the next timer tries again
+    }
+  }
+
+  private void write(SegmentedLog log, WriteBehindFile file) {
+    try {
+      file.writePending();
+    } catch (IOException e) {
+      // Retry on the append loop, which reports the failure, unless the log was deleted or
+      // truncated meanwhile.
+      appendLoop.tryExecute(() -> writeHere(log));
+    } finally {
+      onFlushLoop.remove(log);
+    }
+  }
+
+  private void writeHere(SegmentedLog log) {
+    try {
+      if (!log.isOffline()) {
+        log.writeOut();
+      }
+    } catch (IOException e) {
+      failure.accept(e);
+    }
+  }
+}
