@@ -89,8 +89,7 @@ public final class Journal implements Closeable {
 
   // Guarded by the lock.
   private final ArrayDeque<Half> halves = new ArrayDeque<>(); // the first gets new entries
-  private final ByteBuffer frame =
-      JournalFile.begin(ByteBuffer.allocateDirect(JournalFile.MAX_FRAME_BYTES));
+  private final ByteBuffer frame = JournalFile.newFrame();
   private boolean emptying;
   private @Nullable IOException failure;
 

@@ -7,6 +7,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One of the two files of a {@link Journal}. It is overwritten repeatedly, so a flush rarely has to
@@ -25,6 +28,8 @@ import java.util.zip.CRC32C;
  */
 final class JournalFile implements Closeable {
 
+  private static final Logger LOG = LoggerFactory.getLogger(JournalFile.class);
+
   static final int MAX_FRAME_BYTES = 1 << 20;
 
   private static final int BLOCK_BYTES = 4096;
@@ -42,6 +47,17 @@ final class JournalFile implements Closeable {
 
   private final LogFile file;
   private final String path;
+
+  /** The same file without the page cache, which saves a copy; null if that is not possible. */
+  private volatile @Nullable LogFile direct;
+
+  /**
+   * Not on the heap. For direct I/O, the JDK would copy it to a cached buffer that it cannot free,
+   * and a later read or write of the same thread would fail.
+   */
+  private final ByteBuffer header = aligned(BLOCK_BYTES);
+
+  private boolean directWorks;
   private long generation = -1;
   private long stamp;
   private long end;
@@ -49,7 +65,17 @@ final class JournalFile implements Closeable {
 
   JournalFile(LogStorage storage, String name) throws IOException {
     this.file = storage.open(name, true);
+    this.direct = storage.openDirect(name);
     this.path = storage.describe() + "/" + name;
+  }
+
+  /** An empty frame of the maximum size, aligned for direct I/O. */
+  static ByteBuffer newFrame() {
+    return begin(aligned(MAX_FRAME_BYTES));
+  }
+
+  private static ByteBuffer aligned(int bytes) {
+    return ByteBuffer.allocateDirect(bytes + BLOCK_BYTES - 1).alignedSlice(BLOCK_BYTES);
   }
 
   /** Prepares a buffer for the content of a frame. */
@@ -85,7 +111,7 @@ final class JournalFile implements Closeable {
   private void writeHeader() throws IOException {
     end = 0;
     while (end < HEADER_BYTES) {
-      append(begin(ByteBuffer.allocate(BLOCK_BYTES)).putInt(VERSION).putLong(generation));
+      append(begin(header).putInt(VERSION).putLong(generation));
     }
   }
 
@@ -100,9 +126,31 @@ final class JournalFile implements Closeable {
     frame.putInt(LENGTH_AT, length).putLong(STAMP_AT, stamp);
     frame.putInt(0, checksum(frame, length));
     // Whole blocks, because the kernel would first read the rest of a block that is not in memory.
-    file.write(frame.position(0).limit(padded(length)), end);
-    file.force();
+    write(frame.position(0).limit(padded(length))).force();
     end += padded(length);
+  }
+
+  /** Returns the handle that was written, because some file systems flush each one separately. */
+  private LogFile write(ByteBuffer blocks) throws IOException {
+    LogFile uncached = direct;
+    if (uncached != null) {
+      try {
+        uncached.write(blocks, end);
+        directWorks = true;
+        return uncached;
+      } catch (IOException e) {
+        if (directWorks) {
+          throw e;
+        }
+        // Some file systems need larger blocks, or refuse direct I/O only now.
+        LOG.info(
+            "using the page cache instead of direct I/O path={} because={}", path, e.getMessage());
+        direct = null;
+        uncached.close();
+      }
+    }
+    file.write(blocks.position(0), end);
+    return file;
   }
 
   /** Reads the header. A file without a valid one counts as empty. */
@@ -180,6 +228,11 @@ final class JournalFile implements Closeable {
 
   @Override
   public void close() throws IOException {
-    file.close();
+    LogFile uncached = direct;
+    try (file) {
+      if (uncached != null) {
+        uncached.close();
+      }
+    }
   }
 }

@@ -11,6 +11,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -21,9 +22,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The machine's file system below one directory. Thread-safe. */
 public final class FileLogStorage implements LogStorage {
+
+  private static final Logger LOG = LoggerFactory.getLogger(FileLogStorage.class);
 
   private static final String LOCK_FILE = ".lock";
 
@@ -154,6 +160,22 @@ public final class FileLogStorage implements LogStorage {
     } catch (IOException e) {
       IOException known = TooManyOpenFilesException.of(file.toString(), e);
       throw create && known == e ? failed("opening of " + file, e) : known;
+    }
+  }
+
+  @Override
+  public @Nullable LogFile openDirect(String path) {
+    Path file = resolve(path);
+    try {
+      // By name, because not every runtime has this class.
+      OpenOption direct =
+          (OpenOption)
+              Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);
+      return new ChannelLogFile(
+          file, FileChannel.open(file, StandardOpenOption.WRITE, direct), root);
+    } catch (IOException | UnsupportedOperationException | ReflectiveOperationException e) {
+      LOG.info("using the page cache instead of direct I/O path={} because={}", file, e.toString());
+      return null;
     }
   }
 

@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One directory tree of log files. Paths are relative to its root, with {@code /} between names;
@@ -54,6 +55,16 @@ public interface LogStorage {
    * @throws NoSuchFileException if it is missing and {@code create} is false
    */
   LogFile open(String path, boolean create) throws IOException;
+
+  /**
+   * Opens an existing file for writes that bypass the page cache. Their positions, sizes and
+   * addresses in memory must be multiples of the file system's block size.
+   *
+   * @return null if the file system cannot do that
+   */
+  default @Nullable LogFile openDirect(String path) {
+    return null;
+  }
 
   /** Moves a file or a directory, replacing a file of the target's name in one step. */
   void rename(String from, String to) throws IOException;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.log.journal;
+
+import org.jspecify.annotations.NullMarked;
