@@ -27,6 +27,8 @@ class ArchitectureTest {
               "io.millrace.protocol.tls")
           .and()
           .doNotHaveFullyQualifiedName("io.millrace.protocol.acl.Hosts$Range") // parses addresses
+          .and()
+          .doNotHaveSimpleName("BorrowingIoLoop") // decides which thread runs a loop of Netty
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.netty..");

@@ -22,11 +22,14 @@ public final class DeferredWakeUps {
   private final List<Runnable> pending = new ArrayList<>();
   private final Runnable wakeAll = this::wakeAll;
 
-  private DeferredWakeUps(Executor loop) {
+  DeferredWakeUps(Executor loop) {
     this.loop = loop;
   }
 
-  /** Makes a loop defer its wake-ups. Its tasks must never wait for another loop. Any thread. */
+  /**
+   * Makes a loop defer its wake-ups. If it is a {@link BorrowingIoLoop}, it can also avoid them.
+   * Its tasks must never wait for another loop. Any thread.
+   */
   public static void enableOn(Executor loop) {
     loop.execute(() -> OF_THREAD.set(new DeferredWakeUps(loop)));
   }
@@ -50,6 +53,25 @@ public final class DeferredWakeUps {
     DeferredWakeUps deferred = OF_THREAD.get();
     if (deferred != null) {
       deferred.wakeAll();
+    }
+  }
+
+  /** Whether the calling thread will run a loop itself, so that it needs no wake-up. */
+  static boolean leaveToCaller(ThreadEventLoop other) {
+    DeferredWakeUps deferred = OF_THREAD.get();
+    return deferred != null
+        && deferred.loop instanceof BorrowingIoLoop caller
+        && caller.willBorrow(other);
+  }
+
+  /** Defers the wake-ups of some work to this object's loop, whichever thread runs it. */
+  void applyDuring(Runnable work) {
+    DeferredWakeUps before = OF_THREAD.get();
+    OF_THREAD.set(this);
+    try {
+      work.run();
+    } finally {
+      OF_THREAD.set(before);
     }
   }
 

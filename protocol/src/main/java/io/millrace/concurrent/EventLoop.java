@@ -3,9 +3,9 @@ package io.millrace.concurrent;
 import java.util.concurrent.Executor;
 
 /**
- * Runs tasks one after another on one thread, in the order in which each caller submitted them. An
- * object that only one loop uses needs no locks. {@link ThreadEventLoop} is the implementation in
- * production; the simulation has its own.
+ * Runs tasks one after another, in the order in which each caller submitted them. An object that
+ * only one loop uses needs no locks. {@link ThreadEventLoop} is the implementation in production;
+ * the simulation has its own.
  *
  * <p>All methods may be called from any thread. A task that throws does not end the loop; the
  * failure handler gets the throwable.
@@ -17,6 +17,11 @@ public interface EventLoop extends Executor {
 
   /** Whether the caller runs on this loop. */
   boolean inEventLoop();
+
+  /** Whether the caller has borrowed this loop: it runs the tasks instead of the loop's thread. */
+  default boolean isBorrowed() {
+    return false;
+  }
 
   /**
    * Submits a task that must not be dropped, for events whose number is limited elsewhere (a

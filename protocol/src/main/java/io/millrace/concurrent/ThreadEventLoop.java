@@ -9,6 +9,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.jctools.queues.MpscChunkedArrayQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,6 +32,9 @@ import org.slf4j.LoggerFactory;
  * </ul>
  *
  * <p>Every accepted task runs, even if the loop is closed at that moment.
+ *
+ * <p>While its thread sleeps, another thread can {@linkplain #borrow borrow} the loop. Only the
+ * thread that holds {@link #turn} runs tasks, so they still run one at a time and in order.
  */
 public final class ThreadEventLoop implements EventLoop, AutoCloseable {
 
@@ -43,6 +48,8 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
 
   /** The queue grows in chunks of this many tasks, so a loop that keeps up needs little memory. */
   private static final int QUEUE_CHUNK = 1024;
+
+  private static final long MAX_SLEEP_NANOS = TimeUnit.DAYS.toNanos(1);
 
   private enum State {
     OPEN,
@@ -65,6 +72,16 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
   private final Object lastDrain = new Object();
 
   private final List<Runnable> orphans = new ArrayList<>();
+
+  /** Held by the loop's thread unless it sleeps, and forever after it has ended. */
+  private final ReentrantLock turn = new ReentrantLock();
+
+  private final DeferredWakeUps wakeUpsWhileBorrowed = new DeferredWakeUps(this);
+
+  /** When the sleeping thread wakes up by itself. Guarded by {@link #turn}. */
+  private long alarmNanos;
+
+  private volatile boolean borrowable;
   private volatile State state = State.OPEN;
 
   /** A loop with the default queue; its thread starts at once. */
@@ -98,7 +115,65 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
 
   @Override
   public boolean inEventLoop() {
-    return Thread.currentThread() == thread;
+    return turn.isHeldByCurrentThread();
+  }
+
+  @Override
+  public boolean isBorrowed() {
+    return inEventLoop() && Thread.currentThread() != thread;
+  }
+
+  /** Lets a {@link BorrowingIoLoop} run the tasks that are submitted from now on. Any thread. */
+  public void allowBorrowing() {
+    execute(() -> borrowable = true); // earlier tasks may set up the loop's own thread
+  }
+
+  /**
+   * Runs the queued tasks and the timers that are due on the calling thread. If the loop is already
+   * running, or if work is left, its own thread continues. Never on the loop.
+   *
+   * @param beforeTimers runs after the first tasks, and not on the loop. It lets the caller send
+   *     their results before a timer waits for the disk. Returns false to leave the rest to the
+   *     loop's own thread
+   * @return whether the caller ran both the tasks and the timers
+   */
+  boolean borrow(BooleanSupplier beforeTimers) {
+    boolean finished = false;
+    try {
+      finished =
+          tryBorrowFor(() -> runQueuedTasks(TASKS_PER_TURN))
+              && beforeTimers.getAsBoolean()
+              && tryBorrowFor(this::finishBorrowedTurn);
+    } finally {
+      if (!finished) {
+        wakeIfAsleep();
+      }
+    }
+    return finished;
+  }
+
+  private boolean tryBorrowFor(Runnable work) {
+    if (!turn.tryLock()) {
+      return false;
+    }
+    try {
+      if (state == State.OPEN) { // otherwise, its thread was woken and runs the last tasks
+        wakeUpsWhileBorrowed.applyDuring(work);
+      }
+      return true;
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  private void finishBorrowedTurn() {
+    runQueuedTasks(TASKS_PER_TURN);
+    runDueTimers();
+    runQueuedTasks(TASKS_PER_TURN);
+    TimerHeap.Entry first = timers.peek();
+    if (!queue.isEmpty() || (first != null && first.deadlineNanos - alarmNanos < 0)) {
+      wakeIfAsleep();
+    }
   }
 
   /** The number of queued tasks; an estimate while other threads submit tasks. Any thread. */
@@ -194,13 +269,15 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
    */
   private boolean settleAfterOffer(Runnable task) {
     if (!inEventLoop()) {
-      DeferredWakeUps.wake(wakeIfAsleep);
+      if (!(borrowable && DeferredWakeUps.leaveToCaller(this))) {
+        DeferredWakeUps.wake(wakeIfAsleep);
+      }
       VarHandle.fullFence(); // between the offer and the read of the state
     }
     return state != State.CLOSED || ranInLastDrain(task);
   }
 
-  private void wakeIfAsleep() {
+  void wakeIfAsleep() {
     if (wakeUp.takesWakeUp()) {
       LockSupport.unpark(thread);
     }
@@ -221,7 +298,9 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
     }
   }
 
+  @SuppressWarnings("LockNotBeforeTry") // never unlocked, so that nobody borrows a closed loop
   private void run() {
+    turn.lock();
     try {
       while (state == State.OPEN) {
         runQueuedTasks(TASKS_PER_TURN);
@@ -274,12 +353,15 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
     wakeUp.announceSleep();
     if (queue.isEmpty() && state == State.OPEN) {
       TimerHeap.Entry first = timers.peek();
-      if (first == null) {
-        LockSupport.park(this);
-      } else {
-        long wait = first.deadlineNanos - clock.monotonicNanos();
-        if (wait > 0) {
-          LockSupport.parkNanos(this, Math.min(wait, TimeUnit.DAYS.toNanos(1)));
+      long now = clock.monotonicNanos();
+      long wait = first == null ? MAX_SLEEP_NANOS : first.deadlineNanos - now;
+      if (wait > 0) {
+        alarmNanos = now + wait;
+        turn.unlock();
+        try {
+          LockSupport.parkNanos(this, Math.min(wait, MAX_SLEEP_NANOS));
+        } finally {
+          turn.lock();
         }
       }
     }

@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.DeferredWakeUps;
 import io.millrace.concurrent.EventLoop;
+import io.millrace.concurrent.ThreadEventLoop;
 import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.log.LogDirectory;
 import io.millrace.log.LogManager;
@@ -237,8 +238,11 @@ final class BrokerRuntime {
     }
     List<LogDirectory> served = new ArrayList<>();
     for (int i = 0; i < directories.size(); i++) {
-      EventLoop append = loops.start("append-" + i);
+      ThreadEventLoop append = loops.start("append-" + i);
       DeferredWakeUps.enableOn(append);
+      if (config.storage().journal().inlineFlushNanos() > 0) {
+        append.allowBorrowing();
+      }
       List<EventLoop> flush = new ArrayList<>();
       for (int j = 0; j < LogDirectory.RECOMMENDED_FLUSH_LOOPS; j++) {
         flush.add(loops.start("flush-" + i + "-" + j));

@@ -1,7 +1,6 @@
 package io.millrace.server;
 
 import io.millrace.concurrent.Clock;
-import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.IdleThreadExecutor;
 import io.millrace.concurrent.LoopFailureHandler;
 import io.millrace.concurrent.ThreadEventLoop;
@@ -32,7 +31,7 @@ final class Loops {
     this.clock = clock;
   }
 
-  synchronized EventLoop start(String name) {
+  synchronized ThreadEventLoop start(String name) {
     LoopFailureHandler onFailure =
         (loop, failure) -> LOG.error("a task failed on loop {}", loop.name(), failure);
     ThreadEventLoop loop = new ThreadEventLoop(name + suffix, clock, onFailure, QUEUE_CAPACITY);

@@ -101,11 +101,12 @@ final class FlushStage {
 
   /**
    * How long the next pass waits for more records. While several logs are written, passes are about
-   * one flush apart. A single writer never waits, and neither does the first after a pause.
+   * one flush apart. A single writer never waits, and neither does the first after a pause. A
+   * network thread that has borrowed the loop does not wait, because it reads nothing meanwhile.
    */
   private long gatherNanos() {
     long since = clock.monotonicNanos() - lastPassEndNanos;
-    return logsInLastPass < 2
+    return logsInLastPass < 2 || appendLoop.isBorrowed()
         ? 0
         : Math.max(0, Math.min(journalFlushNanos, MAX_GATHER_NANOS) - since);
   }

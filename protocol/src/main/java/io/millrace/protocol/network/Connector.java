@@ -84,6 +84,7 @@ final class Connector {
         new Bootstrap()
             .group(loops.group())
             .channel(loops.channelType())
+            .option(ChannelOption.ALLOCATOR, NetworkLoops.ALLOCATOR)
             .option(ChannelOption.TCP_NODELAY, true)
             .option(ChannelOption.SO_KEEPALIVE, true)
             .option(

@@ -1,8 +1,8 @@
 package io.millrace.protocol.network;
 
+import io.millrace.concurrent.BorrowingIoLoop;
 import io.millrace.concurrent.DeferredWakeUps;
 import io.millrace.concurrent.EventLoop;
-import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -19,10 +19,10 @@ final class NetworkLoop implements EventLoop {
   private static final Logger LOG = LoggerFactory.getLogger(NetworkLoop.class);
 
   private final String name;
-  private final SingleThreadEventExecutor thread;
+  private final BorrowingIoLoop thread;
   private final Runnable wakeUp = this::wakeUp;
 
-  NetworkLoop(String name, SingleThreadEventExecutor thread) {
+  NetworkLoop(String name, BorrowingIoLoop thread) {
     this.name = name;
     this.thread = thread;
   }
@@ -46,6 +46,9 @@ final class NetworkLoop implements EventLoop {
   }
 
   private void wakeUp() {
+    if (thread.callerWillReturn()) {
+      return;
+    }
     try {
       thread.execute(() -> {});
     } catch (RejectedExecutionException ended) {

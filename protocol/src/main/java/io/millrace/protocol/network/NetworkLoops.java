@@ -1,9 +1,13 @@
 package io.millrace.protocol.network;
 
+import io.millrace.concurrent.BorrowingIoLoop;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.IdleThreadExecutor;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
@@ -17,7 +21,6 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
@@ -25,6 +28,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
@@ -33,6 +37,12 @@ import java.util.concurrent.TimeUnit;
  * NIO otherwise. Daemon threads, started when first used. Any thread.
  */
 public final class NetworkLoops implements AutoCloseable {
+
+  /**
+   * Pooled, because in a small heap Netty's default allocator gets new memory for each large
+   * request.
+   */
+  public static final ByteBufAllocator ALLOCATOR = PooledByteBufAllocator.DEFAULT;
 
   private static final boolean EPOLL = epollIsThere();
 
@@ -53,10 +63,15 @@ public final class NetworkLoops implements AutoCloseable {
   public NetworkLoops(String name, int threads) {
     IoHandlerFactory handlers = EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
     this.group =
-        new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), handlers);
+        new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), handlers) {
+          @Override
+          protected IoEventLoop newChild(
+              Executor executor, IoHandlerFactory factory, Object... unused) {
+            return new BorrowingIoLoop(name, this, executor, factory);
+          }
+        };
     this.resolver = new IdleThreadExecutor(name + "-resolver", RESOLVER_THREADS, MAX_WAITING_NAMES);
-    group.forEach(
-        thread -> loops.put(thread, new NetworkLoop(name, (SingleThreadEventExecutor) thread)));
+    group.forEach(thread -> loops.put(thread, new NetworkLoop(name, (BorrowingIoLoop) thread)));
   }
 
   private NetworkLoops(NetworkLoops all, io.netty.channel.EventLoop thread) {

@@ -107,6 +107,7 @@ public final class NettyServer implements AutoCloseable {
             .option(ChannelOption.SO_BACKLOG, config.backlog())
             .option(ChannelOption.SO_REUSEADDR, true)
             .option(ChannelOption.AUTO_READ, false)
+            .childOption(ChannelOption.ALLOCATOR, NetworkLoops.ALLOCATOR)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childHandler(new Connections(endpoint.listener(), security));
