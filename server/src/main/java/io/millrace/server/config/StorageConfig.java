@@ -114,7 +114,7 @@ public record StorageConfig(
           0,
           1_000,
           "While journal flushes take less than this on average, they run on the appending"
-              + " thread, which saves CPU; 0 for never.");
+              + " thread, which saves CPU. With 0, they never do, and network threads never append.");
 
   public StorageConfig {
     logDirs = List.copyOf(logDirs);
