@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves a network loop when its own thread, the owner, has been away for 5 ms. The standby thread
- * runs only while the owner leaves often, so an idle node does not pay for it.
+ * stops watching when the owner is back and has not left for 5 ms, so an idle node does not pay for it.
  *
  * <p>Invariant: at most one of the two threads is in the loop. Each change takes the lock, so the
  * next thread sees all that the previous one has written.
@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 final class Standby {
 
   private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-
-  /** The watch ends when the owner has not left for this long. */
-  private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final Executor thread;
   private final Clock clock;
@@ -112,12 +109,12 @@ final class Standby {
     lock.lock();
     try {
       long sinceLeft = clock.monotonicNanos() - leftNanos;
-      if (!ownerAway || ownerWaits) {
-        watching = sinceLeft < WATCH_NANOS;
-        return watching ? PATIENCE_NANOS : -1;
-      }
       if (sinceLeft < PATIENCE_NANOS) {
         return PATIENCE_NANOS - sinceLeft;
+      }
+      if (!ownerAway || ownerWaits) {
+        watching = false;
+        return -1;
       }
       serving = Thread.currentThread();
       return 0;
