@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves a network loop when its own thread, the owner, has been away for 5 ms. The standby thread
- * stops watching when the owner is back and has not left for 5 ms, so an idle node does not pay for it.
+ * stops watching when the owner is back and has not left for 5 ms, so an idle node does not pay for
+ * it.
  *
  * <p>Invariant: at most one of the two threads is in the loop. Each change takes the lock, so the
  * next thread sees all that the previous one has written.
