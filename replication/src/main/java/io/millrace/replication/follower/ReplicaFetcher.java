@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Partitions that had no activity for a second or two are idle. They wait in a fetch of their
  * own, so a round costs the same however many of them there are. That fetch has a session, so the
- * others are not sent again when one of them wakes up.
+ * others are not sent again when one of them wakes up. A fetch for many active partitions has a
+ * session too, because most of them do not change in a round.
  *
  * <p>Owned by its loop. {@link #add}, {@link #remove} and {@link #close} may be called from any
  * thread.
@@ -71,10 +72,17 @@ public final class ReplicaFetcher {
   /** Most errors end as soon as the leader has the same metadata. */
   private static final long FIRST_BACKOFF_NANOS = 10_000_000;
 
+  /** With fewer partitions, keeping track of their changes costs more than sending all. */
+  private static final int MAX_PARTITIONS_WITHOUT_SESSION = 32;
+
   /** Partitions that are fetched together, with one fetch at a time. */
   private static final class Group {
     final FetchLanes lanes = new FetchLanes();
+    final FollowerSession session = new FollowerSession();
     @Nullable FetchRequest inFlight;
+
+    /** Whether the last fetch used the session. Other fetches leave it as it is. */
+    boolean inSession;
 
     /** Whether a partition that should not wait has become ready since the last fetch. */
     boolean hasNewcomer;
@@ -106,7 +114,6 @@ public final class ReplicaFetcher {
 
   private final Group active = new Group();
   private final Group idle = new Group();
-  private final FollowerSession idleSession = new FollowerSession();
   private boolean idleCheckDue = true;
   private boolean idlePaused;
   private boolean newPartitionsPaused;
@@ -296,11 +303,11 @@ public final class ReplicaFetcher {
     if (asked.isEmpty()) {
       return;
     }
-    FetchRequest.Builder builder = FetchRequest.builder();
+    FetchRequest.Builder builder =
+        FetchRequest.builder().minBytes(group == idle ? 1 : config.minBytes());
+    group.inSession = group == idle || gainsFromSession(asked);
     FetchRequest request =
-        group == idle
-            ? complete(builder.minBytes(1), idleSession.prepare(builder, asked))
-            : complete(builder.minBytes(config.minBytes()), asked);
+        complete(builder, group.inSession ? group.session.prepare(builder, asked) : asked);
     group.inFlight = request;
     group.hasNewcomer = false;
     hasNewPartition &= group != active;
@@ -308,6 +315,11 @@ public final class ReplicaFetcher {
     ask(request)
         .whenComplete(
             (response, failure) -> inbox.offer(new FetchEnd(group, asked, response, failure)));
+  }
+
+  /** A limit needs control over the order of the partitions. In a session, the leader has that. */
+  private boolean gainsFromSession(List<FetchLane> asked) {
+    return asked.size() > MAX_PARTITIONS_WITHOUT_SESSION && limit == CopyLimit.NONE;
   }
 
   private void sendAfter(long nanos) {
@@ -379,7 +391,7 @@ public final class ReplicaFetcher {
       group.inFlight = null;
       try {
         if (isSessionLost()) {
-          idleSession.restart();
+          group.session.restart();
           askAgain(group, asked);
           drop();
         } else if (response == null || response.errorCode() != ErrorCode.NONE.code()) {
@@ -397,8 +409,7 @@ public final class ReplicaFetcher {
 
     /** The leader has evicted the session. */
     private boolean isSessionLost() {
-      return group == idle
-          && response != null
+      return response != null
           && response.errorCode() == ErrorCode.FETCH_SESSION_ID_NOT_FOUND.code();
     }
 
@@ -419,8 +430,8 @@ public final class ReplicaFetcher {
       failures = 0;
       LOG.info("fetching again leader={}", leaderId);
     }
-    if (group == idle) {
-      idleSession.answered(response.sessionId());
+    if (group.inSession) {
+      group.session.answered(response.sessionId());
     }
     Map<EventLoop, List<Runnable>> work = new HashMap<>();
     try {
@@ -558,9 +569,7 @@ public final class ReplicaFetcher {
           asked.size(),
           why);
     }
-    if (group == idle) {
-      idleSession.restart(); // the leader may or may not have applied the request
-    }
+    group.session.restart(); // the leader may or may not have applied the request
     askAgain(group, asked);
     resting = true;
     loop.schedule(

@@ -574,7 +574,7 @@ class ReplicaFetcherTest {
     run();
     clock.advanceMillis(5);
     run();
-    return leader.asked.get(leader.asked.size() - 1);
+    return lastRequest();
   }
 
   @Test
@@ -595,6 +595,45 @@ class ReplicaFetcherTest {
     assertThat(third.sessionEpoch()).isEqualTo(2);
     assertThat(third.forgottenTopicsData()).isEmpty();
     assertThat(third.topics()).isEmpty();
+  }
+
+  @Test
+  void manyActivePartitions_areNamedOnlyWhenTheyChange() {
+    fifty();
+    run();
+
+    leader.answer.complete(inSession(newsOf(7, 1)));
+    run();
+
+    assertThat(lastRequest().sessionId()).isEqualTo(77);
+    assertThat(leader.lastAsked()).containsExactly(7);
+  }
+
+  @Test
+  void fewActivePartitions_needNoSession_andLeaveItForLater() {
+    List<Target> targets = fifty();
+    run();
+    leader.answer.complete(inSession(NO_NEWS));
+    run();
+
+    targets.subList(10, 50).forEach(fetcher::remove);
+    leader.answer.complete(inSession(NO_NEWS));
+    run();
+    assertThat(lastRequest().sessionEpoch()).isEqualTo(-1);
+    assertThat(leader.lastAsked()).hasSize(10);
+
+    targets.subList(20, 50).forEach(fetcher::add);
+    run();
+    leader.answer.complete(newsOf(7, 1));
+    run();
+    assertThat(List.of(lastRequest().sessionId(), lastRequest().sessionEpoch()))
+        .containsExactly(77, 2);
+    assertThat(leader.lastAsked()).hasSize(31).contains(7);
+    assertThat(lastRequest().forgottenTopicsData().get(0).partitions()).hasSize(40);
+  }
+
+  private FetchRequest lastRequest() {
+    return leader.asked.get(leader.asked.size() - 1);
   }
 
   @Test
