@@ -229,6 +229,10 @@ final class FetchSession {
     if (ended || partition == null || !outcome.isCaughtUp()) {
       return false;
     }
+    // A follower is about to get a new high watermark, and no watch fires for that.
+    if (outcome.result().highWatermark() < outcome.wish().fetchOffset()) {
+      return false;
+    }
     Entry entry = partitions.get(outcome.wish().key());
     if (entry == null || entry.wish != outcome.wish() || !entry.knowsOffsetsOf(outcome.result())) {
       return false;

@@ -54,6 +54,7 @@ class IncrementalFetchTest {
   private int replicaId = -1;
   private int sessionId;
   private int epoch;
+  private boolean flushesWait;
 
   @BeforeEach
   void startBroker() {
@@ -231,6 +232,24 @@ class IncrementalFetchTest {
   }
 
   @Test
+  void follower_learnsOfACommitWithItsNextResponse() {
+    replicaId = 2;
+    startSession();
+    CompletableFuture<Reply> records = send(request());
+    flushesWait = true;
+    produce("a");
+    assertThat(dataIn(records).highWatermark()).isZero();
+
+    CompletableFuture<Reply> next = send(request(at("a", 1)));
+    flushesWait = false;
+    run();
+    produce("b");
+
+    assertThat(topicsIn(next)).containsExactly("a", "b");
+    assertThat(dataIn(next).highWatermark()).isEqualTo(1);
+  }
+
+  @Test
   void fetchWithAMinimum_readsParkedPartitions() {
     startSession();
     CompletableFuture<Reply> first = send(request());
@@ -311,7 +330,11 @@ class IncrementalFetchTest {
   }
 
   private void run() {
-    ManualLoop.runAll(append, others, connection);
+    if (flushesWait) {
+      ManualLoop.runAll(append, connection);
+    } else {
+      ManualLoop.runAll(append, others, connection);
+    }
   }
 
   private static FetchResponse response(CompletableFuture<Reply> answer) {
