@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * <p>Partitions that had no activity for a second or two are idle. They wait in a fetch of their
  * own, so a round costs the same however many of them there are. That fetch has a session, so the
  * others are not sent again when one of them wakes up. A fetch for many active partitions has a
- * session too, because most of them do not change in a round.
+ * session too.
  *
  * <p>Owned by its loop. {@link #add}, {@link #remove} and {@link #close} may be called from any
  * thread.
@@ -81,7 +81,7 @@ public final class ReplicaFetcher {
     final FollowerSession session = new FollowerSession();
     @Nullable FetchRequest inFlight;
 
-    /** Whether the last fetch used the session. Other fetches leave it as it is. */
+    /** Whether the last fetch used the session. A fetch without the session does not close it. */
     boolean inSession;
 
     /** Whether a partition that should not wait has become ready since the last fetch. */
@@ -245,6 +245,9 @@ public final class ReplicaFetcher {
 
   private void setIdleLanesAside() {
     idle.hasNewcomer |= active.lanes.moveSilentTo(idle.lanes);
+    if (!active.inSession) {
+      active.session.restart(); // forgets its lanes, whose partitions may have been deleted
+    }
     idleCheckDue = false;
     loop.schedule(() -> idleCheckDue = true, IDLE_CHECK_NANOS);
   }
@@ -317,9 +320,14 @@ public final class ReplicaFetcher {
             (response, failure) -> inbox.offer(new FetchEnd(group, asked, response, failure)));
   }
 
-  /** A limit needs control over the order of the partitions. In a session, the leader has that. */
+  /**
+   * In a session the leader decides the order of the partitions, so fetchers with a limit use none.
+   * With a higher minimum, it would still read all partitions.
+   */
   private boolean gainsFromSession(List<FetchLane> asked) {
-    return asked.size() > MAX_PARTITIONS_WITHOUT_SESSION && limit == CopyLimit.NONE;
+    return asked.size() > MAX_PARTITIONS_WITHOUT_SESSION
+        && limit == CopyLimit.NONE
+        && config.minBytes() <= 1;
   }
 
   private void sendAfter(long nanos) {

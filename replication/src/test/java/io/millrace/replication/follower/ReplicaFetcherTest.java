@@ -619,7 +619,8 @@ class ReplicaFetcherTest {
     targets.subList(10, 50).forEach(fetcher::remove);
     leader.answer.complete(inSession(NO_NEWS));
     run();
-    assertThat(lastRequest().sessionEpoch()).isEqualTo(-1);
+    assertThat(List.of(lastRequest().sessionId(), lastRequest().sessionEpoch()))
+        .containsExactly(0, -1);
     assertThat(leader.lastAsked()).hasSize(10);
 
     targets.subList(20, 50).forEach(fetcher::add);
