@@ -61,6 +61,7 @@ final class WriteBehindTest {
 
   @Test
   void pendingRecords_areWrittenBeforeAnotherLogGetsTheirMemory() throws IOException {
+    List<String> values = appendSeveralChunks();
     PartitionLog busy =
         fixture.manager.getOrCreate(
             new TopicPartitionId(new Uuid(7, 7), "busy", 0),
@@ -71,7 +72,7 @@ final class WriteBehindTest {
     }
 
     assertThat(pendingBytes()).isZero();
-    assertThat(fixture.values()).containsExactly("written", "pending");
+    assertThat(fixture.values()).isEqualTo(values);
   }
 
   @Test
@@ -189,6 +190,15 @@ final class WriteBehindTest {
   }
 
   @Test
+  void manyPendingBytes_areWrittenWithoutADelay() throws IOException {
+    for (int i = 0; i < 30; i++) {
+      fixture.append("x".repeat(100_000));
+
+      assertThat(pendingBytes()).isLessThan(1 << 20);
+    }
+  }
+
+  @Test
   void largeWriteThatFails_takesTheDirectoryOffline() {
     appendSeveralChunks();
     fixture.disk.failWrites(true);
@@ -204,8 +214,10 @@ final class WriteBehindTest {
     appendSeveralChunks();
     fixture.awaitWriteBehind();
 
+    fixture.disk.failWrites(true);
     fixture.manager.delete(LogFixture.ID);
     ManualLoop.runAll(fixture.appendLoop);
+    fixture.disk.failWrites(false);
     fixture.run();
 
     assertThat(fixture.manager.directories()).allMatch(DirectoryStatus::isOnline);

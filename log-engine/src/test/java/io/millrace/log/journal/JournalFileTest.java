@@ -35,6 +35,15 @@ final class JournalFileTest {
   }
 
   @Test
+  void frames_areAlignedForDirectIo() {
+    ByteBuffer frame = JournalFile.newFrame();
+
+    assertThat(frame.isDirect()).isTrue();
+    assertThat(frame.alignmentOffset(0, 4096)).isZero();
+    assertThat(frame.capacity()).isEqualTo(JournalFile.MAX_FRAME_BYTES);
+  }
+
+  @Test
   void fileSystemThatRefusesDirectWrites_isWrittenThroughThePageCache() throws IOException {
     LogStorage real = FileLogStorage.at(directory);
     LogStorage refusing =
