@@ -21,7 +21,7 @@ public final class BorrowingIoLoop extends SingleThreadIoEventLoop {
 
   private static final int TURNS_IN_AVERAGE = 32;
 
-  /** How long it does not borrow after borrowing was too slow. */
+  /** How long borrowing pauses after slow turns. */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /** Limits how long tasks run before the sockets are checked again. */
