@@ -8,9 +8,9 @@ import io.millrace.log.directory.DirectoryLogManager;
 import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.simulated.Batches;
 import io.millrace.log.simulated.SimulatedStorage;
+import io.millrace.log.tail.TailChunk;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
-import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,10 +106,10 @@ final class LogFailureTest {
 
     fixture.disk.limitBytes(1 << 20);
     assertThat(fixture.manager.directories().get(0).hasRoomAgain()).isTrue();
-    long memoryBefore = PooledByteBufAllocator.DEFAULT.pinnedDirectMemory();
+    long memoryBefore = TailChunk.pinnedBytes();
     var reopened = fixture.manager.reopen("disk-a");
     fixture.run();
-    assertThat(PooledByteBufAllocator.DEFAULT.pinnedDirectMemory()).isLessThan(memoryBefore);
+    assertThat(TailChunk.pinnedBytes()).isLessThan(memoryBefore);
     fixture.log = fixture.manager.getOrCreate(LogFixture.ID, fixture.config, false);
 
     assertThat(reopened).isCompleted();

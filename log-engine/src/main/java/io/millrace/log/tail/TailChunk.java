@@ -45,6 +45,21 @@ public final class TailChunk {
     }
   }
 
+  /**
+   * One arena for all threads. Different threads take turns at an append loop, and with an arena
+   * each, a node would use about 45 MB more.
+   */
+  private static final PooledByteBufAllocator POOL =
+      new PooledByteBufAllocator(
+          /* preferDirect= */ true,
+          /* nHeapArena= */ 0,
+          /* nDirectArena= */ 1,
+          PooledByteBufAllocator.defaultPageSize(),
+          PooledByteBufAllocator.defaultMaxOrder(),
+          /* smallCacheSize= */ 0,
+          /* normalCacheSize= */ 0,
+          /* useCacheForAllThreads= */ false);
+
   private static final VarHandle SHOWN;
   private static final VarHandle REFERENCES;
 
@@ -97,13 +112,18 @@ public final class TailChunk {
   private @Nullable WriteBehindFile file;
 
   TailChunk(long firstOffset, int capacity) {
-    this(firstOffset, PooledByteBufAllocator.DEFAULT.directBuffer(capacity, capacity));
+    this(firstOffset, POOL.directBuffer(capacity, capacity));
   }
 
   TailChunk(long firstOffset, ByteBuf buffer) {
     this.firstOffset = firstOffset;
     this.buffer = buffer;
     this.bytes = buffer.nioBuffer(0, buffer.capacity());
+  }
+
+  /** For tests: the memory of all chunks in this process that are not released, in bytes. */
+  public static long pinnedBytes() {
+    return POOL.pinnedDirectMemory();
   }
 
   long firstOffset() {
