@@ -142,7 +142,7 @@ final class JournalFile implements Closeable {
         if (directWorks) {
           throw e;
         }
-        // Some file systems need larger blocks, or refuse direct I/O only now.
+        // Some file systems need larger blocks, or refuse direct I/O only at the first write.
         LOG.info(
             "using the page cache instead of direct I/O path={} because={}", path, e.getMessage());
         direct = null;
