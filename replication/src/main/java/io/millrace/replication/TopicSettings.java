@@ -47,10 +47,20 @@ public final class TopicSettings implements PartitionConfigSource {
       long shareDelayMaxMs,
       boolean takesDeadLetters) {}
 
+  /** All that the settings of a topic depend on, apart from the defaults. */
+  private record Inputs(
+      Map<String, String> own, int defaultMinInSync, boolean uncleanLeaderElection) {}
+
+  /** Valid until any config changes. Topics with the same inputs share their settings. */
+  private record Parsed(
+      Map<String, String> nodeDefaults, ConcurrentHashMap<Inputs, Settings> byInputs) {
+    Parsed(Map<String, String> nodeDefaults) {
+      this(nodeDefaults, new ConcurrentHashMap<>());
+    }
+  }
+
   private record Cached(
-      MetadataImage image,
-      Map<String, String> nodeDefaults,
-      ConcurrentHashMap<String, Settings> byTopic) {}
+      MetadataImage image, Parsed parsed, ConcurrentHashMap<String, Settings> byTopic) {}
 
   private final int nodeId;
   private final Supplier<MetadataImage> image;
@@ -67,7 +77,8 @@ public final class TopicSettings implements PartitionConfigSource {
     this.nodeId = nodeId;
     this.image = image;
     this.fileDefaults = Map.copyOf(fileDefaults);
-    this.cached = new Cached(MetadataImage.EMPTY, this.fileDefaults, new ConcurrentHashMap<>());
+    this.cached =
+        new Cached(MetadataImage.EMPTY, new Parsed(this.fileDefaults), new ConcurrentHashMap<>());
   }
 
   // hot: once per produced batch
@@ -76,12 +87,14 @@ public final class TopicSettings implements PartitionConfigSource {
     MetadataImage now = image.get();
     Cached held = cached;
     if (held.image() != now) {
-      held = new Cached(now, nodeDefaults(now), new ConcurrentHashMap<>());
+      Parsed parsed =
+          held.image().configs() == now.configs() ? held.parsed() : new Parsed(nodeDefaults(now));
+      held = new Cached(now, parsed, new ConcurrentHashMap<>());
       cached = held;
     }
     Settings settings = held.byTopic().get(topic);
     if (settings == null) {
-      settings = lookUp(now, topic, held.nodeDefaults());
+      settings = lookUp(now, topic, held.parsed());
       held.byTopic().put(topic, settings);
     }
     return settings;
@@ -132,18 +145,29 @@ public final class TopicSettings implements PartitionConfigSource {
     return defaults;
   }
 
-  private static Settings lookUp(
-      MetadataImage now, String topic, Map<String, String> nodeDefaults) {
+  private static Settings lookUp(MetadataImage now, String topic, Parsed parsed) {
     Map<String, String> own = new HashMap<>();
     now.configs()
         .of(ConfigResource.topic(topic))
         .forEach(entry -> own.put(entry.getKey(), entry.getValue()));
-    TopicValues values = new TopicValues(own, nodeDefaults);
+    TopicImage state = now.topics().topic(topic);
+    int defaultMinInSync =
+        TopicConfigs.defaultMinInSync(state == null ? 1 : replicationFactor(state));
+    return parsed
+        .byInputs()
+        .computeIfAbsent(
+            new Inputs(own, defaultMinInSync, now.allowsUncleanElection(topic)),
+            inputs -> parse(inputs, parsed.nodeDefaults()));
+  }
+
+  private static Settings parse(Inputs inputs, Map<String, String> nodeDefaults) {
+    TopicValues values = new TopicValues(inputs.own(), nodeDefaults);
+    boolean minInSyncIsSet = values.isSet(TopicConfigs.MIN_IN_SYNC);
     return new Settings(
         values.log(),
-        minInSync(values, now.topics().topic(topic)),
-        now.allowsUncleanElection(topic),
-        values.isSet(TopicConfigs.MIN_IN_SYNC),
+        minInSyncIsSet ? values.get(TopicConfigs.MIN_IN_SYNC) : inputs.defaultMinInSync(),
+        inputs.uncleanLeaderElection(),
+        minInSyncIsSet,
         values.get(TopicConfigs.TIMESTAMP_BEFORE_MAX),
         values.get(TopicConfigs.TIMESTAMP_AFTER_MAX),
         values.recompression(),
@@ -158,12 +182,5 @@ public final class TopicSettings implements PartitionConfigSource {
    */
   public static int replicationFactor(TopicImage topic) {
     return topic.partitions().stream().mapToInt(PartitionImage::replicationFactor).min().orElse(1);
-  }
-
-  private static int minInSync(TopicValues values, @Nullable TopicImage topic) {
-    if (values.isSet(TopicConfigs.MIN_IN_SYNC)) {
-      return values.get(TopicConfigs.MIN_IN_SYNC);
-    }
-    return TopicConfigs.defaultMinInSync(topic == null ? 1 : replicationFactor(topic));
   }
 }

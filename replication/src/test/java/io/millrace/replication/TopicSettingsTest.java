@@ -1,0 +1,73 @@
+package io.millrace.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.ConfigsImage;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.image.TopicsImage;
+import io.millrace.protocol.Uuid;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Topics share parsed settings, but each one sees the changes that apply to it. */
+final class TopicSettingsTest {
+
+  private MetadataImage image = MetadataImage.EMPTY;
+  private final TopicSettings settings = new TopicSettings(1, () -> image, Map.of());
+
+  @Test
+  void newTopic_doesNotCauseSettingsToBeParsedAgain() {
+    putTopic("a", 1, 2, 3);
+    TopicSettings.Settings first = settings.of("a");
+
+    putTopic("b", 3, 2, 1);
+
+    assertThat(settings.of("a")).isSameAs(first);
+    assertThat(settings.of("b")).isSameAs(first);
+  }
+
+  @Test
+  void defaultMinInSyncReplicas_followsTheReplicationFactor() {
+    putTopic("a", 1);
+    assertThat(settings.minInSyncReplicas("a")).isEqualTo(1);
+
+    putTopic("a", 1, 2, 3);
+
+    assertThat(settings.minInSyncReplicas("a")).isEqualTo(2);
+  }
+
+  @Test
+  void changedConfigs_applyAtOnce_andOnlyWhereTheyAreSet() {
+    putTopic("a", 1);
+    putTopic("b", 1);
+    putConfig(ConfigResource.topic("a"), "retention.ms", "5");
+    putConfig(ConfigResource.BROKER_DEFAULT, "log.retention.ms", "6");
+    assertThat(settings.logConfig("a").retentionMs()).isEqualTo(5);
+    assertThat(settings.logConfig("b").retentionMs()).isEqualTo(6);
+
+    putConfig(ConfigResource.broker(1), "log.retention.ms", "7");
+
+    assertThat(settings.logConfig("a").retentionMs()).isEqualTo(5);
+    assertThat(settings.logConfig("b").retentionMs()).isEqualTo(7);
+  }
+
+  private void putTopic(String name, Integer... brokers) {
+    List<Integer> replicas = List.of(brokers);
+    PartitionImage partition = new PartitionImage(0, replicas, replicas, brokers[0], 0, 0);
+    TopicImage topic = new TopicImage(new Uuid(7, name.hashCode()), name, List.of(partition));
+    publish(image.topics().with(topic), image.configs());
+  }
+
+  private void putConfig(ConfigResource resource, String key, String value) {
+    publish(image.topics(), image.configs().with(resource, key, value));
+  }
+
+  private void publish(TopicsImage topics, ConfigsImage configs) {
+    image = new MetadataImage(image.revision() + 1, 1, ClusterImage.EMPTY, topics, configs, 0);
+  }
+}
