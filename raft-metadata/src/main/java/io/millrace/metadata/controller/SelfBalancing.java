@@ -16,11 +16,13 @@ import io.millrace.metadata.request.ReportSizes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +36,11 @@ final class SelfBalancing {
 
   private static final Logger LOG = LoggerFactory.getLogger(SelfBalancing.class);
 
-  /** More copies at a time would not be faster, because they share a disk and a network. */
+  /**
+   * When a broker has fewer copies in progress than this, it gets this many more. More would not be
+   * faster, because they share a disk and a network. They start together because each metadata
+   * change takes time from producers on all brokers.
+   */
   static final int COPIES_PER_BROKER = 10;
 
   private static final int MAX_MOVES_PER_WRITE = 1_000;
@@ -166,13 +172,18 @@ final class SelfBalancing {
   /** Removes and returns the planned moves whose target brokers have capacity for another copy. */
   private List<Move> due(MetadataImage image) {
     Map<Integer, Integer> copies = AutomaticMoves.copies(image);
+    Map<Integer, Integer> starting = new HashMap<>();
+    IntPredicate hasRoom =
+        id ->
+            copies.getOrDefault(id, 0) < COPIES_PER_BROKER
+                && starting.getOrDefault(id, 0) < COPIES_PER_BROKER;
     List<Move> due = new ArrayList<>();
     Iterator<Move> moves = planned.iterator();
     while (moves.hasNext() && due.size() < MAX_MOVES_PER_WRITE) {
       Move move = moves.next();
       List<Integer> added = move.added();
-      if (added.stream().allMatch(id -> copies.getOrDefault(id, 0) < COPIES_PER_BROKER)) {
-        added.forEach(id -> copies.merge(id, 1, Integer::sum));
+      if (added.stream().allMatch(hasRoom::test)) {
+        added.forEach(id -> starting.merge(id, 1, Integer::sum));
         due.add(move);
         moves.remove();
       }

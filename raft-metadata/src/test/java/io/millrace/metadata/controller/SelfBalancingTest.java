@@ -8,6 +8,7 @@ import io.millrace.metadata.image.Membership;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.placement.AutomaticMoves;
 import io.millrace.metadata.request.AlterConfigs;
 import io.millrace.metadata.request.AlterPartition;
 import io.millrace.metadata.request.AlterPartition.IsrChange;
@@ -62,6 +63,23 @@ class SelfBalancingTest {
     cluster.time.runFor(20 * SECOND); // nothing is copied
 
     assertThat(moving(cluster)).isEqualTo(SelfBalancing.COPIES_PER_BROKER);
+  }
+
+  @Test
+  void movesToABroker_startInGroups() {
+    SimulatedControllers cluster = cluster(1, 11, 12, 13);
+    cluster.await(new CreateTopics(List.of(new NewTopic("u", 60, FACTOR)), false));
+    cluster.startBroker(14);
+    cluster.awaitActive(14);
+    cluster.time.runFor(20 * SECOND);
+
+    catchUp(cluster, 1);
+    cluster.time.runFor(5 * SECOND);
+    assertThat(AutomaticMoves.copies(cluster.image())).isEqualTo(Map.of(14, 19));
+
+    catchUp(cluster, 9);
+    cluster.time.runFor(5 * SECOND);
+    assertThat(AutomaticMoves.copies(cluster.image())).isEqualTo(Map.of(14, 10));
   }
 
   @Test
@@ -273,13 +291,19 @@ class SelfBalancingTest {
 
   /** Every live replica becomes in-sync. */
   private static void catchUp(SimulatedControllers cluster) {
+    catchUp(cluster, Integer.MAX_VALUE);
+  }
+
+  private static void catchUp(SimulatedControllers cluster, int maxPartitions) {
+    int left = maxPartitions;
     MetadataImage image = cluster.image();
     Map<Integer, List<IsrChange>> byLeader = new TreeMap<>();
     for (TopicImage topic : image.topics().byName()) {
       for (PartitionImage state : topic.partitions()) {
         List<Integer> live =
             state.replicas().stream().filter(image.cluster()::isActive).sorted().toList();
-        if (state.hasLeader() && !live.equals(state.isr().stream().sorted().toList())) {
+        if (left > 0 && state.hasLeader() && !live.equals(state.isr().stream().sorted().toList())) {
+          left--;
           byLeader
               .computeIfAbsent(state.leader(), leader -> new ArrayList<>())
               .add(
