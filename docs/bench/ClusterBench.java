@@ -1,3 +1,4 @@
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,6 +39,19 @@ public final class ClusterBench {
 
   private record Ack(int partition, long dueNanos, long nanos) {}
 
+  /** From Linux. In a virtual machine, latencies are comparable only if the host has taken a similar share of the CPU. */
+  private record CpuTicks(long all, long stolen) {
+    static CpuTicks now() throws Exception {
+      long[] ticks = Arrays.stream(Files.readAllLines(Path.of("/proc/stat")).get(0).split(" +")).skip(1).limit(8).mapToLong(Long::parseLong).toArray();
+      return new CpuTicks(Arrays.stream(ticks).sum(), ticks[7]);
+    }
+
+    double percentStolenSince() throws Exception {
+      CpuTicks now = now();
+      return 100.0 * (now.stolen - stolen) / (now.all - all);
+    }
+  }
+
   private final String script;
   private final String directory;
   private final String bootstrap;
@@ -77,7 +91,9 @@ public final class ClusterBench {
     startLoad(1_000);
     Thread.sleep(25_000);
     long before = System.nanoTime();
-    Thread.sleep(15_000);
+    CpuTicks ticks = CpuTicks.now();
+    Thread.sleep(60_000);
+    figure(ticks.percentStolenSince(), "CPU taken by the host before the move, %");
     figure(latency(before, 0.5), "produce before the move, p50, ms");
     figure(latency(before, 0.99), "produce before the move, p99, ms");
 
@@ -90,6 +106,7 @@ public final class ClusterBench {
     }
     long began = System.nanoTime();
     long[] lastMove = {began};
+    ticks = CpuTicks.now();
     await(
         1_000,
         () -> {
@@ -102,6 +119,7 @@ public final class ClusterBench {
       admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
       Thread.sleep(1_000);
     }
+    figure(ticks.percentStolenSince(), "CPU taken by the host during the move, %");
     figure(latency(began, lastMove[0], 0.5), "produce during the move, p50, ms");
     figure(latency(began, lastMove[0], 0.99), "produce during the move, p99, ms");
     double seconds = (lastMove[0] - began) / 1e9;
