@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 public interface LogManager {
 
-  /** The log of a partition, whatever its topic id; null when there is none here. */
-  @Nullable PartitionLog log(String topic, int partition);
+  /** The log of a replica; null when there is none here. */
+  @Nullable PartitionLog log(TopicPartitionId id);
 
   /** All logs, offline ones too; a snapshot. */
   Collection<PartitionLog> logs();
@@ -96,8 +96,8 @@ public interface LogManager {
   PartitionLog createCopy(TopicPartitionId id, String directory, LogConfig config);
 
   /**
-   * Replaces a log with its copy and deletes the original. Nothing may use the log any more. Blocks
-   * on the disk; any thread.
+   * Replaces a log with its copy and deletes the original. Nothing may use the log any more, and
+   * the copy must have stored its log start. Blocks on the disk; any thread.
    *
    * @param replaced called when the copy is in its place and the log is not deleted yet
    * @throws LogStorageException if the disk fails. The copy then remains a copy

@@ -253,7 +253,7 @@ final class JournalTest {
 
     fixture.disk.deny("locked-0");
     fixture.crashAndReopen();
-    assertThat(fixture.manager.log("locked", 0)).isNull();
+    assertThat(fixture.manager.log(id)).isNull();
     fixture.log.truncateTo(1);
     fixture.append("new");
     fixture.disk.deny(null);

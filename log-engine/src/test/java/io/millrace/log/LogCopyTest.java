@@ -9,8 +9,12 @@ import io.millrace.log.directory.DirectoryLogManager;
 import io.millrace.log.simulated.Batches;
 import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.protocol.Uuid;
+import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Copies of a log in another directory, and how a restart handles them. */
 class LogCopyTest {
@@ -34,11 +38,32 @@ class LogCopyTest {
     return new LogDirectory(storage, append, List.of(flush), List.of(), readers);
   }
 
-  private void restart() {
+  private void abandon() {
     logs.abandon();
     append.clear();
     flush.clear();
+  }
+
+  private void restart() {
+    abandon();
     logs = open();
+  }
+
+  private void restartWithOnly(SimulatedStorage online, SimulatedStorage offline) {
+    abandon();
+    logs =
+        DirectoryLogManager.open(
+            LogManagerConfig.DEFAULT,
+            List.of(directory(online)),
+            Map.of(offline.describe(), "not mounted"),
+            false,
+            clock);
+  }
+
+  private void cutPower() {
+    first.crash();
+    second.crash();
+    restart();
   }
 
   private void write(PartitionLog log, int records) {
@@ -83,6 +108,34 @@ class LogCopyTest {
   }
 
   @Test
+  void leftoverOfAnEarlierTopic_doesNotHideTheLogInAnotherDirectory() {
+    TopicPartitionId recreated = recreateTopicWithoutFirstDirectory();
+
+    restart();
+
+    assertThat(logs.getOrCreate(recreated, LogConfig.DEFAULT, false).logEndOffset()).isEqualTo(5);
+    assertThat(logs.logs()).extracting(PartitionLog::id).containsExactly(recreated);
+  }
+
+  @Test
+  void leftoverOfAnEarlierTopic_doesNotHideThatTheLogMayBeInAnOfflineDirectory() {
+    TopicPartitionId recreated = recreateTopicWithoutFirstDirectory();
+
+    restartWithOnly(first, second);
+
+    assertThatThrownBy(() -> logs.getOrCreate(recreated, LogConfig.DEFAULT, false))
+        .hasMessageContaining("may be in the offline directories");
+  }
+
+  private TopicPartitionId recreateTopicWithoutFirstDirectory() {
+    write(logs.getOrCreate(ID, LogConfig.DEFAULT), 3);
+    restartWithOnly(second, first);
+    TopicPartitionId recreated = new TopicPartitionId(new Uuid(2, 2), ID.topic(), ID.partition());
+    write(logs.getOrCreate(recreated, LogConfig.DEFAULT, true), 5);
+    return recreated;
+  }
+
+  @Test
   void completedCopy_replacesTheLog_evenAfterARestart() {
     write(logs.getOrCreate(ID, LogConfig.DEFAULT), 3);
     String target = other();
@@ -92,7 +145,7 @@ class LogCopyTest {
     logs.replaceByCopy(ID, () -> assertThat(copy.isOffline()).isFalse());
     ManualLoop.runAll(append, flush);
 
-    assertThat(logs.log("orders", 0)).isSameAs(copy);
+    assertThat(logs.log(ID)).isSameAs(copy);
     assertThat(home()).isEqualTo(target);
     restart();
     assertThat(home()).isEqualTo(target);

@@ -447,7 +447,7 @@ final class LogFailureTest {
 
     assertThat(fixture.manager.delete(LogFixture.ID)).isNotDone();
     fixture.run();
-    assertThat(fixture.manager.log("orders", 3)).isNull();
+    assertThat(fixture.manager.log(LogFixture.ID)).isNull();
     fixture.disk.crash();
     fixture.reopen();
 

@@ -371,9 +371,8 @@ public final class PartitionRegistry implements ImageListener {
    * distinguished from such a log after a restart, and is copied again.
    */
   private boolean mustStartEmpty(TopicPartitionId id, PartitionImage state) {
-    PartitionLog log = logs.log(id.topic(), id.partition());
+    PartitionLog log = logs.log(id);
     return log != null
-        && log.id().equals(id)
         && !log.isOffline()
         && state.isBeingAdded(context.nodeId())
         && !state.isr().contains(context.nodeId())

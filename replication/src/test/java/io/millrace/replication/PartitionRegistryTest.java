@@ -214,10 +214,10 @@ class PartitionRegistryTest {
         delta(List.of(new PartitionChange(ID.topicId(), ID.topic(), 0, state, null))), image);
     loop.run();
     append.run();
-    assertThat(logs.log(ID.topic(), 0)).isNotNull();
+    assertThat(logs.log(ID)).isNotNull();
     loop.run();
 
-    assertThat(logs.log(ID.topic(), 0)).isNull();
+    assertThat(logs.log(ID)).isNull();
   }
 
   @Test

@@ -118,9 +118,8 @@ public final class DirectoryLogManager implements LogManager {
   /** A log that is missing in one directory may have been moved to another. */
   private void forgetMovedLogs() {
     for (TopicPartitionId id : List.copyOf(unopened.keySet())) {
-      SegmentedLog elsewhere = find(id.directoryName());
       Unopened log = unopened.get(id);
-      if (log != null && elsewhere != null && elsewhere.id().equals(id)) {
+      if (log != null && log(id) != null) {
         log.runtime().forget(id);
         unopened.remove(id);
       }
@@ -200,14 +199,11 @@ public final class DirectoryLogManager implements LogManager {
   }
 
   @Override
-  public @Nullable PartitionLog log(String topic, int partition) {
-    return find(topic + "-" + partition);
-  }
-
-  private @Nullable SegmentedLog find(String name) {
+  public @Nullable SegmentedLog log(TopicPartitionId id) {
     for (Served served : directories) {
-      SegmentedLog log = served.runtime().catalog().log(name);
-      if (log != null) {
+      // Another directory may still have the log of an earlier topic with this name.
+      SegmentedLog log = served.runtime().catalog().log(id.directoryName());
+      if (log != null && log.id().equals(id)) {
         return log;
       }
     }
@@ -224,40 +220,48 @@ public final class DirectoryLogManager implements LogManager {
   @Override
   public synchronized PartitionLog getOrCreate(
       TopicPartitionId id, LogConfig config, boolean isNew) {
-    SegmentedLog existing = find(id.directoryName());
-    if (existing != null && existing.id().equals(id)) {
+    SegmentedLog existing = log(id);
+    if (existing != null) {
       if (existing.isOffline()) {
         throw new LogStorageException("log " + id + " is offline with its directory");
       }
       existing.configure(config);
+      deleteLogsOfEarlierTopics(id);
       return existing;
     }
     Unopened damaged = unopened.get(id);
     if (damaged != null) {
       throw new LogStorageException(damaged.log().reason());
     }
-    if (!isNew && existing == null && !failedAtStart.isEmpty()) {
+    if (!isNew && !failedAtStart.isEmpty()) {
       throw new LogStorageException(
           "log "
               + id
               + " was not found; it may be in the offline directories "
               + failedAtStart.keySet());
     }
-    if (!isNew && existing == null && unreadable.contains(id.directoryName())) {
+    if (!isNew && unreadable.contains(id.directoryName())) {
       throw new LogStorageException(
           "log "
               + id
               + " has a directory that could not be opened at the start; repair it and restart the node");
     }
-    if (existing != null) {
-      LOG.info("setting aside the log of an earlier topic old={} new={}", existing.id(), id);
-      deleteFrom(existing);
-    }
+    deleteLogsOfEarlierTopics(id);
     if (!isNew && anyMissing) {
       lost.add(id);
       throw new LogStorageException("log " + id + ": " + LOST);
     }
     return create(id, config);
+  }
+
+  private void deleteLogsOfEarlierTopics(TopicPartitionId id) {
+    for (Served served : directories) {
+      SegmentedLog log = served.runtime().catalog().log(id.directoryName());
+      if (log != null && !log.id().equals(id)) {
+        LOG.info("deleting the log of an earlier topic old={} new={}", log.id(), id);
+        served.runtime().catalog().delete(log);
+      }
+    }
   }
 
   private PartitionLog create(TopicPartitionId id, LogConfig config) {
@@ -367,10 +371,8 @@ public final class DirectoryLogManager implements LogManager {
     if (damaged != null) {
       return damaged.runtime().catalog().deleteUnopened(id);
     }
-    SegmentedLog log = find(id.directoryName());
-    return log == null || !log.id().equals(id)
-        ? CompletableFuture.completedFuture(null)
-        : deleteFrom(log);
+    SegmentedLog log = log(id);
+    return log == null ? CompletableFuture.completedFuture(null) : deleteFrom(log);
   }
 
   @Override
@@ -383,6 +385,7 @@ public final class DirectoryLogManager implements LogManager {
     for (Served served : directories) {
       DirectoryRuntime runtime = served.runtime();
       if (runtime.root().equals(directory) && runtime.isOnline()) {
+        deleteLogsOfEarlierTopics(id);
         return runtime.catalog().createCopy(id, config);
       }
     }
@@ -402,7 +405,7 @@ public final class DirectoryLogManager implements LogManager {
   public synchronized void replaceByCopy(TopicPartitionId id, Runnable replaced) {
     LogCatalog holder = copyHolder(id);
     SegmentedLog copy = holder == null ? null : holder.copy(id);
-    SegmentedLog former = find(id.directoryName());
+    SegmentedLog former = log(id);
     if (closed || holder == null || copy == null || former == null) {
       throw new LogStorageException("log " + id + " has no copy");
     }

@@ -89,7 +89,7 @@ final class DescribeLogDirsHandler implements RequestHandler<DescribeLogDirsRequ
       add(byTopic, wanted, log, log.logEndOffset() - log.highWatermark(), false);
     }
     for (PartitionLog copy : directory.copies()) {
-      PartitionLog log = logs.log(copy.id().topic(), copy.id().partition());
+      PartitionLog log = logs.log(copy.id());
       long missing = log == null ? 0 : log.logEndOffset() - copy.logEndOffset();
       add(byTopic, wanted, copy, missing, true);
     }

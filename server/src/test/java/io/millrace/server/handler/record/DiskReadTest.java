@@ -82,7 +82,7 @@ class DiskReadTest {
     LogManager logs = open();
     partitions = SingleBroker.start(logs, registryLoop, clock, Map.of(), OLD, FRESH).partitions();
     ManualLoop.runAll(registryLoop, append, flush);
-    fresh = Objects.requireNonNull(logs.log("fresh", 0));
+    fresh = Objects.requireNonNull(logs.log(FRESH));
     produce(fresh, "c");
   }
 
