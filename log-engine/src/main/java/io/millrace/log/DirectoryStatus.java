@@ -45,6 +45,11 @@ public record DirectoryStatus(
    * less.
    */
   public boolean hasRoomAgain() {
-    return full && usableBytes >= Math.min(ROOM_TO_GO_ON, totalBytes / PART_TO_GO_ON);
+    return full && usableBytes >= reserveBytes();
+  }
+
+  /** The space that work which can wait must leave free; see {@link #hasRoomAgain}. */
+  public long reserveBytes() {
+    return Math.min(ROOM_TO_GO_ON, totalBytes / PART_TO_GO_ON);
   }
 }

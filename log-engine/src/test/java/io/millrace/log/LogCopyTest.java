@@ -108,6 +108,81 @@ class LogCopyTest {
   }
 
   @Test
+  void logStartThatACopyHasStored_survivesALossOfPower() {
+    write(logs.getOrCreate(ID, LogConfig.DEFAULT), 3);
+    PartitionLog copy = logs.createCopy(ID, other(), LogConfig.DEFAULT);
+    write(copy, 4);
+    copy.setHighWatermark(4);
+    copy.advanceLogStart(2);
+    copy.storeLogStart(() -> {});
+    ManualLoop.runAll(append, flush);
+
+    logs.replaceByCopy(ID, () -> {});
+    ManualLoop.runAll(append, flush);
+    cutPower();
+
+    PartitionLog log = logs.getOrCreate(ID, LogConfig.DEFAULT, false);
+    assertThat(List.of(log.logStartOffset(), log.logEndOffset())).containsExactly(2L, 4L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void unfinishedCopy_isDeleted_evenIfACheckpointNamesIt(boolean cleanStop) {
+    write(logs.getOrCreate(ID, LogConfig.DEFAULT), 3);
+    PartitionLog copy = logs.createCopy(ID, other(), LogConfig.DEFAULT);
+    write(copy, 7);
+    copy.storeLogStart(() -> {});
+    ManualLoop.runAll(append, flush);
+
+    if (cleanStop) {
+      logs.shutdown();
+      ManualLoop.runAll(append, flush);
+    }
+    restart();
+
+    assertThat(logs.logs()).singleElement().matches(log -> log.logEndOffset() == 3);
+    assertThat(logs.damagedLogs()).isEmpty();
+  }
+
+  @Test
+  void completedCopyWithoutRecords_keepsItsOffsetAfterALossOfPower() throws IOException {
+    write(logs.getOrCreate(ID, LogConfig.DEFAULT), 3);
+    PartitionLog copy = logs.createCopy(ID, other(), LogConfig.DEFAULT);
+    copy.truncateFullyAndStartAt(3);
+
+    logs.replaceByCopy(ID, () -> {});
+    first.syncDirectory(""); // the flush loop of the other directory is slower
+    cutPower();
+
+    assertThat(logs.getOrCreate(ID, LogConfig.DEFAULT, false).logEndOffset()).isEqualTo(3);
+  }
+
+  @Test
+  void deletedCopy_freesItsSpaceAtOnce() throws IOException {
+    write(logs.getOrCreate(ID, LogConfig.DEFAULT), 3);
+    write(logs.createCopy(ID, other(), LogConfig.DEFAULT), 3);
+
+    logs.deleteCopy(ID);
+    ManualLoop.runAll(append, flush);
+
+    assertThat(second.list("")).noneMatch(second::isDirectory);
+  }
+
+  @Test
+  void copyThatCannotBeDeleted_isClosed() {
+    write(logs.getOrCreate(ID, LogConfig.DEFAULT), 3);
+    int openBefore = second.openFiles();
+    write(logs.createCopy(ID, other(), LogConfig.DEFAULT), 3);
+    second.failRenames(true);
+
+    logs.deleteCopy(ID);
+    ManualLoop.runAll(append, flush);
+
+    assertThat(logs.offlineDirectories()).containsExactly("second");
+    assertThat(second.openFiles()).isEqualTo(openBefore);
+  }
+
+  @Test
   void leftoverOfAnEarlierTopic_doesNotHideTheLogInAnotherDirectory() {
     TopicPartitionId recreated = recreateTopicWithoutFirstDirectory();
 

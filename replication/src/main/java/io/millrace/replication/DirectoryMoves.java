@@ -84,6 +84,8 @@ final class DirectoryMoves {
 
     CompletableFuture<Void> durable = new CompletableFuture<>();
 
+    final CompletableFuture<Void> logStartStored = new CompletableFuture<>();
+
     Move(ReplicatedPartition replica, String directory, PartitionLog to) {
       this.replica = replica;
       this.directory = directory;
@@ -155,7 +157,7 @@ final class DirectoryMoves {
               ? Math.max(0, move.from.sizeInBytes() - move.to.sizeInBytes())
               : 0;
     }
-    if (target.usableBytes() >= 0 && needed > target.usableBytes()) {
+    if (!hasRoom(target, needed)) {
       LOG.warn(
           "replica does not fit into the log directory partition={} path={} neededBytes={}"
               + " usableBytes={}",
@@ -178,6 +180,11 @@ final class DirectoryMoves {
         target.path());
     next();
     return ErrorCode.NONE;
+  }
+
+  /** A full disk would take all its replicas offline, so a copy leaves a reserve. */
+  private static boolean hasRoom(DirectoryStatus target, long bytes) {
+    return target.usableBytes() < 0 || bytes <= target.usableBytes() - target.reserveBytes();
   }
 
   /** The copy must be on the disk before the log is deleted, whatever the topic says. */
@@ -246,9 +253,7 @@ final class DirectoryMoves {
               .execute(
                   () -> {
                     move.to.onDurable(end -> onDurable(move, end));
-                    move.to.onOffline(
-                        reason ->
-                            move.durable.completeExceptionally(new LogStorageException(reason)));
+                    move.to.onOffline(reason -> onOffline(move, reason));
                   });
           restart(move);
         });
@@ -270,6 +275,12 @@ final class DirectoryMoves {
     }
   }
 
+  private static void onOffline(Move move, String reason) {
+    LogStorageException failure = new LogStorageException(reason);
+    move.durable.completeExceptionally(failure);
+    move.logStartStored.completeExceptionally(failure);
+  }
+
   /** At a low rate, reads are small, so that the copy proceeds evenly. */
   private int bytesPerRead() {
     return (int) Math.max(SMALLEST_READ, Math.min(LARGEST_READ, rate()));
@@ -281,6 +292,11 @@ final class DirectoryMoves {
   }
 
   private void copy(Move move) {
+    if (logs.directories().stream()
+        .anyMatch(one -> one.path().equals(move.directory) && !hasRoom(one, 0))) {
+      giveUp(move, "its disk is almost full");
+      return;
+    }
     long began = context.clock().monotonicNanos();
     long position = move.to.logEndOffset();
     long end = move.ending ? move.from.logEndOffset() : move.from.highWatermark();
@@ -406,15 +422,8 @@ final class DirectoryMoves {
     }
     then(
         move,
-        CompletableFuture.runAsync(
-            () -> {
-              move.to.setHighWatermark(move.from.highWatermark());
-              if (move.from.logStartOffset() > move.to.logStartOffset()) {
-                move.to.advanceLogStart(move.from.logStartOffset());
-              }
-              move.to.reconfigure(context.topicConfigs().logConfig(move.to.id().topic()));
-            },
-            move.to.appendLoop()),
+        CompletableFuture.runAsync(() -> prepareForUse(move), move.to.appendLoop())
+            .thenCompose(prepared -> move.logStartStored),
         () -> {
           logs.replaceByCopy(move.to.id(), () -> replicas.resume(move.replica, move.to));
           LOG.info(
@@ -424,6 +433,17 @@ final class DirectoryMoves {
           forget(move);
           next();
         });
+  }
+
+  /** On the append loop of the copy. */
+  private void prepareForUse(Move move) {
+    move.to.setHighWatermark(move.from.highWatermark());
+    if (move.from.logStartOffset() > move.to.logStartOffset()) {
+      move.to.advanceLogStart(move.from.logStartOffset());
+    }
+    move.to.reconfigure(context.topicConfigs().logConfig(move.to.id().topic()));
+    // Otherwise a crash could bring back records that DeleteRecords has removed.
+    move.to.storeLogStart(() -> move.logStartStored.complete(null));
   }
 
   private void giveUp(Move move, String reason) {

@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.ReplicaInfo;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -70,6 +71,34 @@ class DirectoryMoveTest {
     try {
       client = Map.of("bootstrap.servers", "localhost:" + restarted.port());
       assertThat(read(client)).isEqualTo(numbers(sent));
+    } finally {
+      TestNodes.await(restarted.stop());
+    }
+  }
+
+  @Test
+  void deletedRecords_stayDeleted_whenTheNodeIsKilledAfterAMove() throws Exception {
+    Node node = TestNodes.start(properties);
+    Map<String, Object> client = Map.of("bootstrap.servers", "localhost:" + node.port());
+    try (Admin admin = Admin.create(client);
+        var producer =
+            new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+      admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1))).all().get();
+      for (int number : numbers(4)) {
+        producer.send(new ProducerRecord<>("orders", Integer.toString(number)));
+      }
+      producer.flush();
+      admin.deleteRecords(Map.of(PARTITION, RecordsToDelete.beforeOffset(2))).all().get();
+
+      moveToTheOther(admin);
+    } finally {
+      TestNodes.await(node.kill());
+    }
+
+    Node restarted = TestNodes.start(properties);
+    try {
+      assertThat(read(Map.of("bootstrap.servers", "localhost:" + restarted.port())))
+          .containsExactly(2, 3);
     } finally {
       TestNodes.await(restarted.stop());
     }

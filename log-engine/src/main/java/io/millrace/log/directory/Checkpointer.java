@@ -7,6 +7,7 @@ import io.millrace.log.storage.LogStorage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -61,18 +62,29 @@ final class Checkpointer {
 
   // ---- append loop
 
-  Checkpoint gather(Collection<SegmentedLog> logs) {
-    List<OffsetsCheckpoint.Entry> entries = new ArrayList<>(logs.size());
-    logs.forEach(log -> entries.add(log.checkpointEntry()));
+  /**
+   * @param copies unfinished copies. Their entries have only the log start, so nothing is missed
+   *     when they are deleted
+   */
+  Checkpoint gather(Collection<SegmentedLog> logs, Collection<SegmentedLog> copies) {
+    Map<String, OffsetsCheckpoint.Entry> byName = new LinkedHashMap<>();
+    // Copies first: one that is being completed joins the logs before it leaves the copies.
+    for (SegmentedLog copy : copies) {
+      byName.put(
+          copy.directory(), OffsetsCheckpoint.Entry.startingAt(copy.id(), copy.logStartOffset()));
+    }
+    logs.forEach(log -> byName.put(log.directory(), log.checkpointEntry()));
+    List<OffsetsCheckpoint.Entry> entries = new ArrayList<>(byName.values());
     entries.addAll(ofUnopened.values());
     last = entries;
     return new Checkpoint(++sequence, entries);
   }
 
   /** Null if nothing has changed since the last one. */
-  @Nullable Checkpoint gatherIfChanged(Collection<SegmentedLog> logs) {
+  @Nullable Checkpoint gatherIfChanged(
+      Collection<SegmentedLog> logs, Collection<SegmentedLog> copies) {
     List<OffsetsCheckpoint.Entry> before = last;
-    Checkpoint now = gather(logs);
+    Checkpoint now = gather(logs, copies);
     return now.entries().equals(before) ? null : now;
   }
 }

@@ -257,7 +257,7 @@ final class DirectoryRuntime implements LogHost {
 
   @Override
   public void checkpointNow() throws IOException {
-    checkpointer.write(checkpointer.gather(logs()));
+    checkpointer.write(checkpointer.gather(logs(), catalog.copies()));
   }
 
   @Override
@@ -273,7 +273,7 @@ final class DirectoryRuntime implements LogHost {
     List<Runnable> tasks = List.copyOf(awaitingCheckpoint);
     awaitingCheckpoint.clear();
     if (isOnline() && !stopped) {
-      Checkpointer.Checkpoint next = checkpointer.gather(logs());
+      Checkpointer.Checkpoint next = checkpointer.gather(logs(), catalog.copies());
       disk.runThen(
           () -> checkpointer.write(next),
           () -> appendLoop.execute(() -> tasks.forEach(Runnable::run)));
@@ -331,7 +331,7 @@ final class DirectoryRuntime implements LogHost {
       }
     }
     flush.start();
-    Checkpointer.Checkpoint next = checkpointer.gatherIfChanged(logs());
+    Checkpointer.Checkpoint next = checkpointer.gatherIfChanged(logs(), catalog.copies());
     if (next != null) {
       disk.run(() -> checkpointer.write(next));
     }
@@ -416,7 +416,12 @@ final class DirectoryRuntime implements LogHost {
    * progress.
    */
   void closeLater() {
-    appendLoop.schedule(() -> logs().forEach(SegmentedLog::dropTail), 0);
+    appendLoop.schedule(
+        () -> {
+          logs().forEach(SegmentedLog::dropTail);
+          catalog.copies().forEach(SegmentedLog::dropTail);
+        },
+        0);
     disk.runLater(this::closeFiles, config.defaults().fileDeleteDelayMs());
   }
 
@@ -458,7 +463,8 @@ final class DirectoryRuntime implements LogHost {
 
   private void finishShutdown(
       DirectoryOpener.Hold hold, CompletableFuture<Void> done, boolean clean) {
-    Checkpointer.Checkpoint last = checkpointer.gather(logs());
+    // Without copies: after a clean stop, everything in the checkpoint is taken for a log.
+    Checkpointer.Checkpoint last = checkpointer.gather(logs(), List.of());
     endService();
     flushLoop.execute(
         () -> {

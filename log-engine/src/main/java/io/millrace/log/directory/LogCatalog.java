@@ -153,6 +153,7 @@ final class LogCatalog {
   void completeCopy(SegmentedLog copy) {
     String name = copy.directory();
     try {
+      PartitionMetadata.force(storage, name); // a copy without records may not be flushed yet
       storage.delete(AtomicFile.join(name, COPY));
       storage.syncDirectory(name);
       storage.syncDirectory("");
@@ -161,8 +162,8 @@ final class LogCatalog {
       throw new LogStorageException(
           "cannot complete the copy " + path(name) + ": " + e.getMessage(), e);
     }
-    copies.remove(name);
     logs.put(name, copy);
+    copies.remove(name);
   }
 
   private SegmentedLog make(TopicPartitionId id, LogConfig logConfig, boolean isCopy) {
@@ -475,12 +476,13 @@ final class LogCatalog {
   }
 
   /**
-   * Takes a log out of service and renames its directory; the files are deleted after the delay.
+   * Takes a log out of service and renames its directory. The files are deleted after the delay, or
+   * at once if it is a copy, which has no readers.
    */
   CompletableFuture<Void> delete(SegmentedLog log) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     logs.remove(log.directory(), log);
-    copies.remove(log.directory(), log);
+    long delayMs = copies.remove(log.directory(), log) ? 0 : log.config().fileDeleteDelayMs();
     log.retire("log " + log.id() + " was deleted", true);
     String aside = DirectoryOpener.deletedName(log.id());
     deletions.merge(log.directory(), 1, Integer::sum);
@@ -489,6 +491,12 @@ final class LogCatalog {
       storage.rename(log.directory(), aside);
     } catch (IOException e) {
       disk.failed(e);
+      appendLoop.execute(
+          () -> {
+            log.endWrites();
+            log.dropTail();
+            disk.runLater(log::closeFiles, delayMs);
+          });
       done.completeExceptionally(
           new LogStorageException(
               "cannot delete log " + path(log.directory()) + ": " + e.getMessage(), e));
@@ -505,7 +513,7 @@ final class LogCatalog {
                 log.closeFiles();
                 removeDeleted(log.id());
               },
-              log.config().fileDeleteDelayMs());
+              delayMs);
         });
     return done;
   }

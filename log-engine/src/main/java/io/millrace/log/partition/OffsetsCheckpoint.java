@@ -55,6 +55,11 @@ public final class OffsetsCheckpoint {
       return new Entry(id, 0, 0, 0, 0, -1);
     }
 
+    /** The entry of a log of which only the start is known. */
+    public static Entry startingAt(TopicPartitionId id, long logStart) {
+      return new Entry(id, logStart, logStart, logStart, 0, -1);
+    }
+
     /** A copy whose recovery point is at least the given offset. */
     public Entry flushedTo(long end) {
       return new Entry(

@@ -42,7 +42,8 @@ public final class PartitionMetadata {
     force(storage, id.directoryName());
   }
 
-  static void force(LogStorage storage, String directory) throws IOException {
+  /** Makes the content of the file durable. */
+  public static void force(LogStorage storage, String directory) throws IOException {
     try (LogFile file = storage.open(AtomicFile.join(directory, FILE), false)) {
       file.force();
     }

@@ -61,6 +61,7 @@ public final class SimulatedStorage implements LogStorage {
   private boolean forcesFail;
   private boolean forcesThrow;
   private boolean writesFail;
+  private boolean renamesFail;
   private boolean opensFail;
   private @Nullable String denied;
   private @Nullable String readOnly;
@@ -104,6 +105,10 @@ public final class SimulatedStorage implements LogStorage {
 
   public void failWrites(boolean fail) {
     writesFail = fail;
+  }
+
+  public void failRenames(boolean fail) {
+    renamesFail = fail;
   }
 
   /** Denies reading this directory; null allows all. */
@@ -370,6 +375,9 @@ public final class SimulatedStorage implements LogStorage {
   @Override
   public void rename(String from, String to) throws IOException {
     change();
+    if (renamesFail) {
+      throw new IOException("simulated failure of a rename");
+    }
     Node moved = parent(from).names.remove(last(from));
     if (moved == null) {
       throw new NoSuchFileException(name + "/" + from);
