@@ -2,8 +2,8 @@ package io.millrace.metadata.controller;
 
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.metadata.image.BrokerImage;
-import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Membership;
+import io.millrace.metadata.image.MetadataImage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,8 +11,8 @@ import java.util.Map;
 
 /**
  * Measures how long brokers have been down. The timers are reset when at least half of the brokers
- * are down, not counting lost ones: then the network or the power has probably failed, and they
- * will return together. A new controller starts from zero.
+ * are down: then the network or the power has probably failed, and they will return together. Lost
+ * brokers and those that were drained and stopped do not count. A new controller starts from zero.
  */
 @ConfinedTo("the controller loop")
 final class AbsentBrokers {
@@ -28,11 +28,12 @@ final class AbsentBrokers {
    *
    * @param limitNanos 0 for no limit
    */
-  List<Integer> overdue(ClusterImage cluster, long limitNanos, long now) {
+  List<Integer> overdue(MetadataImage image, long limitNanos, long now) {
     List<Integer> away = new ArrayList<>();
     int members = 0;
-    for (BrokerImage broker : cluster.brokers().values()) {
-      if (broker.membership() != Membership.LOST) {
+    for (BrokerImage broker : image.cluster().brokers().values()) {
+      boolean retired = broker.fenced() && image.isDrained(broker.id());
+      if (broker.membership() != Membership.LOST && !retired) {
         members++;
         if (broker.fenced()) {
           away.add(broker.id());

@@ -114,7 +114,7 @@ final class SelfBalancing {
       return;
     }
     nextLookNanos = now + LOOK_NANOS;
-    List<Integer> overdue = absent.overdue(image.cluster(), config.healAfterNanos(image), now);
+    List<Integer> overdue = absent.overdue(image, config.healAfterNanos(image), now);
     if (!overdue.isEmpty()) {
       lose(overdue);
       return;
@@ -146,16 +146,19 @@ final class SelfBalancing {
         || (!sizes.isComplete(image) && now - clearedNanos < SIZES_NANOS)) {
       return;
     }
-    planned.addAll(AutomaticMoves.plan(image, hosts, sizes::of));
+    AutomaticMoves.Plan plan = AutomaticMoves.plan(image, hosts, sizes::of);
+    planned.addAll(plan.moves());
     plannedRevision = image.revision();
     long end = clock.monotonicNanos();
     nextPlanNanos = end + Math.max(PLAN_NANOS, (end - now) * PLAN_SHARE);
     if (planned.isEmpty()) {
       List<Integer> settled = settled(image);
-      if (!settled.isEmpty()) {
+      if (!settled.isEmpty() && !plan.deferred()) {
         settle(settled);
       }
-      nothingToDo = hosts.stream().allMatch(host -> isUnchanged(host.use()));
+      nothingToDo =
+          hosts.stream().allMatch(host -> isUnchanged(host.use()))
+              && !AutomaticMoves.anyOnRemovedBroker(image);
     } else {
       LOG.info(
           "Partitions have to move, partitions={} first={} reason={}",

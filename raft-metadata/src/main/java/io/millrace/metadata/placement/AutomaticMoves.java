@@ -54,6 +54,15 @@ public final class AutomaticMoves {
     }
   }
 
+  /**
+   * @param deferred whether more moves may follow when those in progress have ended
+   */
+  public record Plan(List<Move> moves, boolean deferred) {
+    public Plan {
+      moves = List.copyOf(moves);
+    }
+  }
+
   /** The size of a replica in bytes; 0 if it is unknown. */
   public interface Sizes {
     Sizes UNKNOWN = (topic, partition) -> 0;
@@ -88,7 +97,7 @@ public final class AutomaticMoves {
    *
    * @param hosts the result of {@link #hosts}
    */
-  public static List<Move> plan(MetadataImage image, List<Host> hosts, Sizes sizes) {
+  public static Plan plan(MetadataImage image, List<Host> hosts, Sizes sizes) {
     Map<Integer, Host> byId = new HashMap<>();
     hosts.forEach(host -> byId.put(host.id(), host));
     IntPredicate isLeft =
@@ -111,8 +120,9 @@ public final class AutomaticMoves {
       }
     }
     if (!needed) {
-      return List.of();
+      return new Plan(List.of(), false);
     }
+    boolean deferred = false;
     List<Move> moves = new ArrayList<>();
     for (Replicas to : BalancePlanner.plan(hosts, partitions)) {
       PartitionImage state =
@@ -120,8 +130,12 @@ public final class AutomaticMoves {
               Objects.requireNonNull(image.topics().topic(to.topic())).partition(to.partition()));
       List<Integer> from = target(state);
       boolean leaves = isAny(from, isLeft);
-      // Without a leader, there is nothing to copy from.
-      if (state.hasLeader() && (state.reassignment() == null || leaves)) {
+      if (!state.hasLeader()) {
+        continue; // there is nothing to copy from
+      }
+      if (state.reassignment() != null && !leaves) {
+        deferred = true;
+      } else {
         moves.add(
             new Move(
                 to.topic(),
@@ -131,7 +145,19 @@ public final class AutomaticMoves {
                 reason(image, byId, from, to.brokers())));
       }
     }
-    return moves;
+    return new Plan(moves, deferred);
+  }
+
+  /** Whether a partition still has a replica on a broker that was removed. */
+  public static boolean anyOnRemovedBroker(MetadataImage image) {
+    for (TopicImage topic : image.topics().byId().values()) {
+      for (PartitionImage state : topic.partitions()) {
+        if (isAny(state.replicas(), id -> image.cluster().broker(id) == null)) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private static boolean isAny(List<Integer> brokers, IntPredicate condition) {
@@ -195,14 +221,18 @@ public final class AutomaticMoves {
     return changes;
   }
 
-  /** The number of partitions that each broker is copying for moves. */
+  /**
+   * The number of partitions that each broker is copying for moves. Copies that cannot proceed,
+   * because the partition has no leader or the new replica is offline, do not count.
+   */
   public static Map<Integer, Integer> copies(MetadataImage image) {
     Map<Integer, Integer> copies = new HashMap<>();
     for (TopicImage topic : image.topics().byId().values()) {
       for (PartitionImage state : topic.partitions()) {
-        if (state.reassignment() != null) {
+        if (state.reassignment() != null && state.hasLeader()) {
           for (int id : state.addingReplicas()) {
-            if (!state.isr().contains(id)) {
+            if (!state.isr().contains(id)
+                && image.cluster().serves(id, topic.id(), state.partition())) {
               copies.merge(id, 1, Integer::sum);
             }
           }

@@ -13,6 +13,8 @@ import io.millrace.metadata.request.AlterConfigs;
 import io.millrace.metadata.request.AlterPartition;
 import io.millrace.metadata.request.AlterPartition.IsrChange;
 import io.millrace.metadata.request.AlterPartition.Member;
+import io.millrace.metadata.request.AlterPartitionReassignments;
+import io.millrace.metadata.request.AlterPartitionReassignments.Change;
 import io.millrace.metadata.request.CreateTopics;
 import io.millrace.metadata.request.CreateTopics.NewTopic;
 import io.millrace.metadata.request.UnregisterBroker;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -120,6 +123,79 @@ class SelfBalancingTest {
   }
 
   @Test
+  void cancelledRebuildOfARemovedBrokersReplicas_startsAgain() {
+    SimulatedControllers cluster = cluster(2, 11, 12, 13, 14);
+    stopAndAwaitFencing(cluster, 12);
+    cluster.await(new UnregisterBroker(12));
+    cluster.time.runFor(20 * SECOND);
+    assertThat(moving(cluster)).isEqualTo(18);
+
+    cluster.await(
+        new AlterPartitionReassignments(
+            partitions(cluster).stream()
+                .map(state -> Change.cancel("t", state.partition(), 2))
+                .toList(),
+            true));
+    settle(cluster);
+
+    assertThat(replicas(cluster)).isEqualTo(Map.of(11, 24, 13, 24, 14, 24));
+  }
+
+  @Test
+  void brokerThatJoinsWhileAllPartitionsMove_getsItsShareAfterwards() {
+    SimulatedControllers cluster = cluster(2, 11, 12, 13, 14, 15, 16);
+    List<Change> moves = new ArrayList<>();
+    for (PartitionImage state : partitions(cluster)) {
+      List<Integer> others = new ArrayList<>(List.of(11, 12, 13, 14, 15, 16));
+      others.removeAll(state.replicas());
+      moves.add(Change.move("t", state.partition(), others));
+    }
+    cluster.await(new AlterPartitionReassignments(moves, true));
+
+    cluster.startBroker(17);
+    cluster.awaitActive(17);
+    cluster.time.runFor(30 * SECOND);
+    settle(cluster);
+
+    assertThat(replicas(cluster)).containsEntry(17, 10);
+  }
+
+  @Test
+  void movesFromADeadBroker_doNotHoldUpOthers() {
+    SimulatedControllers cluster = cluster(2, 11, 12, 13, 14);
+    cluster.await(new CreateTopics(List.of(new NewTopic("single", 120, 1)), false));
+    List<Change> moves = new ArrayList<>();
+    for (PartitionImage state :
+        Objects.requireNonNull(cluster.image().topics().topic("single")).partitions()) {
+      if (state.leader() == 12) {
+        moves.add(Change.move("single", state.partition(), List.of(11)));
+      }
+    }
+    cluster.await(new AlterPartitionReassignments(moves, true));
+
+    cluster.stopBroker(12);
+    cluster.time.runFor((HEAL_SECONDS + 15) * SECOND);
+    settle(cluster);
+
+    assertThat(replicas(cluster)).isEqualTo(Map.of(11, 24, 13, 24, 14, 24));
+  }
+
+  @Test
+  void drainedBrokersThatWereStopped_doNotLookLikeAnOutage() {
+    SimulatedControllers cluster = cluster(2, 11, 12, 13, 14, 15, 16, 17, 18);
+    List<Integer> retired = List.of(15, 16, 17, 18);
+    retired.forEach(id -> drain(cluster, id, true));
+    settle(cluster);
+    retired.forEach(cluster::stopBroker);
+
+    cluster.stopBroker(12);
+    cluster.time.runFor((HEAL_SECONDS + 15) * SECOND);
+    settle(cluster);
+
+    assertThat(replicas(cluster)).isEqualTo(Map.of(11, 24, 13, 24, 14, 24));
+  }
+
+  @Test
   void secondLostBroker_isReplacedToo() {
     SimulatedControllers cluster = cluster(2, 11, 12, 13, 14, 15);
     for (int lost : List.of(12, 13)) {
@@ -162,8 +238,7 @@ class SelfBalancingTest {
     settle(cluster);
     assertThat(replicas(cluster)).isEqualTo(Map.of(11, 24, 12, 24, 13, 24));
 
-    cluster.stopBroker(14);
-    cluster.time.runUntil("fenced", () -> !cluster.image().cluster().isActive(14), 30 * SECOND);
+    stopAndAwaitFencing(cluster, 14);
     cluster.await(new UnregisterBroker(14));
     cluster.startBroker(14);
     cluster.awaitActive(14);
@@ -252,6 +327,11 @@ class SelfBalancingTest {
     cluster.awaitActive(brokers);
     cluster.await(new CreateTopics(List.of(new NewTopic("t", PARTITIONS, FACTOR)), false));
     return cluster;
+  }
+
+  private static void stopAndAwaitFencing(SimulatedControllers cluster, int broker) {
+    cluster.stopBroker(broker);
+    cluster.time.runUntil("fenced", () -> !cluster.image().cluster().isActive(broker), 30 * SECOND);
   }
 
   private static void drain(SimulatedControllers cluster, int broker, boolean on) {

@@ -90,7 +90,8 @@ class AutomaticMovesTest {
     MetadataImage image =
         withoutReplicasOn(put(cluster(4, 0, 60), membership(4, Membership.JOINING)), 4);
 
-    assertThat(AutomaticMoves.plan(image, AutomaticMoves.hosts(image, false), Sizes.UNKNOWN))
+    assertThat(
+            AutomaticMoves.plan(image, AutomaticMoves.hosts(image, false), Sizes.UNKNOWN).moves())
         .isEmpty();
   }
 
@@ -198,7 +199,7 @@ class AutomaticMovesTest {
   }
 
   private static List<Move> moves(MetadataImage image) {
-    return AutomaticMoves.plan(image, AutomaticMoves.hosts(image, true), Sizes.UNKNOWN);
+    return AutomaticMoves.plan(image, AutomaticMoves.hosts(image, true), Sizes.UNKNOWN).moves();
   }
 
   /** A balanced cluster of active brokers from 1, with topics of up to 100 partitions. */
