@@ -124,16 +124,20 @@ public final class Elections {
   }
 
   /**
-   * Returns leadership to preferred replicas that are in sync.
+   * Returns leadership to preferred replicas that are in sync. Skips partitions that are being
+   * moved or prefer a drained broker, because their leader epoch will change again soon.
    *
    * @param limit the maximum number of changes
    */
   public static List<MetadataChange> electPreferred(MetadataImage image, int limit) {
-    return Partitions.change(
-        image,
-        limit,
-        (topic, state) ->
-            LeaderElector.electPreferred(state, Partitions.serving(image, topic, state)));
+    return Partitions.change(image, limit, (topic, state) -> electPreferred(image, topic, state));
+  }
+
+  private static PartitionImage electPreferred(
+      MetadataImage image, TopicImage topic, PartitionImage state) {
+    return state.reassignment() != null || image.isDrained(state.preferredLeader())
+        ? state
+        : LeaderElector.electPreferred(state, Partitions.serving(image, topic, state));
   }
 
   /** As {@link #electPreferred(MetadataImage, int)}, for partitions that prefer these brokers. */
@@ -144,7 +148,7 @@ public final class Elections {
         limit,
         (topic, state) ->
             brokers.contains(state.preferredLeader())
-                ? LeaderElector.electPreferred(state, Partitions.serving(image, topic, state))
+                ? electPreferred(image, topic, state)
                 : state);
   }
 
@@ -159,7 +163,7 @@ public final class Elections {
         (topic, state) ->
             Collections.disjoint(brokers, state.replicas())
                 ? state
-                : LeaderElector.electPreferred(state, Partitions.serving(image, topic, state)));
+                : electPreferred(image, topic, state));
   }
 
   /**

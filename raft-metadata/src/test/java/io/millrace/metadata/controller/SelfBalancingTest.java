@@ -196,6 +196,19 @@ class SelfBalancingTest {
   }
 
   @Test
+  void leaderOfAPartitionThatMoves_isNotReplacedByThePreferredOne() {
+    SimulatedControllers cluster = cluster(2, 11, 12, 13, 14);
+    PartitionImage before = partitions(cluster).get(0);
+    List<Integer> target = new ArrayList<>(before.replicas().subList(1, FACTOR));
+    Stream.of(11, 12, 13, 14).filter(id -> !before.replicas().contains(id)).forEach(target::add);
+    cluster.await(new AlterPartitionReassignments(List.of(Change.move("t", 0, target)), true));
+
+    cluster.time.runFor(ControllerConfig.DEFAULTS.rebalanceInterval().toNanos() + SECOND);
+
+    assertThat(partitions(cluster).get(0).leaderEpoch()).isEqualTo(before.leaderEpoch());
+  }
+
+  @Test
   void secondLostBroker_isReplacedToo() {
     SimulatedControllers cluster = cluster(2, 11, 12, 13, 14, 15);
     for (int lost : List.of(12, 13)) {
