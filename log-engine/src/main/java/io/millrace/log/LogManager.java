@@ -110,6 +110,9 @@ public interface LogManager {
   /** The status of every directory; queries the file systems. */
   List<DirectoryStatus> directories();
 
+  /** The status of one directory; null if it was not opened. Queries its file system. */
+  @Nullable DirectoryStatus directory(String path);
+
   /**
    * Reopens a directory that was full, and recovers its logs from disk as at startup. They come
    * back as new {@link PartitionLog}s; the old instances stay offline. Completes when the directory

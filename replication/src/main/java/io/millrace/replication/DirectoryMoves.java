@@ -292,8 +292,8 @@ final class DirectoryMoves {
   }
 
   private void copy(Move move) {
-    if (logs.directories().stream()
-        .anyMatch(one -> one.path().equals(move.directory) && !hasRoom(one, 0))) {
+    DirectoryStatus target = move.ending ? null : logs.directory(move.directory);
+    if (target != null && !hasRoom(target, 0)) {
       giveUp(move, "its disk is almost full");
       return;
     }

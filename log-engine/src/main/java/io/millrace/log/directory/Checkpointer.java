@@ -63,16 +63,13 @@ final class Checkpointer {
   // ---- append loop
 
   /**
-   * @param copies unfinished copies. Their entries have only the log start, so nothing is missed
-   *     when they are deleted
+   * @param copies unfinished copies. Their entries have only the log start, so a deleted copy is
+   *     not reported as a missing log
    */
   Checkpoint gather(Collection<SegmentedLog> logs, Collection<SegmentedLog> copies) {
     Map<String, OffsetsCheckpoint.Entry> byName = new LinkedHashMap<>();
     // Copies first: one that is being completed joins the logs before it leaves the copies.
-    for (SegmentedLog copy : copies) {
-      byName.put(
-          copy.directory(), OffsetsCheckpoint.Entry.startingAt(copy.id(), copy.logStartOffset()));
-    }
+    copies.forEach(copy -> byName.put(copy.directory(), copy.checkpointEntryAsCopy()));
     logs.forEach(log -> byName.put(log.directory(), log.checkpointEntry()));
     List<OffsetsCheckpoint.Entry> entries = new ArrayList<>(byName.values());
     entries.addAll(ofUnopened.values());

@@ -443,6 +443,16 @@ public final class DirectoryLogManager implements LogManager {
   }
 
   @Override
+  public @Nullable DirectoryStatus directory(String path) {
+    for (Served served : directories) {
+      if (served.runtime().root().equals(path)) {
+        return served.runtime().status();
+      }
+    }
+    return null;
+  }
+
+  @Override
   public CompletableFuture<Void> reopen(String path) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     for (Served served : directories) {

@@ -276,7 +276,7 @@ final class DirectoryRuntime implements LogHost {
       Checkpointer.Checkpoint next = checkpointer.gather(logs(), catalog.copies());
       disk.runThen(
           () -> checkpointer.write(next),
-          () -> appendLoop.execute(() -> tasks.forEach(Runnable::run)));
+          () -> appendLoop.schedule(() -> tasks.forEach(Runnable::run), 0)); // is never rejected
     }
   }
 
@@ -463,7 +463,8 @@ final class DirectoryRuntime implements LogHost {
 
   private void finishShutdown(
       DirectoryOpener.Hold hold, CompletableFuture<Void> done, boolean clean) {
-    // Without copies: after a clean stop, everything in the checkpoint is taken for a log.
+    // Without copies: after a clean stop, everything in the checkpoint is treated as a complete
+    // log.
     Checkpointer.Checkpoint last = checkpointer.gather(logs(), List.of());
     endService();
     flushLoop.execute(

@@ -735,6 +735,13 @@ public final class SegmentedLog implements PartitionLog {
     return lastCheckpointEntry();
   }
 
+  /** As {@link #checkpointEntry}, while this log is an unfinished copy. */
+  public OffsetsCheckpoint.Entry checkpointEntryAsCopy() {
+    long start = state.offsets.logStartAcquire();
+    state.checkpointedEnd = start;
+    return OffsetsCheckpoint.Entry.startingAt(state.id, start);
+  }
+
   /** As {@link #checkpointEntry}, for an offline log, which no longer changes. Any thread. */
   public OffsetsCheckpoint.Entry lastCheckpointEntry() {
     return new OffsetsCheckpoint.Entry(
