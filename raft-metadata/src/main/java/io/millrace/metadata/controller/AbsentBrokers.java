@@ -4,6 +4,7 @@ import io.millrace.concurrent.ConfinedTo;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.Membership;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.placement.AutomaticMoves;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,16 +32,20 @@ final class AbsentBrokers {
   List<Integer> overdue(MetadataImage image, long limitNanos, long now) {
     List<Integer> away = new ArrayList<>();
     int members = 0;
+    int down = 0;
     for (BrokerImage broker : image.cluster().brokers().values()) {
-      boolean retired = broker.fenced() && image.isDrained(broker.id());
-      if (broker.membership() != Membership.LOST && !retired) {
+      if (broker.membership() == Membership.LOST) {
+        continue;
+      }
+      if (broker.fenced()) {
+        away.add(broker.id());
+      }
+      if (!isRetired(image, broker)) {
         members++;
-        if (broker.fenced()) {
-          away.add(broker.id());
-        }
+        down += broker.fenced() ? 1 : 0;
       }
     }
-    if (limitNanos == 0 || 2 * away.size() >= members) {
+    if (limitNanos == 0 || 2 * down >= members) {
       sinceNanos.clear();
       return List.of();
     }
@@ -48,5 +53,11 @@ final class AbsentBrokers {
     away.forEach(id -> sinceNanos.putIfAbsent(id, now));
     away.removeIf(id -> now - sinceNanos.getOrDefault(id, now) < limitNanos);
     return away;
+  }
+
+  private static boolean isRetired(MetadataImage image, BrokerImage broker) {
+    return broker.fenced()
+        && image.isDrained(broker.id())
+        && !AutomaticMoves.anyReplicaOn(image, id -> id == broker.id());
   }
 }

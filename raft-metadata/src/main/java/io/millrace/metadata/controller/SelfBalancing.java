@@ -158,7 +158,7 @@ final class SelfBalancing {
       }
       nothingToDo =
           hosts.stream().allMatch(host -> isUnchanged(host.use()))
-              && !AutomaticMoves.anyOnRemovedBroker(image);
+              && !AutomaticMoves.anyReplicaOn(image, id -> image.cluster().broker(id) == null);
     } else {
       LOG.info(
           "Partitions have to move, partitions={} first={} reason={}",

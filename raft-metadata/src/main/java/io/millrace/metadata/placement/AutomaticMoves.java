@@ -134,7 +134,7 @@ public final class AutomaticMoves {
         continue; // there is nothing to copy from
       }
       if (state.reassignment() != null && !leaves) {
-        deferred = true;
+        deferred |= from.stream().allMatch(image.cluster()::isActive); // or it may never end
       } else {
         moves.add(
             new Move(
@@ -148,11 +148,11 @@ public final class AutomaticMoves {
     return new Plan(moves, deferred);
   }
 
-  /** Whether a partition still has a replica on a broker that was removed. */
-  public static boolean anyOnRemovedBroker(MetadataImage image) {
+  /** Whether any partition has a replica on one of these brokers. */
+  public static boolean anyReplicaOn(MetadataImage image, IntPredicate brokers) {
     for (TopicImage topic : image.topics().byId().values()) {
       for (PartitionImage state : topic.partitions()) {
-        if (isAny(state.replicas(), id -> image.cluster().broker(id) == null)) {
+        if (isAny(state.replicas(), brokers)) {
           return true;
         }
       }

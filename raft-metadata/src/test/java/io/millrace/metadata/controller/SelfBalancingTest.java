@@ -196,6 +196,18 @@ class SelfBalancingTest {
   }
 
   @Test
+  void brokerThatIsStillBeingDrained_countsAsPartOfAnOutage() {
+    SimulatedControllers cluster = cluster(2, 11, 12, 13, 14);
+    drain(cluster, 14, true);
+    cluster.stopBroker(13);
+    cluster.stopBroker(14);
+
+    cluster.time.runFor(2 * HEAL_SECONDS * SECOND);
+
+    assertThat(membership(cluster, 13)).isNotEqualTo(Membership.LOST);
+  }
+
+  @Test
   void leaderOfAPartitionThatMoves_isNotReplacedByThePreferredOne() {
     SimulatedControllers cluster = cluster(2, 11, 12, 13, 14);
     PartitionImage before = partitions(cluster).get(0);
