@@ -301,6 +301,20 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   }
 
   private void cut(EpochEnd leaders) {
+    if (leaders.endOffset() >= 0 && leaders.endOffset() < log.logStartOffset()) {
+      // Otherwise it would skip records of the new leader, and delete them everywhere as leader.
+      LOG.warn(
+          "emptying a log that diverges before its start partition={} logStart={} to={} leader={}"
+              + " leaderEpoch={}; expected only after an unclean leader election",
+          log.id(),
+          log.logStartOffset(),
+          leaders.endOffset(),
+          leaderId,
+          leaderEpoch);
+      log.truncateFullyAndStartAt(leaders.endOffset());
+      appendedEnd = log.logEndOffset();
+      return;
+    }
     EpochEnd local =
         leaders.epoch() >= log.latestEpoch()
             ? new EpochEnd(log.latestEpoch(), appendedEnd)

@@ -151,6 +151,23 @@ class FollowerPartitionTest {
   }
 
   @Test
+  void logThatDivergesBeforeItsStart_continuesWhereItDiverges() {
+    follow(2, 3, 0)
+        .take(
+            new FetchedData(last(), batch(0, 3, "a", "b", "c", "d"), 4, 3, null, false), listener);
+    node.runAll();
+    assertThat(node.log.logStartOffset()).isEqualTo(3);
+    FetchTarget target = follow(3, 4, 1, 3); // after an unclean election
+
+    target.take(
+        new FetchedData(last(), MemoryRecords.EMPTY, -1, -1, new EpochEnd(3, 1), false), listener);
+    node.runAll();
+
+    assertThat(last().fetchOffset()).isEqualTo(1);
+    assertThat(node.log.logStartOffset()).isEqualTo(1);
+  }
+
+  @Test
   void formerLeaderOfAnEmptyEpoch_takesOlderEpochsFromTheNext() {
     FetchTarget first = follow(2, 3, 0);
     first.take(data(batch(0, 3, "a"), 1), listener);
@@ -188,7 +205,7 @@ class FollowerPartitionTest {
   void outOfRangeAboveTheLeadersLogStart_eligibleReplicaKeepsItsRecords() {
     node.state(2, 3, 0, 1, 2);
     node.partition.apply(
-        new PartitionImage(0, List.of(1, 2, 3), List.of(2), 2, 3, 1, null, List.of(1)),
+        new PartitionImage(0, List.of(1, 2, 3), List.of(2), 2, 3, 1, null, List.of(1), List.of()),
         target -> node.following = target);
     node.runAll();
 
