@@ -48,6 +48,9 @@ final class FollowerFeed extends LogAppenderBase {
   /** After a failure, only heartbeats are sent until one is answered. */
   private boolean hasFailed;
 
+  /** Whether the last attempt to send a snapshot has failed. */
+  private volatile boolean snapshotFailed;
+
   private long backoffMillis = MIN_BACKOFF_MILLIS;
 
   FollowerFeed(
@@ -82,12 +85,13 @@ final class FollowerFeed extends LogAppenderBase {
 
   /** Returns false if the next request should wait a little. */
   private boolean sendNext() throws InterruptedException, IOException {
+    SnapshotInfo snapshot = hasFailed ? null : shouldInstallSnapshot();
     try {
-      SnapshotInfo snapshot = hasFailed ? null : shouldInstallSnapshot();
       return snapshot == null ? sendEntries() : sendSnapshot(snapshot);
     } catch (ExecutionException e) {
       LOGGER.debug("Raft request failed, voter={} cause={}", getFollowerId(), e.getMessage());
       hasFailed = true;
+      snapshotFailed |= snapshot != null;
       return false;
     }
   }
@@ -127,6 +131,7 @@ final class FollowerFeed extends LogAppenderBase {
   private void acknowledged(long index) {
     getFollower().updateNextIndex(index + 1);
     if (getFollower().updateMatchIndex(index)) {
+      snapshotFailed = false; // only its answer was lost
       backoffMillis = MIN_BACKOFF_MILLIS;
       getLeaderState().onFollowerSuccessAppendEntries(getFollower());
     }
@@ -148,6 +153,7 @@ final class FollowerFeed extends LogAppenderBase {
         return false;
       }
     }
+    snapshotFailed = false;
     getFollower().setAttemptedToInstallSnapshot();
     getFollower().setSnapshotIndex(snapshot.getIndex());
     LOGGER.info(
@@ -164,7 +170,7 @@ final class FollowerFeed extends LogAppenderBase {
       while (true) {
         try {
           byte[] bytes = reply.get(intervalMillis, TimeUnit.MILLISECONDS);
-          getFollower().updateLastRpcResponseTime();
+          noteResponse();
           return bytes;
         } catch (TimeoutException e) {
           transport
@@ -174,6 +180,16 @@ final class FollowerFeed extends LogAppenderBase {
       }
     } finally {
       awaitsReply = false;
+    }
+  }
+
+  /**
+   * Ratis gives up a new voter only if it is silent. One that cannot store the snapshot must look
+   * silent too, or it would block all other changes of the voters.
+   */
+  private void noteResponse() {
+    if (!snapshotFailed || !getLeaderState().isFollowerBootstrapping(getFollower())) {
+      getFollower().updateLastRpcResponseTime();
     }
   }
 
@@ -187,7 +203,7 @@ final class FollowerFeed extends LogAppenderBase {
   private void stillFollows(byte[] reply) {
     try {
       if (AppendEntriesReplyProto.parseFrom(reply).getResult() != AppendResult.NOT_LEADER) {
-        getFollower().updateLastRpcResponseTime();
+        noteResponse();
       }
     } catch (InvalidProtocolBufferException e) {
       LOGGER.debug("Invalid reply to a heartbeat, voter={}", getFollowerId(), e);

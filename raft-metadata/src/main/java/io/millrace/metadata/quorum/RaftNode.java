@@ -119,7 +119,7 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
         RaftSettings.of(
             config, VoterStorage.raftDirectory(config), config.directory().resolve("removed"));
     Parameters parameters = new Parameters();
-    new RaftTransport(Voters.address(self), directory).install(properties, parameters);
+    new RaftTransport(Voters.address(self), members, directory).install(properties, parameters);
     RaftServer server =
         RaftServer.newBuilder()
             .setServerId(Voters.peerId(self))

@@ -18,6 +18,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
+import org.apache.ratis.util.FileUtils;
 
 /**
  * Passes the requests of other voters to Ratis, on two threads.
@@ -73,11 +74,7 @@ final class RaftReceiver {
     byte[] bytes = call.getRequest().toByteArray();
     return switch (call.getKind()) {
       case HEARTBEAT, ENTRIES -> append(AppendEntriesRequestProto.parseFrom(bytes));
-      case SNAPSHOT_CHUNK -> {
-        InstallSnapshotRequestProto request = InstallSnapshotRequestProto.parseFrom(bytes);
-        checkAddressee(request.getServerRequest());
-        yield server.installSnapshot(request);
-      }
+      case SNAPSHOT_CHUNK -> install(InstallSnapshotRequestProto.parseFrom(bytes));
       case START_ELECTION -> {
         StartLeaderElectionRequestProto request = StartLeaderElectionRequestProto.parseFrom(bytes);
         checkAddressee(request.getServerRequest());
@@ -104,6 +101,24 @@ final class RaftReceiver {
       }
     }
     return reply;
+  }
+
+  /**
+   * Ratis adopts the voters of a chunk even if it rejects its term, which could undo a change that
+   * a later leader has committed. Entries of that leader cannot arrive after this check, because
+   * they use the same thread.
+   */
+  private MessageLite install(InstallSnapshotRequestProto request) throws IOException {
+    checkAddressee(request.getServerRequest());
+    RaftServer.Division division = server.getDivision(RaftNode.GROUP);
+    if (request.getLeaderTerm() < division.getInfo().getCurrentTerm()) {
+      throw new IOException("term " + request.getLeaderTerm() + " has ended");
+    }
+    if (request.getSnapshotChunk().getRequestIndex() == 0) {
+      // Ratis never deletes what an interrupted transfer has left.
+      FileUtils.deleteFully(division.getRaftStorage().getStorageDir().getTmpDir());
+    }
+    return server.installSnapshot(request);
   }
 
   /**

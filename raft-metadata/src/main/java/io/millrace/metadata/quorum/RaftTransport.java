@@ -5,19 +5,23 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.millrace.metadata.quorum.VoterDirectory.Link;
 import io.millrace.metadata.quorum.proto.RaftCall;
 import io.millrace.metadata.quorum.proto.RaftCall.Kind;
+import io.millrace.metadata.quorum.proto.VoterIdentity;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -62,10 +66,15 @@ final class RaftTransport implements RaftServerRpc, ServerFactory {
   private static final String PARAMETER = RaftTransport.class.getName();
 
   private final VoterAddress self;
+  private final Set<RaftPeerId> known;
   private final VoterDirectory directory;
   private final Map<RaftPeerId, Links> peers = new ConcurrentHashMap<>();
 
-  RaftTransport(VoterAddress self, VoterDirectory directory) {
+  /**
+   * @param known the voters whose current addresses are known at the start
+   */
+  RaftTransport(VoterAddress self, List<VoterIdentity> known, VoterDirectory directory) {
+    this.known = known.stream().map(Voters::peerId).collect(Collectors.toUnmodifiableSet());
     this.self = self;
     this.directory = directory;
   }
@@ -105,14 +114,25 @@ final class RaftTransport implements RaftServerRpc, ServerFactory {
     return new FollowerFeed(division, leader, follower, this);
   }
 
-  /** Keeps the first address that it learns of a voter, because the log may have an older one. */
+  /**
+   * Keeps the address of a voter that was known at the start, because the log may have an older
+   * one. For the others, the latest counts: an attempt to add them may have had a wrong one.
+   */
   @Override
-  public void addRaftPeers(Collection<RaftPeer> added) {
+  public synchronized void addRaftPeers(Collection<RaftPeer> added) {
     for (RaftPeer peer : added) {
       VoterAddress address = Voters.address(Voters.identity(peer));
-      peers.computeIfAbsent(
+      Links former = peers.get(peer.getId());
+      if (former != null && (known.contains(peer.getId()) || former.address().equals(address))) {
+        continue;
+      }
+      peers.put(
           peer.getId(),
-          id -> new Links(directory.link(address), directory.link(address), new AtomicInteger()));
+          new Links(
+              address, directory.link(address), directory.link(address), new AtomicInteger()));
+      if (former != null) {
+        former.disconnect();
+      }
     }
   }
 
@@ -214,7 +234,7 @@ final class RaftTransport implements RaftServerRpc, ServerFactory {
     peers.clear();
   }
 
-  private record Links(Link heartbeats, Link log, AtomicInteger turns) {
+  private record Links(VoterAddress address, Link heartbeats, Link log, AtomicInteger turns) {
     Link inTurn() {
       return turns.getAndIncrement() % 2 == 0 ? heartbeats : log;
     }

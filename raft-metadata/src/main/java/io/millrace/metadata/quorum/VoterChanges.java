@@ -199,8 +199,8 @@ final class VoterChanges {
     if (cause instanceof ReconfigurationTimeoutException) {
       return new VoterChangeException(
           ErrorCode.REQUEST_TIMED_OUT,
-          "the new voter did not copy the metadata in time. Can the voters reach its controller"
-              + " port? "
+          "the new voter did not copy the metadata in time. Does it have free disk space, and can"
+              + " the voters reach its controller port? "
               + Voters.describe(next));
     }
     if (cause instanceof SetConfigurationException) {

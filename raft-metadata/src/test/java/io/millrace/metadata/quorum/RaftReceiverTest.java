@@ -2,14 +2,21 @@ package io.millrace.metadata.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import io.millrace.metadata.quorum.proto.RaftCall;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.Test;
@@ -72,6 +79,30 @@ class RaftReceiverTest {
     }
   }
 
+  @Test
+  void snapshotOfAFormerLeader_doesNotChangeTheVoters() throws Exception {
+    try (TestVoters voters = new TestVoters(directory, 3)) {
+      RatisQuorum voter = lastVoter(voters);
+      RaftPeer self = Voters.peers(List.of(voter.voterStatus().getSelf())).get(0);
+      InstallSnapshotRequestProto chunk =
+          InstallSnapshotRequestProto.newBuilder()
+              .setServerRequest(header(self.getId()))
+              .setLeaderTerm(voter.status().term() - 1)
+              .setSnapshotChunk(InstallSnapshotRequestProto.SnapshotChunkProto.getDefaultInstance())
+              .setLastRaftConfigurationLogEntryProto(
+                  LogEntryProto.newBuilder()
+                      .setConfigurationEntry(
+                          RaftConfigurationProto.newBuilder().addPeers(self.getRaftPeerProto())))
+              .build();
+
+      Throwable refusal =
+          catchThrowable(voter.receive(call(RaftCall.Kind.SNAPSHOT_CHUNK, chunk))::get);
+
+      assertThat(voter.status().voters()).hasSize(3);
+      assertThat(refusal).hasMessageContaining("has ended");
+    }
+  }
+
   private static RatisQuorum lastVoter(TestVoters voters) {
     voters.startAll();
     voters.put("/k", "v");
@@ -82,15 +113,22 @@ class RaftReceiverTest {
   }
 
   private static RaftCall append(RaftCall.Kind kind, RaftPeerId to, long term) {
-    AppendEntriesRequestProto request =
+    return call(
+        kind,
         AppendEntriesRequestProto.newBuilder()
-            .setServerRequest(
-                RaftRpcRequestProto.newBuilder()
-                    .setRequestorId(RaftPeerId.valueOf("2-leader").toByteString())
-                    .setReplyId(to.toByteString())
-                    .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(RaftNode.GROUP)))
+            .setServerRequest(header(to))
             .setLeaderTerm(term)
-            .build();
+            .build());
+  }
+
+  private static RaftRpcRequestProto.Builder header(RaftPeerId to) {
+    return RaftRpcRequestProto.newBuilder()
+        .setRequestorId(RaftPeerId.valueOf("2-leader").toByteString())
+        .setReplyId(to.toByteString())
+        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(RaftNode.GROUP));
+  }
+
+  private static RaftCall call(RaftCall.Kind kind, MessageLite request) {
     return RaftCall.newBuilder()
         .setKind(kind)
         .setRequest(ByteString.copyFrom(request.toByteArray()))

@@ -1,6 +1,7 @@
 package io.millrace.metadata.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.metadata.kv.KvView;
 import io.millrace.metadata.kv.MetadataLogListener;
@@ -8,8 +9,12 @@ import io.millrace.metadata.kv.VoterChange;
 import io.millrace.metadata.kv.proto.KvDelta;
 import io.millrace.metadata.kv.proto.KvResult;
 import io.millrace.metadata.quorum.proto.RaftCall;
+import io.millrace.protocol.Uuid;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -204,6 +209,47 @@ class RatisQuorumTest {
       assertThat(voters.voter(voters.awaitLeader()).status().observers())
           .noneMatch(observer -> observer.incarnation().equals(former));
       assertThat(voters.fatal).isEmpty();
+    }
+  }
+
+  @Test
+  void newVoterThatCannotStoreTheSnapshot_isGivenUp_andCanBeAddedAtAnotherAddress()
+      throws Exception {
+    String install = "RaftServerImpl.installSnapshot";
+    try (TestVoters voters =
+        new TestVoters(directory, 2).tuned(config -> config.withSnapshotThreshold(40))) {
+      // given a leader with a snapshot, and an observer with a full disk
+      RatisQuorum leader = voters.start(1, voters.addresses().subList(0, 1));
+      for (int i = 0; i < 120; i++) {
+        voters.put("/k", "v" + i);
+      }
+      voters.start(2);
+      TestVoters.await("the observer", () -> !leader.status().observers().isEmpty());
+      CodeInjectionForTesting.put(
+          install,
+          (local, remote, arguments) -> {
+            throw new UncheckedIOException(new IOException("no space left"));
+          });
+
+      // when
+      CompletableFuture<Void> added =
+          leader.changeVoters(new VoterChange(VoterChange.Kind.ADD, 2, Uuid.ZERO));
+
+      // then
+      assertThatThrownBy(() -> added.get(90, TimeUnit.SECONDS))
+          .hasMessageContaining("did not copy the metadata in time");
+
+      // when it returns repaired, with another port
+      CodeInjectionForTesting.remove(install);
+      voters.stop(2);
+      voters.move(2);
+      voters.start(2);
+      voters.change(VoterChange.Kind.ADD, 2);
+
+      // then
+      voters.awaitValue(2, "/k", "v119");
+    } finally {
+      CodeInjectionForTesting.remove(install);
     }
   }
 

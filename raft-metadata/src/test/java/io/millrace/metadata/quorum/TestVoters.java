@@ -89,6 +89,13 @@ final class TestVoters implements AutoCloseable, VoterDirectory {
     former.forEach(ControllerListener::close);
   }
 
+  /** Gives one voter another controller port. It must be stopped. */
+  void move(int nodeId) {
+    ControllerListener former = Objects.requireNonNull(ports.get(nodeId));
+    addresses.set(nodeId - 1, open(nodeId));
+    former.close();
+  }
+
   /** Closes all connections to a voter. */
   void disconnect(int nodeId) {
     Objects.requireNonNull(ports.get(nodeId)).replaceService(new OnlyRaft(nodeId));
