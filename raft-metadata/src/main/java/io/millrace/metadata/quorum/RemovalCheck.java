@@ -24,7 +24,8 @@ final class RemovalCheck {
   private final VoterDirectory directory;
   private final Executor maintenance;
   private final Runnable onRemoved;
-  private int ticks;
+  private int leaderlessTicks;
+  private int closedTicks;
 
   /**
    * @param onRemoved called on the maintenance thread, perhaps more than once
@@ -43,15 +44,17 @@ final class RemovalCheck {
    * @return false if the server has closed, but not because of a removal
    */
   boolean tick(VoterStatus self, boolean isClosed, List<VoterAddress> others) {
-    ticks = isClosed || self.getLeaderId() == QuorumStatus.NO_LEADER ? ticks + 1 : 0;
+    leaderlessTicks = self.getLeaderId() == QuorumStatus.NO_LEADER ? leaderlessTicks + 1 : 0;
+    closedTicks = isClosed ? closedTicks + 1 : 0;
     if (isClosed && self.getFormation() != Formation.MEMBER) {
       onRemoved.run(); // a new voter whose addition has failed half-way
       return true;
     }
-    if (isClosed && (others.isEmpty() || ticks > CLOSED_TICKS)) {
+    if (isClosed && (others.isEmpty() || closedTicks > CLOSED_TICKS)) {
       return false;
     }
-    if (self.getFormation() == Formation.MEMBER && (isClosed || ticks >= LEADERLESS_TICKS)) {
+    if (self.getFormation() == Formation.MEMBER
+        && (isClosed || leaderlessTicks >= LEADERLESS_TICKS)) {
       for (VoterAddress other : others) {
         directory
             .probe(other)

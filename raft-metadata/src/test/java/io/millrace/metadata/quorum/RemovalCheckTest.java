@@ -2,10 +2,14 @@ package io.millrace.metadata.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.kv.QuorumStatus;
 import io.millrace.metadata.quorum.proto.VoterIdentity;
 import io.millrace.metadata.quorum.proto.VoterStatus;
 import io.millrace.metadata.quorum.proto.VoterStatus.Formation;
+import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class RemovalCheckTest {
 
@@ -33,6 +37,21 @@ class RemovalCheckTest {
 
     assertThat(RemovalCheck.isRemoved(self, leader.setClusterId("theirs").build())).isFalse();
     assertThat(RemovalCheck.isRemoved(self, leader.setClusterId("ours").build())).isTrue();
+  }
+
+  @Test
+  void voterThatWasCutOffForLong_stillAsksTheOthersWhenItsServerCloses(@TempDir Path directory) {
+    VoterStatus leaderless = SELF.toBuilder().setLeaderId(QuorumStatus.NO_LEADER).build();
+    try (TestVoters unreachable = new TestVoters(directory, 1)) {
+      RemovalCheck check = new RemovalCheck(unreachable, Runnable::run, () -> {});
+      for (int second = 0; second < 60; second++) {
+        check.tick(leaderless, false, unreachable.addresses());
+      }
+
+      assertThat(
+              Stream.generate(() -> check.tick(leaderless, true, unreachable.addresses())).limit(7))
+          .containsExactly(true, true, true, true, true, true, false);
+    }
   }
 
   private static VoterStatus status(
