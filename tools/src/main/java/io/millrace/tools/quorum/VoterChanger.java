@@ -44,13 +44,19 @@ final class VoterChanger {
   }
 
   void add(int node) {
-    if (find(describe().voters(), node) != null) {
+    List<Replica> before = describe().voters();
+    if (find(before, node) != null) {
       console.say("Node " + node + " is already a voter.");
       return;
     }
     Replica observer = awaitObserver(node);
     request(admin.addVoter(node, observer.directoryId()), node, true);
     console.say("Node " + node + " is a voter now.");
+    if (before.size() == 1) {
+      console.say(
+          "In the first voter's file, list all voters in controller.quorum.bootstrap.servers and\n"
+              + "remove controller.quorum.voters. Otherwise it starts a new cluster if it loses its disk.");
+    }
   }
 
   void remove(int node) {
