@@ -104,7 +104,8 @@ class MetadataNodeTest {
             0,
             first.leaderEpoch(),
             first.partitionEpoch(),
-            List.of(new AlterPartition.Member(first.leader(), -1)));
+            List.of(new AlterPartition.Member(first.leader(), -1)),
+            false);
     var client = node(first.leader()).client();
     assertThat(
             client

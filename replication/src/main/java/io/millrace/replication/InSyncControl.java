@@ -176,7 +176,7 @@ final class InSyncControl {
   }
 
   private void propose(List<Integer> wanted, String why) {
-    IsrProposal proposal = proposalOf(wanted);
+    IsrProposal proposal = proposalOf(wanted, false);
     isr.propose(proposal);
     leader.findRivals();
     LOG.info(
@@ -190,7 +190,7 @@ final class InSyncControl {
     send(proposal);
   }
 
-  private IsrProposal proposalOf(List<Integer> wanted) {
+  private IsrProposal proposalOf(List<Integer> wanted, boolean keepsEligible) {
     List<IsrProposal.Member> members = new ArrayList<>();
     for (int id : wanted) {
       // A new member is named with the registration under which it had caught up, because a restart
@@ -198,7 +198,8 @@ final class InSyncControl {
       ReplicaProgress replica = isr.accepted().contains(id) ? null : leader.progressOf(id);
       members.add(new IsrProposal.Member(id, replica == null ? -1 : replica.brokerEpoch()));
     }
-    return new IsrProposal(log.id(), leader.leaderEpoch(), isr.partitionEpoch(), members);
+    return new IsrProposal(
+        log.id(), leader.leaderEpoch(), isr.partitionEpoch(), members, keepsEligible);
   }
 
   private void send(IsrProposal proposal) {
@@ -244,7 +245,7 @@ final class InSyncControl {
   /** Makes sure that a delayed copy of a rejected proposal is not accepted. */
   private void settle() {
     quietUntilNanos = context.clock().monotonicNanos() + RETRY_NANOS;
-    IsrProposal settling = proposalOf(isr.accepted());
+    IsrProposal settling = proposalOf(isr.accepted(), true);
     isr.replaceRefused(settling);
     leader.findRivals();
     send(settling);

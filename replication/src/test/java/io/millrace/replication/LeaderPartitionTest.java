@@ -596,6 +596,7 @@ class LeaderPartitionTest {
     node.runAll();
     node.fetch(2, 2, 0, 0);
     assertThat(node.log.highWatermark()).isEqualTo(1);
+    assertThat(node.proposals.get(1).proposal().keepsEligible()).isTrue();
 
     node.proposals
         .get(1)

@@ -101,6 +101,7 @@ class PartitionRegistryTest {
             3,
             3,
             new Reassignment(List.of(2), List.of(1)),
+            List.of(),
             List.of());
     return new MetadataImage(
         1,

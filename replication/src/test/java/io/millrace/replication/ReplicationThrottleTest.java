@@ -54,6 +54,7 @@ class ReplicationThrottleTest {
             1,
             1,
             new Reassignment(List.of(1, 2), List.of(3, 2)),
+            List.of(),
             List.of());
     TopicPartitionId id = partition("t", 0);
     topics = topics.with(new TopicImage(id.topicId(), "t", List.of(moving)));

@@ -47,7 +47,8 @@ final class ControllerIsrProposer implements IsrProposer {
             proposal.partition().partition(),
             proposal.leaderEpoch(),
             proposal.partitionEpoch(),
-            members);
+            members,
+            proposal.keepsEligible());
     CompletableFuture<IsrAnswer> answer = new CompletableFuture<>();
     synchronized (this) {
       waiting.add(new Waiting(change, answer));

@@ -60,7 +60,8 @@ class ControllerIsrProposerTest {
             new TopicPartitionId(TOPIC, "t", partition),
             0,
             0,
-            List.of(new IsrProposal.Member(1, -1))));
+            List.of(new IsrProposal.Member(1, -1)),
+            false));
   }
 
   private static PartitionResult result(int partition, Result result) {

@@ -1,5 +1,6 @@
 package io.millrace.metadata.image;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param eligible the eligible leader replicas (KIP-966): former members of the ISR that still have
  *     all committed records, because the high watermark waits for them. There are none while the
  *     ISR is a majority of the replicas. See decision 151.
+ * @param wiped the replicas whose broker has lost its data, and that have not been in sync since.
+ *     Brokers that are in the ISR or have no replica are left out
  */
 public record PartitionImage(
     int partition,
@@ -29,7 +32,8 @@ public record PartitionImage(
     int leaderEpoch,
     int partitionEpoch,
     @Nullable Reassignment reassignment,
-    List<Integer> eligible) {
+    List<Integer> eligible,
+    List<Integer> wiped) {
 
   public static final int NO_LEADER = -1;
 
@@ -41,13 +45,17 @@ public record PartitionImage(
       int leader,
       int leaderEpoch,
       int partitionEpoch) {
-    this(partition, replicas, isr, leader, leaderEpoch, partitionEpoch, null, List.of());
+    this(partition, replicas, isr, leader, leaderEpoch, partitionEpoch, null, List.of(), List.of());
   }
 
   public PartitionImage {
     replicas = List.copyOf(replicas);
     isr = List.copyOf(isr);
     eligible = List.copyOf(eligible);
+    wiped =
+        wiped.isEmpty()
+            ? List.of()
+            : without(replicas, isr).stream().filter(wiped::contains).toList();
     if (partition < 0 || leaderEpoch < 0 || partitionEpoch < 0) {
       throw new IllegalArgumentException(
           "negative number in partition="
@@ -140,7 +148,8 @@ public record PartitionImage(
         newLeader == leader ? leaderEpoch : leaderEpoch + 1,
         partitionEpoch + 1,
         reassignment,
-        eligibleBeside(newIsr));
+        eligibleBeside(newIsr),
+        wiped);
   }
 
   private List<Integer> eligibleBeside(List<Integer> newIsr) {
@@ -162,7 +171,37 @@ public record PartitionImage(
     }
     List<Integer> rest = eligible.stream().filter(id -> !removed.test(id)).toList();
     return new PartitionImage(
-        partition, replicas, isr, leader, leaderEpoch, partitionEpoch + 1, reassignment, rest);
+        partition,
+        replicas,
+        isr,
+        leader,
+        leaderEpoch,
+        partitionEpoch + 1,
+        reassignment,
+        rest,
+        wiped);
+  }
+
+  /**
+   * The next state, in which a replica is wiped; the same object if it already is, or is in the
+   * ISR.
+   */
+  public PartitionImage withWiped(int broker) {
+    if (!replicas.contains(broker) || isr.contains(broker) || wiped.contains(broker)) {
+      return this;
+    }
+    List<Integer> more = new ArrayList<>(wiped);
+    more.add(broker);
+    return new PartitionImage(
+        partition,
+        replicas,
+        isr,
+        leader,
+        leaderEpoch,
+        partitionEpoch + 1,
+        reassignment,
+        eligible,
+        more);
   }
 
   /**
@@ -185,7 +224,8 @@ public record PartitionImage(
         sameEpoch ? leaderEpoch : leaderEpoch + 1,
         partitionEpoch + 1,
         newReassignment,
-        eligible.stream().filter(newReplicas::contains).toList());
+        eligible.stream().filter(newReplicas::contains).toList(),
+        wiped);
   }
 
   /** The same state with the next leader epoch, which makes requests of the current one stale. */
@@ -198,6 +238,7 @@ public record PartitionImage(
         leaderEpoch + 1,
         partitionEpoch + 1,
         reassignment,
-        eligible);
+        eligible,
+        wiped);
   }
 }

@@ -55,6 +55,11 @@ public final class LeaderElector {
    */
   public static PartitionImage withoutLostBroker(
       PartitionImage state, int broker, IntPredicate active) {
+    return replaceLostBroker(state, broker, active).withWiped(broker);
+  }
+
+  private static PartitionImage replaceLostBroker(
+      PartitionImage state, int broker, IntPredicate active) {
     if (!state.isr().equals(List.of(broker)) || state.replicas().size() == 1) {
       return withoutBroker(state, broker, active, false).withoutEligible(id -> id == broker);
     }
@@ -62,8 +67,11 @@ public final class LeaderElector {
       PartitionImage waiting = state.next(PartitionImage.NO_LEADER, state.eligible().subList(0, 1));
       return elect(waiting.withoutEligible(id -> id == broker), active, false);
     }
-    List<Integer> others = new ArrayList<>(electable(state));
+    List<Integer> others = new ArrayList<>(established(state));
     others.remove((Integer) broker);
+    if (!state.wiped().containsAll(others)) {
+      others.removeAll(state.wiped());
+    }
     if (others.isEmpty()) { // those that a move is adding may have few of the records
       return withoutBroker(state, broker, active, false);
     }
@@ -100,11 +108,14 @@ public final class LeaderElector {
   }
 
   /**
-   * As an unclean {@link #elect}, but if no other replica is active, one that a move is adding may
-   * lead. It may have few of the records, so this needs an explicit request.
+   * As an unclean {@link #elect}, but if no other replica is active, one that was wiped or that a
+   * move is adding may lead. It may have few of the records, so this needs an explicit request.
    */
   public static PartitionImage electAny(PartitionImage state, IntPredicate active) {
     PartitionImage elected = elect(state, active, true);
+    if (!elected.hasLeader()) {
+      elected = uncleanly(state, state.isr(), established(state), active);
+    }
     return elected.hasLeader() ? elected : uncleanly(state, state.isr(), state.replicas(), active);
   }
 
@@ -131,11 +142,13 @@ public final class LeaderElector {
     return othersActive ? withoutBroker(state, broker, active, false) : state;
   }
 
-  /**
-   * The replicas that may lead after an unclean election. Replicas that a move is adding may still
-   * be empty.
-   */
+  /** The replicas that may lead after an unclean election. A wiped one may still be empty. */
   private static List<Integer> electable(PartitionImage state) {
+    return established(state).stream().filter(id -> !state.wiped().contains(id)).toList();
+  }
+
+  /** All replicas but those that a move is still filling. */
+  private static List<Integer> established(PartitionImage state) {
     return state.replicas().stream()
         .filter(id -> !state.isBeingAdded(id) || state.isr().contains(id))
         .toList();

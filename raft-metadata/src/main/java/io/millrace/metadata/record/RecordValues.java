@@ -168,6 +168,7 @@ public final class RecordValues {
             .addAllReplicas(state.replicas())
             .addAllIsr(state.isr())
             .addAllEligibleReplicas(state.eligible())
+            .addAllWipedReplicas(state.wiped())
             .setLeader(state.leader())
             .setLeaderEpoch(state.leaderEpoch())
             .setPartitionEpoch(state.partitionEpoch());
@@ -197,7 +198,8 @@ public final class RecordValues {
                 value.getOriginalReplicasList(),
                 value.getTargetReplicasList(),
                 value.hasReassignmentReason() ? value.getReassignmentReason() : null),
-        value.getEligibleReplicasList());
+        value.getEligibleReplicasList(),
+        value.getWipedReplicasList());
   }
 
   private static Membership membership(BrokerMembershipValue value) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Changes the in-sync replicas of partitions, at the request of their leader. When all target
  * replicas of a move have become in-sync, the move ends with this change. A leader that proposes
- * the current ISR gives up the eligible leader replicas.
+ * the current ISR gives up the eligible leader replicas, unless it asks to keep them.
  *
  * @param brokerId the leader
  * @param brokerEpoch the epoch of its registration
@@ -32,9 +32,16 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<IsrChange> par
   /**
    * @param leaderEpoch the leader epoch of the sender
    * @param partitionEpoch the epoch of the state that the leader has seen
+   * @param keepsEligible whether the eligible leader replicas stay, although the ISR is the current
+   *     one
    */
   public record IsrChange(
-      Uuid topicId, int partition, int leaderEpoch, int partitionEpoch, List<Member> isr) {
+      Uuid topicId,
+      int partition,
+      int leaderEpoch,
+      int partitionEpoch,
+      List<Member> isr,
+      boolean keepsEligible) {
     public IsrChange {
       isr = List.copyOf(isr);
     }
@@ -105,9 +112,10 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<IsrChange> par
       List<Integer> isr = change.isr().stream().map(Member::brokerId).toList();
       // The current ISR is written as well. A leader proposes it to make sure that an earlier
       // proposal without an answer is rejected from now on.
+      boolean givesUpEligible = isr.equals(state.isr()) && !change.keepsEligible();
       PartitionImage next =
           Reassignments.finish(
-              state.next(state.leader(), isr).withoutEligible(id -> isr.equals(state.isr())),
+              state.next(state.leader(), isr).withoutEligible(id -> givesUpEligible),
               id -> image.cluster().serves(id, change.topicId(), change.partition()));
       changes.add(MetadataChange.put(new PartitionRecord(change.topicId(), next)));
       answers.add(

@@ -171,7 +171,8 @@ class ControllerInvariantsTest {
                         state.partition(),
                         state.leaderEpoch(),
                         state.partitionEpoch(),
-                        state.replicas().stream().map(id -> new Member(id, -1)).toList()))
+                        state.replicas().stream().map(id -> new Member(id, -1)).toList(),
+                        false))
             .toList();
     assertThat(changes).isNotEmpty();
     long epoch = java.util.Objects.requireNonNull(cluster.image().cluster().broker(leader)).epoch();
@@ -242,7 +243,12 @@ class ControllerInvariantsTest {
       }
       changes.add(
           new IsrChange(
-              topic.id(), state.partition(), state.leaderEpoch(), state.partitionEpoch(), isr));
+              topic.id(),
+              state.partition(),
+              state.leaderEpoch(),
+              state.partitionEpoch(),
+              isr,
+              false));
     }
     if (leader != -1) {
       long epoch =

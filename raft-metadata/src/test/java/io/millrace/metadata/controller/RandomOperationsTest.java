@@ -91,7 +91,8 @@ class RandomOperationsTest {
       List<Integer> candidates = new ArrayList<>(state.isr());
       if (image.allowsUncleanElection(topic.name())) {
         candidates.addAll(state.replicas());
-        // A replica that is being added may be empty.
+        // A replica that was wiped or is being added may be empty.
+        candidates.removeAll(state.wiped());
         candidates.removeIf(id -> state.isBeingAdded(id) && !state.isr().contains(id));
       }
       assertThat(candidates)
@@ -191,6 +192,7 @@ class RandomOperationsTest {
                 state.partition(),
                 state.leaderEpoch(),
                 state.partitionEpoch(),
-                state.replicas().stream().map(id -> new AlterPartition.Member(id, -1)).toList())));
+                state.replicas().stream().map(id -> new AlterPartition.Member(id, -1)).toList(),
+                false)));
   }
 }

@@ -417,7 +417,8 @@ class SelfBalancingTest {
                       state.partition(),
                       state.leaderEpoch(),
                       state.partitionEpoch(),
-                      live.stream().map(id -> new Member(id, -1)).toList()));
+                      live.stream().map(id -> new Member(id, -1)).toList(),
+                      false));
         }
       }
     }

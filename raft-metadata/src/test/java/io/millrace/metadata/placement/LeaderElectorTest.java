@@ -127,6 +127,23 @@ class LeaderElectorTest {
         .isEmpty();
   }
 
+  @Test
+  void wipedReplica_leadsOnlyOnRequest_andOnlyIfNoOtherIsActive() {
+    PartitionImage state = LeaderElector.withoutLostBroker(state(NONE, 3), 1, id -> false);
+
+    assertThat(LeaderElector.elect(state, Set.of(1)::contains, true).hasLeader()).isFalse();
+    assertThat(LeaderElector.electAny(state, Set.of(1, 2)::contains).leader()).isEqualTo(2);
+    assertThat(LeaderElector.electAny(state, Set.of(1)::contains).leader()).isEqualTo(1);
+  }
+
+  @Test
+  void wipedReplica_isLikeTheOthers_onceItHasBeenInSync() {
+    PartitionImage wiped = LeaderElector.withoutLostBroker(state(1, 1, 2), 2, Set.of(1)::contains);
+    assertThat(wiped.wiped()).containsExactly(2);
+
+    assertThat(wiped.next(1, List.of(1, 2)).next(1, List.of(1)).wiped()).isEmpty();
+  }
+
   private static PartitionImage withEligible2() {
     return state(1, 1, 2).next(1, List.of(1));
   }

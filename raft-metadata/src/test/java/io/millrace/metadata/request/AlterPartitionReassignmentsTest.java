@@ -117,7 +117,8 @@ class AlterPartitionReassignmentsTest {
                     0,
                     state.leaderEpoch(),
                     state.partitionEpoch(),
-                    List.of(isr).stream().map(id -> new AlterPartition.Member(id, -1)).toList())));
+                    List.of(isr).stream().map(id -> new AlterPartition.Member(id, -1)).toList(),
+                    false)));
     return Images.after(now, request.decide(now, context));
   }
 

@@ -109,6 +109,47 @@ class BrokerOperationsTest {
   }
 
   @Test
+  void replicaWithAnEmptyDirectory_doesNotLead_whenTheLastInSyncOneIsRemoved() {
+    MetadataImage emptied =
+        Images.after(allFenced(), decide(allFenced(), registration(2, 99, 8), false));
+
+    MetadataImage removed = Images.after(emptied, decide(emptied, new UnregisterBroker(1), false));
+
+    assertThat(partition(removed, 0).isr()).containsExactly(3);
+  }
+
+  @Test
+  void removedBroker_doesNotBecomeInSync_whenTheLastInSyncOneIsRemovedToo() {
+    MetadataImage after = allFenced();
+    for (int id : List.of(2, 1)) {
+      after = Images.after(after, decide(after, new UnregisterBroker(id), false));
+    }
+
+    assertThat(partition(after, 0).isr()).containsExactly(3);
+  }
+
+  @Test
+  void proposalOfTheCurrentIsr_givesUpTheEligibleReplicas_unlessItKeepsThem() {
+    MetadataImage alone = Images.fenced(Images.fenced(image, 3), 2);
+    PartitionImage state = partition(alone, 0);
+
+    for (boolean keepsEligible : List.of(true, false)) {
+      IsrChange change =
+          new IsrChange(
+              topic(alone).id(),
+              0,
+              state.leaderEpoch(),
+              state.partitionEpoch(),
+              List.of(new Member(1, -1)),
+              keepsEligible);
+      AlterPartition request = new AlterPartition(1, epoch(alone, 1), List.of(change));
+
+      assertThat(partition(Images.after(alone, decide(alone, request)), 0).eligible())
+          .isEqualTo(keepsEligible ? List.of(2) : List.of());
+    }
+  }
+
+  @Test
   void fencedBroker_losesLeadershipsAndItsPlaceInIsrs() {
     MetadataImage after = Images.fenced(image, 2);
 
@@ -402,7 +443,8 @@ class BrokerOperationsTest {
   private static Result alter(
       MetadataImage image, int leader, int leaderEpoch, int partitionEpoch, int... isr) {
     List<Member> members = Arrays.stream(isr).mapToObj(id -> new Member(id, -1)).toList();
-    IsrChange change = new IsrChange(topic(image).id(), 0, leaderEpoch, partitionEpoch, members);
+    IsrChange change =
+        new IsrChange(topic(image).id(), 0, leaderEpoch, partitionEpoch, members, false);
     return decide(image, new AlterPartition(leader, epoch(image, leader), List.of(change)))
         .response()
         .partitions()

@@ -99,7 +99,8 @@ class ElectLeadersTest {
             index,
             state.leaderEpoch(),
             state.partitionEpoch(),
-            isr.stream().map(id -> new AlterPartition.Member(id, -1)).toList());
+            isr.stream().map(id -> new AlterPartition.Member(id, -1)).toList(),
+            false);
     var decision = new AlterPartition(state.leader(), epoch, List.of(change)).decide(now, context);
     assertThat(decision.response().partitions().get(0).isr()).isEqualTo(isr);
     return Images.after(now, decision);

@@ -77,7 +77,7 @@ class OperationsTest {
                 2,
                 List.of(
                     new AlterPartition.IsrChange(
-                        ID, 1, 2, 3, List.of(new AlterPartition.Member(1, -1))))),
+                        ID, 1, 2, 3, List.of(new AlterPartition.Member(1, -1)), false))),
             new AlterPartition.Response(
                 Result.OK,
                 List.of(

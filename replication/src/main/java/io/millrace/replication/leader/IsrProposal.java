@@ -9,9 +9,15 @@ import java.util.List;
  * @param leaderEpoch the epoch of the proposing leader
  * @param partitionEpoch the state that the change starts from
  * @param isr the whole set wanted, the leader included
+ * @param keepsEligible whether the eligible leader replicas stay, although the set is the current
+ *     one
  */
 public record IsrProposal(
-    TopicPartitionId partition, int leaderEpoch, int partitionEpoch, List<Member> isr) {
+    TopicPartitionId partition,
+    int leaderEpoch,
+    int partitionEpoch,
+    List<Member> isr,
+    boolean keepsEligible) {
 
   public IsrProposal {
     isr = List.copyOf(isr);

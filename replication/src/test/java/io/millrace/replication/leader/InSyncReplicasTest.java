@@ -17,7 +17,8 @@ class InSyncReplicasTest {
         ID,
         3,
         partitionEpoch,
-        java.util.Arrays.stream(brokers).mapToObj(b -> new IsrProposal.Member(b, 1)).toList());
+        java.util.Arrays.stream(brokers).mapToObj(b -> new IsrProposal.Member(b, 1)).toList(),
+        false);
   }
 
   @Test

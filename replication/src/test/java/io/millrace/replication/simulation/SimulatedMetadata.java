@@ -138,7 +138,8 @@ final class SimulatedMetadata implements IsrProposer, StorageKeeper.Reporter {
                     proposal.partition().partition(),
                     proposal.leaderEpoch(),
                     proposal.partitionEpoch(),
-                    members)));
+                    members,
+                    proposal.keepsEligible())));
     return quorum
         .ask(life, request)
         .thenApply(

@@ -21,6 +21,7 @@ import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +29,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -130,7 +132,11 @@ final class LeadersElectCommand implements Callable<Integer> {
     Table table = new Table("PARTITION", "IN SYNC", "NEW LEADER", ">ITS SIZE");
     due.forEach(
         (partition, state) -> {
-          Integer next = nextLeader(state, moving.get(partition));
+          Integer next =
+              nextLeader(
+                  state,
+                  moving.get(partition),
+                  id -> sizes.getOrDefault(id, Map.of()).getOrDefault(partition, 0L) == 0);
           Long size = next == null ? null : sizes.getOrDefault(next, Map.of()).get(partition);
           table.row(
               partition,
@@ -150,16 +156,21 @@ final class LeadersElectCommand implements Callable<Integer> {
     console.err().flush();
   }
 
-  /** The controller's choice: the first live replica, but one that a move is adding comes last. */
+  /**
+   * The controller's choice: the first live replica, but those that have lost their disk or that a
+   * move is adding come last. Clients cannot see a lost disk, so an empty log stands in for it.
+   */
   private static @Nullable Integer nextLeader(
-      PartitionDescription state, @Nullable PartitionReassignment move) {
+      PartitionDescription state,
+      @Nullable PartitionReassignment move,
+      Predicate<Integer> isEmpty) {
     List<Integer> adding = move == null ? List.of() : move.addingReplicas();
     List<Integer> alive =
         state.replicas().stream().filter(id -> !state.offlineReplicas().contains(id)).toList();
     return alive.stream()
-        .filter(id -> !adding.contains(id))
-        .findFirst()
-        .or(() -> alive.stream().findFirst())
+        .min(
+            Comparator.<Integer, Boolean>comparing(adding::contains)
+                .thenComparing(id -> !adding.contains(id) && isEmpty.test(id)))
         .orElse(null);
   }
 
