@@ -12,6 +12,7 @@ import io.millrace.protocol.Uuid;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -200,6 +201,15 @@ class LogCopyTest {
 
     assertThatThrownBy(() -> logs.getOrCreate(recreated, LogConfig.DEFAULT, false))
         .hasMessageContaining("may be in the offline directories");
+  }
+
+  @Test
+  void nodeWithADirectoryThatWasNotOpened_doesNotClaimToHaveAllLogs() {
+    restartWithOnly(first, second);
+
+    logs.forgetMissingLogs(Set.of(ID));
+
+    assertThat(logs.hasAllLogs()).isFalse();
   }
 
   private TopicPartitionId recreateTopicWithoutFirstDirectory() {

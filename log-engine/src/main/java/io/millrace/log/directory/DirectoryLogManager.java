@@ -319,7 +319,7 @@ public final class DirectoryLogManager implements LogManager {
 
   @Override
   public synchronized boolean hasAllLogs() {
-    return knowsReplicas && lost.isEmpty();
+    return knowsReplicas && lost.isEmpty() && failedAtStart.isEmpty();
   }
 
   @Override
