@@ -69,6 +69,11 @@ final class BrokerSessions {
         brokerId, (id, session) -> new Session(session.epoch, NONE, now, now, true));
   }
 
+  /** Whether the broker is in the list, even if its session has ended. */
+  boolean has(int brokerId) {
+    return byBroker.containsKey(brokerId);
+  }
+
   void end(int brokerId) {
     byBroker.remove(brokerId);
   }

@@ -439,6 +439,12 @@ public final class Controller implements AutoCloseable {
     long now = clock.monotonicNanos();
     // While this loop was blocked, it did not process heartbeats.
     sessions.postpone(Math.max(0, now - nextSessionCheck));
+    for (BrokerImage broker : image.cluster().brokers().values()) {
+      if (!broker.fenced() && !sessions.has(broker.id())) {
+        // Its session ended while the write that unfences it was in flight.
+        sessions.assume(broker.id(), broker.epoch(), 0, now);
+      }
+    }
     for (BrokerSessions.Owner owner : sessions.expired(now)) {
       BrokerImage broker = image.cluster().broker(owner.brokerId());
       if (broker == null || broker.fenced() || broker.epoch() != owner.epoch()) {

@@ -53,6 +53,7 @@ public final class SimulatedQuorum {
   private final Map<Integer, Node> nodes = new TreeMap<>();
   private int deadLeader = QuorumStatus.NO_LEADER;
   private long term;
+  private long flushNanos;
   private int leader = QuorumStatus.NO_LEADER;
 
   /**
@@ -117,6 +118,11 @@ public final class SimulatedQuorum {
     leader = QuorumStatus.NO_LEADER;
   }
 
+  /** Lets each proposal take this long; 0 for the usual time. */
+  public void slowDown(long nanos) {
+    flushNanos = nanos;
+  }
+
   /** The leader, or {@link QuorumStatus#NO_LEADER}. */
   public int leader() {
     return leader;
@@ -169,7 +175,11 @@ public final class SimulatedQuorum {
       }
       Proposal proposal = new Proposal(new Entry(term, command), answer);
       inFlight.add(proposal);
-      later(() -> agree(proposal));
+      if (flushNanos == 0) {
+        later(() -> agree(proposal));
+      } else {
+        network.schedule(() -> agree(proposal), flushNanos);
+      }
       return answer;
     }
 
