@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param eligible the eligible leader replicas (KIP-966): former members of the ISR that still have
  *     all committed records, because the high watermark waits for them. There are none while the
  *     ISR is a majority of the replicas. See decision 151.
- * @param wiped the replicas whose broker has lost its data, and that have not been in sync since.
+ * @param wiped the replicas that may have lost their records, and have not been in sync since.
  *     Brokers that are in the ISR or have no replica are left out
  */
 public record PartitionImage(

@@ -46,8 +46,9 @@ public final class Elections {
   }
 
   /**
-   * Elects other leaders for partitions that a fenced broker leads. There are some if a controller
-   * stopped between the commands of a large change, see {@code BatchWriter}.
+   * Elects leaders for partitions that a fenced broker leads, or that have none although a replica
+   * can lead. There are some if a controller stopped between the commands of a large change, see
+   * {@code BatchWriter}.
    */
   public static List<MetadataChange> replaceFencedLeaders(MetadataImage image) {
     return Partitions.change(
@@ -60,7 +61,7 @@ public final class Elections {
                     state.leader(),
                     Partitions.serving(image, topic, state),
                     image.allowsUncleanElection(topic.name()))
-                : state);
+                : LeaderElector.elect(state, Partitions.serving(image, topic, state), false));
   }
 
   private static boolean isFenced(MetadataImage image, int id) {

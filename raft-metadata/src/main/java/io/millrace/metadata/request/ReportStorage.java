@@ -49,9 +49,10 @@ public record ReportStorage(int brokerId, long brokerEpoch, BrokerStorage storag
                     .withoutEligible(id -> id == brokerId);
               }
               // The replica may have lost records that it had acknowledged. A delayed fetch of its
-              // former log must not return it to the ISR, so a new leader epoch begins.
+              // former log must not return it to the ISR, so a new leader epoch begins. It may also
+              // be empty now.
               return state.hasLeader()
-                  ? state.nextLeaderEpoch()
+                  ? state.nextLeaderEpoch().withWiped(brokerId)
                   : LeaderElector.elect(
                       state,
                       id -> others.test(id) || (id == brokerId && broker.isActive()),

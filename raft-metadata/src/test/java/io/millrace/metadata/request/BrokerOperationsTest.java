@@ -12,6 +12,7 @@ import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.placement.Elections;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.ConfigRecord;
+import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
 import io.millrace.metadata.record.RecordKey;
 import io.millrace.metadata.request.AlterPartition.IsrChange;
 import io.millrace.metadata.request.AlterPartition.Member;
@@ -244,6 +245,27 @@ class BrokerOperationsTest {
 
     assertThat(Objects.requireNonNull(after.cluster().broker(1)).storage())
         .isEqualTo(BrokerStorage.WELL);
+  }
+
+  @Test
+  void replicaThatWasRebuilt_countsAsWiped() {
+    MetadataImage failed = report(image, 2, new BrokerStorage(true, 1, offline(0)));
+
+    MetadataImage rebuilt = report(failed, 2, BrokerStorage.WELL);
+
+    assertThat(partition(rebuilt, 0).wiped()).containsExactly(2);
+  }
+
+  @Test
+  void newController_electsALeader_whereAnInterruptedFencingLeftNone() {
+    PartitionImage leaderless = partition(image, 0).next(PartitionImage.NO_LEADER, List.of(1));
+    MetadataImage interrupted =
+        Images.apply(
+            image, List.of(MetadataChange.put(new PartitionRecord(topic(image).id(), leaderless))));
+
+    MetadataImage after = Images.apply(interrupted, Elections.replaceFencedLeaders(interrupted));
+
+    assertThat(partition(after, 0).leader()).isEqualTo(1);
   }
 
   @Test
