@@ -156,10 +156,15 @@ public record AlterPartitionReassignments(
     }
   }
 
-  /** A cordoned broker can keep a replica, but gets no new one. */
+  /** A cordoned or drained broker can keep a replica, but gets no new one. */
   private static void checkCordons(MetadataImage image, PartitionImage state, List<Integer> target)
       throws RejectedException {
     for (int id : target) {
+      if (image.isDrained(id) && !state.replicas().contains(id)) {
+        throw new RejectedException(
+            ErrorCode.INVALID_REPLICA_ASSIGNMENT,
+            "The manual partition assignment includes broker " + id + ", but it is drained.");
+      }
       if (image.isCordoned(id) && !state.replicas().contains(id)) {
         throw new RejectedException(
             ErrorCode.INVALID_REPLICA_ASSIGNMENT,

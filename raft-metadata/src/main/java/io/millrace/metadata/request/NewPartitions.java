@@ -116,10 +116,15 @@ final class NewPartitions {
                 + replica
                 + ", which is not registered");
       }
-      if (image.isCordoned(replica)) {
+      if (image.isCordoned(replica) || image.isDrained(replica)) {
         throw new RejectedException(
             ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-            "partition " + index + " is assigned to broker " + replica + ", which is cordoned");
+            "partition "
+                + index
+                + " is assigned to broker "
+                + replica
+                + ", which is "
+                + (image.isDrained(replica) ? "drained" : "cordoned"));
       }
     }
     List<Integer> isr = replicas.stream().filter(image.cluster()::takesReplicas).toList();

@@ -196,6 +196,18 @@ class SelfBalancingTest {
   }
 
   @Test
+  void drainedBroker_getsNoReplicaByHand() {
+    SimulatedControllers cluster = cluster(2, 11, 12, 13, 14);
+    drain(cluster, 14, true);
+    settle(cluster);
+
+    Change move = Change.move("t", 0, List.of(14));
+    var answer = cluster.await(new AlterPartitionReassignments(List.of(move), true));
+
+    assertThat(answer.partitions().get(0).result().message()).contains("it is drained");
+  }
+
+  @Test
   void brokerThatIsStillBeingDrained_countsAsPartOfAnOutage() {
     SimulatedControllers cluster = cluster(2, 11, 12, 13, 14);
     drain(cluster, 14, true);
