@@ -21,7 +21,6 @@ import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,7 +28,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -129,20 +127,18 @@ final class LeadersElectCommand implements Callable<Integer> {
     Map<Integer, Map<TopicPartition, Long>> sizes = sizes(admin, due);
     Map<TopicPartition, PartitionReassignment> moving =
         cluster.await(admin.listPartitionReassignments());
-    Table table = new Table("PARTITION", "IN SYNC", "NEW LEADER", ">ITS SIZE");
+    Table table = new Table("PARTITION", "IN SYNC", "CANDIDATE", ">ITS SIZE");
     due.forEach(
         (partition, state) -> {
-          Integer next =
-              nextLeader(
-                  state,
-                  moving.get(partition),
-                  id -> sizes.getOrDefault(id, Map.of()).getOrDefault(partition, 0L) == 0);
-          Long size = next == null ? null : sizes.getOrDefault(next, Map.of()).get(partition);
-          table.row(
-              partition,
-              ids(state.inSyncReplicas()) + " (down)",
-              next == null ? "none, all are down" : next,
-              size == null ? "-" : ByteCount.text(size));
+          String inSync = ids(state.inSyncReplicas()) + " (down)";
+          List<Integer> candidates = candidates(state, moving.get(partition));
+          if (candidates.isEmpty()) {
+            table.row(partition, inSync, "none, all are down", "-");
+          }
+          for (int id : candidates) {
+            Long size = sizes.getOrDefault(id, Map.of()).get(partition);
+            table.row(partition, inSync, id, size == null ? "-" : ByteCount.text(size));
+          }
         });
     table.print(console.err());
     console.err().println();
@@ -150,28 +146,23 @@ final class LeadersElectCommand implements Callable<Integer> {
         .err()
         .println(
             """
+            The first candidate becomes the leader, unless it is being refilled after a disk failure.
+            To elect another one, stop the brokers that are listed before it.
             All records beyond the end of the new leader's log are lost, even acknowledged ones.
             The other replicas truncate them when they return. The number of lost records is
             unknown while those brokers are down.""");
     console.err().flush();
   }
 
-  /**
-   * The controller's choice: the first live replica, but those that have lost their disk or that a
-   * move is adding come last. Clients cannot see a lost disk, so an empty log stands in for it.
-   */
-  private static @Nullable Integer nextLeader(
-      PartitionDescription state,
-      @Nullable PartitionReassignment move,
-      Predicate<Integer> isEmpty) {
+  /** The live replicas. Those that a move is adding count only if there are no others. */
+  private static List<Integer> candidates(
+      PartitionDescription state, @Nullable PartitionReassignment move) {
     List<Integer> adding = move == null ? List.of() : move.addingReplicas();
     List<Integer> alive =
         state.replicas().stream().filter(id -> !state.offlineReplicas().contains(id)).toList();
-    return alive.stream()
-        .min(
-            Comparator.<Integer, Boolean>comparing(adding::contains)
-                .thenComparing(id -> !adding.contains(id) && isEmpty.test(id)))
-        .orElse(null);
+    return adding.containsAll(alive)
+        ? alive
+        : alive.stream().filter(id -> !adding.contains(id)).toList();
   }
 
   private Map<Integer, Map<TopicPartition, Long>> sizes(
