@@ -43,7 +43,7 @@ final class PlanOptions {
   }
 
   /**
-   * Plans for a cluster. Partitions that are being moved already keep their target.
+   * Plans for a cluster. Partitions that are being moved count as if they were at their target.
    *
    * @return the new replicas of the partitions that should move
    */

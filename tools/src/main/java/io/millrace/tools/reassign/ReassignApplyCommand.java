@@ -83,6 +83,11 @@ final class ReassignApplyCommand implements Callable<Integer> {
                   : new TreeSet<>(fromFile.keySet().stream().map(TopicPartition::topic).toList()));
       Map<TopicPartition, PartitionReassignment> moving =
           cluster.await(admin.listPartitionReassignments());
+      if (throttle != null && file == null && !options.areGiven() && !moving.isEmpty()) {
+        // A new plan could undo the moves whose speed is to change.
+        setThrottle(admin);
+        return awaitEarlier(admin, moving.keySet());
+      }
       Map<TopicPartition, List<Integer>> targets =
           fromFile != null ? fromFile : options.plan(view, moving);
       if (targets.isEmpty() && moving.isEmpty()) {

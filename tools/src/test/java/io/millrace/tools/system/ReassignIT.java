@@ -50,7 +50,7 @@ class ReassignIT {
         killAndRestart(load, cluster.node(cluster.controller()));
         assertThat(cluster.admin().listPartitionReassignments().reassignments().get()).isNotEmpty();
 
-        reassign(cluster, "apply", plan().toString(), "--throttle", "100000000");
+        reassign(cluster, "apply", "--throttle", "100000000");
         assertThat(replicas(cluster)).hasSize(PARTITIONS).containsOnly(AFTER);
         load.finish();
         load.verify();
