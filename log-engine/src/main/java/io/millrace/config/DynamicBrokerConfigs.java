@@ -126,6 +126,9 @@ public final class DynamicBrokerConfigs {
   private static final Set<ConfigKey<?>> FIXED =
       Set.of(TopicConfigs.UNCLEAN_ELECTION, TopicConfigs.START_ADDED_PARTITIONS);
 
+  /** A stored limit applies even after a restart, and only a new connection can change it. */
+  private static final int MIN_DYNAMIC_CONNECTIONS = 100;
+
   private static final List<ConfigKey<?>> ALL = declare();
 
   private DynamicBrokerConfigs() {}
@@ -192,5 +195,15 @@ public final class DynamicBrokerConfigs {
               + " the broker");
     }
     key.parse(value);
+    if (name.equals(MAX_CONNECTIONS.name())
+        && MAX_CONNECTIONS.parse(value) < MIN_DYNAMIC_CONNECTIONS) {
+      throw new ConfigException(
+          name
+              + "="
+              + value
+              + " could lock out the other brokers and the command that would undo it: set at least "
+              + MIN_DYNAMIC_CONNECTIONS
+              + ", or set it in the broker's file");
+    }
   }
 }

@@ -76,6 +76,7 @@ class ConfigsCommandTest {
         .contains("consumer.session.timeout.ms=soon is not allowed");
     assertThat(refusal("--broker 1 max.connections=777777 log.retention.ms=soon"))
         .contains("log.retention.ms=soon is not allowed");
+    assertThat(refusal("--broker-defaults max.connections=1")).contains("set at least 100");
     assertThat(refusal("--broker-defaults log.retension.ms=777777"))
         .contains("did you mean log.retention.ms?");
 
