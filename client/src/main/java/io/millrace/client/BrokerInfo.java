@@ -11,9 +11,18 @@ import org.jspecify.annotations.Nullable;
  * @param fenced whether the controller has excluded the broker because it is starting or sends no
  *     heartbeats. Only {@link Admin#describeCluster()} returns fenced brokers
  * @param condition whether the cluster places replicas on the broker as usual
+ * @param replicaCount the number of its replicas, including those of topics that the caller may not
+ *     see; -1 if it is unknown. Only {@link Admin#describeCluster()} returns it, with permission to
+ *     describe the cluster
  */
 public record BrokerInfo(
-    int id, String host, int port, @Nullable String rack, boolean fenced, Condition condition) {
+    int id,
+    String host,
+    int port,
+    @Nullable String rack,
+    boolean fenced,
+    Condition condition,
+    int replicaCount) {
 
   /** How the cluster treats a broker when it places replicas. */
   public enum Condition {
@@ -44,7 +53,7 @@ public record BrokerInfo(
   }
 
   public BrokerInfo(int id, String host, int port, @Nullable String rack, boolean fenced) {
-    this(id, host, port, rack, fenced, Condition.NORMAL);
+    this(id, host, port, rack, fenced, Condition.NORMAL, -1);
   }
 
   /** A broker that is not fenced. */

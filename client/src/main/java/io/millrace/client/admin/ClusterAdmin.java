@@ -241,7 +241,8 @@ public final class ClusterAdmin implements Admin {
               broker.port(),
               broker.rack(),
               broker.isFenced(),
-              BrokerInfo.Condition.of(broker.condition())));
+              BrokerInfo.Condition.of(broker.condition()),
+              broker.replicaCount()));
     }
     brokers.sort(Comparator.comparingInt(BrokerInfo::id));
     return new ClusterDescription(answer.clusterId(), answer.controllerId(), brokers);

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -71,7 +72,11 @@ final class BrokerDrainCommand implements Callable<Integer> {
       if (failure != null) {
         throw failure;
       }
-      report(survey.broker(id), total, survey.replicas(id));
+      report(
+          survey.broker(id),
+          total,
+          survey.replicas(id),
+          BrokerSurvey.voterAdvice(cluster, admin, id));
       return ExitCode.OK;
     }
   }
@@ -103,19 +108,24 @@ final class BrokerDrainCommand implements Callable<Integer> {
     }
   }
 
-  private void report(BrokerInfo state, int total, int left) {
+  private void report(BrokerInfo state, int total, int left, @Nullable String voterAdvice) {
     int id = state.id();
     if (console.json()) {
       Map<String, Object> answer = new LinkedHashMap<>();
       answer.put("broker", id);
       answer.put("moved", total - left);
       answer.put("left", left);
+      answer.put("voter", voterAdvice != null);
       console.printJson(answer);
     } else if (left > 0) {
       console.say(left + " partitions are moving off broker " + id + ". To see the progress, run");
       console.say("this command again without --no-wait.");
     } else {
       console.say("Broker " + id + " has no partitions left.");
+      if (voterAdvice != null) {
+        console.say("The metadata quorum still needs this node.");
+        console.say(voterAdvice);
+      }
       if (!state.fenced()) {
         console.say("Stop it on its machine, with its properties file: millrace node stop FILE");
       }

@@ -33,7 +33,7 @@ final class BrokerRemoveCommand implements Callable<Integer> {
   @Option(
       names = "--force",
       description =
-          "Remove the broker even if it has replicas. Records that only this broker has are lost.")
+          "Remove the broker even if it has replicas or is a voter. Records that only this broker has are lost.")
   private boolean force;
 
   @Override
@@ -49,6 +49,11 @@ final class BrokerRemoveCommand implements Callable<Integer> {
             "broker " + id + " has replicas of " + replicas + " partitions",
             "Move them to other brokers first: millrace broker drain " + id);
       }
+      String voterAdvice = BrokerSurvey.voterAdvice(cluster, admin, id);
+      if (voterAdvice != null && !force) {
+        throw new CommandFailure(
+            ExitCode.FAILED, "node " + id + " is a voter of the metadata quorum", voterAdvice);
+      }
       if (!state.fenced()) {
         throw new CommandFailure(
             ExitCode.FAILED,
@@ -56,8 +61,11 @@ final class BrokerRemoveCommand implements Callable<Integer> {
             "Stop it first, on its machine and with its properties file: millrace node stop FILE");
       }
       cluster.await(admin.unregisterBroker(id));
+      console.say("Removed broker " + id + ".");
+      if (voterAdvice != null) {
+        console.say("The node is still a voter. See 'millrace quorum --help' to replace it.");
+      }
     }
-    console.say("Removed broker " + id + ".");
     if (console.json()) {
       console.printJson(Map.of("broker", id, "removed", true));
     }

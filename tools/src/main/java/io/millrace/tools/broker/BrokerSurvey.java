@@ -6,6 +6,7 @@ import io.millrace.client.ConfigChange;
 import io.millrace.client.ConfigResource;
 import io.millrace.client.LogDirectory;
 import io.millrace.client.PartitionDescription;
+import io.millrace.client.QuorumDescription;
 import io.millrace.client.TopicDescription;
 import io.millrace.client.TopicListing;
 import io.millrace.tools.cli.ClusterOptions;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The brokers of a cluster and their replicas. */
 final class BrokerSurvey {
@@ -55,6 +57,10 @@ final class BrokerSurvey {
         }
       }
     }
+    // The caller may not see all topics, and must not take such a broker for empty.
+    survey.brokers.forEach(
+        broker ->
+            survey.replicas.merge(broker.id(), Math.max(0, broker.replicaCount()), Math::max));
     return survey;
   }
 
@@ -114,6 +120,18 @@ final class BrokerSurvey {
               }
             });
     return sizes;
+  }
+
+  /** What to do before a voter is stopped for good; null if the node is not a voter. */
+  static @Nullable String voterAdvice(ClusterOptions cluster, Admin admin, int node) {
+    List<QuorumDescription.Replica> voters = cluster.await(admin.describeQuorum()).voters();
+    if (voters.stream().noneMatch(voter -> voter.id() == node)) {
+      return null;
+    }
+    return "First replace it as a voter: millrace quorum replace "
+        + node
+        + " NEW-ID"
+        + (voters.size() == 1 ? "" : ", or: millrace quorum remove " + node);
   }
 
   /** Changes the broker configs that control replica placement. */

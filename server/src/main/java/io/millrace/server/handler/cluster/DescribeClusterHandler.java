@@ -4,8 +4,11 @@ import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.Membership;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.acl.AclOperation;
 import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.message.DescribeClusterRequest;
 import io.millrace.protocol.message.DescribeClusterResponse;
@@ -16,7 +19,9 @@ import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
@@ -50,6 +55,10 @@ final class DescribeClusterHandler implements RequestHandler<DescribeClusterRequ
           .build();
     }
     MetadataImage image = metadata.image();
+    boolean showsReplicas =
+        request.includeFencedBrokers()
+            && context.permissions().allows(AclOperation.DESCRIBE, Resource.CLUSTER);
+    Map<Integer, Integer> replicas = showsReplicas ? replicaCounts(image) : Map.of();
     List<DescribeClusterBroker> brokers = new ArrayList<>();
     for (BrokerImage broker : image.cluster().brokers().values()) {
       Endpoint endpoint = broker.endpoint(context.listener());
@@ -62,6 +71,7 @@ final class DescribeClusterHandler implements RequestHandler<DescribeClusterRequ
                 .rack(broker.rack())
                 .isFenced(broker.fenced() && context.version() >= 2)
                 .condition(condition(image, broker))
+                .replicaCount(replicas.getOrDefault(broker.id(), showsReplicas ? 0 : -1))
                 .build());
       }
     }
@@ -76,6 +86,16 @@ final class DescribeClusterHandler implements RequestHandler<DescribeClusterRequ
                 ? AuthorizedOperations.of(context, Resource.CLUSTER)
                 : AuthorizedOperations.NOT_ASKED)
         .build();
+  }
+
+  private static Map<Integer, Integer> replicaCounts(MetadataImage image) {
+    Map<Integer, Integer> counts = new HashMap<>();
+    for (TopicImage topic : image.topics().byId().values()) {
+      for (PartitionImage partition : topic.partitions()) {
+        partition.replicas().forEach(id -> counts.merge(id, 1, Integer::sum));
+      }
+    }
+    return counts;
   }
 
   private static String condition(MetadataImage image, BrokerImage broker) {
