@@ -48,7 +48,7 @@ public record DirectoryStatus(
     return full && usableBytes >= reserveBytes();
   }
 
-  /** The space that work which can wait must leave free; see {@link #hasRoomAgain}. */
+  /** The space that background work must leave free; see {@link #hasRoomAgain}. */
   public long reserveBytes() {
     return Math.min(ROOM_TO_GO_ON, totalBytes / PART_TO_GO_ON);
   }

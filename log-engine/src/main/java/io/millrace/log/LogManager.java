@@ -57,7 +57,7 @@ public interface LogManager {
   /**
    * Whether no log is lost with a missing directory. False until {@link #forgetMissingLogs} was
    * called, which comes after the first replicas were opened. Also false if a directory could not
-   * be opened, because nobody knows which logs it has. Any thread.
+   * be opened, because its contents are unknown. Any thread.
    */
   boolean hasAllLogs();
 

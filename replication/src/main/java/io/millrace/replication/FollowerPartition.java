@@ -302,7 +302,8 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
 
   private void cut(EpochEnd leaders) {
     if (leaders.endOffset() >= 0 && leaders.endOffset() < log.logStartOffset()) {
-      // Otherwise it would skip records of the new leader, and delete them everywhere as leader.
+      // Otherwise it would skip the new leader's records and, once elected, make the others delete
+      // them.
       LOG.warn(
           "emptying a log that diverges before its start partition={} logStart={} to={} leader={}"
               + " leaderEpoch={}; expected only after an unclean leader election",

@@ -47,7 +47,7 @@ public final class TopicSettings implements PartitionConfigSource {
       long shareDelayMaxMs,
       boolean takesDeadLetters) {}
 
-  /** All that the settings of a topic depend on, apart from the defaults. */
+  /** The inputs that determine a topic's settings, other than the defaults. */
   private record Inputs(
       Map<String, String> own, int defaultMinInSync, boolean uncleanLeaderElection) {}
 

@@ -463,7 +463,7 @@ final class DirectoryRuntime implements LogHost {
 
   private void finishShutdown(
       DirectoryOpener.Hold hold, CompletableFuture<Void> done, boolean clean) {
-    // Without copies: after a clean stop, everything in the checkpoint is treated as a complete
+    // Exclude copies: after a clean stop, everything in the checkpoint is treated as a complete
     // log.
     Checkpointer.Checkpoint last = checkpointer.gather(logs(), List.of());
     endService();

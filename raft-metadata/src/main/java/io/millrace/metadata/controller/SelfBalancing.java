@@ -39,7 +39,7 @@ final class SelfBalancing {
   /**
    * When a broker has fewer copies in progress than this, it gets this many more. More would not be
    * faster, because they share a disk and a network. They start together because each metadata
-   * change takes time from producers on all brokers.
+   * change briefly slows producers on all brokers.
    */
   static final int COPIES_PER_BROKER = 10;
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *     all committed records, because the high watermark waits for them. There are none while the
  *     ISR is a majority of the replicas. See decision 151.
  * @param wiped the replicas that may have lost their records, and have not been in sync since.
- *     Brokers that are in the ISR or have no replica are left out
+ *     Excludes ISR members and brokers without a replica
  */
 public record PartitionImage(
     int partition,

@@ -47,7 +47,7 @@ public final class Elections {
 
   /**
    * Elects leaders for partitions that a fenced broker leads, or that have none although a replica
-   * can lead. There are some if a controller stopped between the commands of a large change, see
+   * can lead. Such partitions remain if a controller stopped partway through a large change; see
    * {@code BatchWriter}.
    */
   public static List<MetadataChange> replaceFencedLeaders(MetadataImage image) {

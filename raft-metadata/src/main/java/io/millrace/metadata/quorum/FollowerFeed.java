@@ -184,8 +184,8 @@ final class FollowerFeed extends LogAppenderBase {
   }
 
   /**
-   * Ratis gives up a new voter only if it is silent. One that cannot store the snapshot must look
-   * silent too, or it would block all other changes of the voters.
+   * Ratis gives up on a new voter only if it is silent. One that cannot store the snapshot must
+   * look silent too, or it would block all other changes of the voters.
    */
   private void noteResponse() {
     if (!snapshotFailed || !getLeaderState().isFollowerBootstrapping(getFollower())) {

@@ -115,7 +115,7 @@ final class RaftReceiver {
       throw new IOException("term " + request.getLeaderTerm() + " has ended");
     }
     if (request.getSnapshotChunk().getRequestIndex() == 0) {
-      // Ratis never deletes what an interrupted transfer has left.
+      // Ratis never deletes the files left behind by an interrupted transfer.
       FileUtils.deleteFully(division.getRaftStorage().getStorageDir().getTmpDir());
     }
     return server.installSnapshot(request);

@@ -116,7 +116,8 @@ final class RaftTransport implements RaftServerRpc, ServerFactory {
 
   /**
    * Keeps the address of a voter that was known at the start, because the log may have an older
-   * one. For the others, the latest counts: an attempt to add them may have had a wrong one.
+   * one. For the others, the latest address wins, because an earlier attempt to add them may have
+   * used a wrong one.
    */
   @Override
   public synchronized void addRaftPeers(Collection<RaftPeer> added) {

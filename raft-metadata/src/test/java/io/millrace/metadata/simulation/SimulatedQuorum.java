@@ -118,7 +118,7 @@ public final class SimulatedQuorum {
     leader = QuorumStatus.NO_LEADER;
   }
 
-  /** Lets each proposal take this long; 0 for the usual time. */
+  /** Delays each proposal by this long; 0 restores the default. */
   public void slowDown(long nanos) {
     flushNanos = nanos;
   }

@@ -52,6 +52,7 @@ final class BrokerDrainCommand implements Callable<Integer> {
     try (Admin admin = cluster.admin()) {
       BrokerSurvey survey = BrokerSurvey.read(cluster, admin);
       survey.broker(id);
+      String voterAdvice = BrokerSurvey.voterAdvice(cluster, admin, id);
       BrokerSurvey.configure(
           cluster, admin, id, List.of(ConfigChange.set("broker.drain.enable", "true")));
       int total = survey.replicas(id);
@@ -72,11 +73,7 @@ final class BrokerDrainCommand implements Callable<Integer> {
       if (failure != null) {
         throw failure;
       }
-      report(
-          survey.broker(id),
-          total,
-          survey.replicas(id),
-          BrokerSurvey.voterAdvice(cluster, admin, id));
+      report(survey.broker(id), total, survey.replicas(id), voterAdvice);
       return ExitCode.OK;
     }
   }

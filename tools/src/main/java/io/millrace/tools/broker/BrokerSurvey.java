@@ -57,7 +57,7 @@ final class BrokerSurvey {
         }
       }
     }
-    // The caller may not see all topics, and must not take such a broker for empty.
+    // The caller may not see every topic, so a broker could wrongly appear empty.
     survey.brokers.forEach(
         broker ->
             survey.replicas.merge(broker.id(), Math.max(0, broker.replicaCount()), Math::max));
@@ -128,7 +128,7 @@ final class BrokerSurvey {
     if (voters.stream().noneMatch(voter -> voter.id() == node)) {
       return null;
     }
-    return "First replace it as a voter: millrace quorum replace "
+    return "Replace it in the quorum first: millrace quorum replace "
         + node
         + " NEW-ID"
         + (voters.size() == 1 ? "" : ", or: millrace quorum remove " + node);

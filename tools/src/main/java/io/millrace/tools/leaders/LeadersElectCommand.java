@@ -146,7 +146,7 @@ final class LeadersElectCommand implements Callable<Integer> {
         .err()
         .println(
             """
-            The first candidate becomes the leader, unless it is being refilled after a disk failure.
+            The first candidate becomes the leader, but one that is catching up after a disk failure comes last.
             To elect another one, stop the brokers that are listed before it.
             All records beyond the end of the new leader's log are lost, even acknowledged ones.
             The other replicas truncate them when they return. The number of lost records is

@@ -135,6 +135,7 @@ final class ReassignApplyCommand implements Callable<Integer> {
       console.say("They are now limited to " + ByteCount.text(throttle) + "/s for each broker.");
     }
     if (noWait) {
+      done(Map.of(), Map.of());
       return throttle == null ? ExitCode.NOT_HEALTHY : ExitCode.OK;
     }
     new ProgressWatch(cluster, console, admin, moving).untilDone();

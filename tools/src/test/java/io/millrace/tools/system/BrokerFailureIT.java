@@ -148,6 +148,12 @@ class BrokerFailureIT {
   }
 
   @Test
+  void voterWithoutReplicas_isNotCalledRemovable() {
+    assertThat(run("broker drain 1")).contains("The metadata quorum still needs this node.");
+    assertThat(voter.run("broker remove 1").err()).contains("millrace quorum replace 1");
+  }
+
+  @Test
   void brokerThatIsRemovedByForce_isReplacedAtOnce() {
     stop(2);
     Await.until("broker 2 is fenced", LIMIT, () -> run("broker list").contains("fenced"));
