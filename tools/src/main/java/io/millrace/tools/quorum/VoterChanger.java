@@ -54,8 +54,10 @@ final class VoterChanger {
     console.say("Node " + node + " is a voter now.");
     if (before.size() == 1) {
       console.say(
-          "In the first voter's file, list all voters in controller.quorum.bootstrap.servers and\n"
-              + "remove controller.quorum.voters. Otherwise it starts a new cluster if it loses its disk.");
+          "In the first voter's file, list all voters in controller.quorum.bootstrap.servers");
+      console.say(
+          "and remove controller.quorum.voters. Otherwise that node starts a new cluster if");
+      console.say("it loses its disk.");
     }
   }
 
