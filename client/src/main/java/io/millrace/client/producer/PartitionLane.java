@@ -244,10 +244,15 @@ final class PartitionLane {
     return one.isNumbered() && other.isNumbered() && one.baseSequence() - other.baseSequence() < 0;
   }
 
+  /** A batch that lost its number comes after all numbered ones, like a new batch. */
+  private boolean awaitsRetry(ProducerBatch batch) {
+    return batch.attempts() > 0 && (batch.isNumbered() || !rules.idempotent());
+  }
+
   private void putBack(List<ProducerBatch> batches) {
     recovering = true;
     List<ProducerBatch> again = new ArrayList<>(batches);
-    while (!waiting.isEmpty() && waiting.getFirst().attempts() > 0) {
+    while (!waiting.isEmpty() && awaitsRetry(waiting.getFirst())) {
       again.add(waiting.removeFirst());
     }
     if (rules.idempotent()) {

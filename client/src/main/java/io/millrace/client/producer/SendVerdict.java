@@ -38,6 +38,7 @@ enum SendVerdict {
     return switch (error) {
       case NETWORK_EXCEPTION,
           REQUEST_TIMED_OUT,
+          NOT_LEADER_OR_FOLLOWER, // also from a leader that resigns after the append
           NOT_ENOUGH_REPLICAS_AFTER_APPEND,
           UNKNOWN_SERVER_ERROR,
           KAFKA_STORAGE_ERROR ->

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.TopicPartition;
 import io.millrace.client.producer.PartitionLane.BatchRules;
+import io.millrace.client.producer.ProducerIdentity.Identity;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.Compression;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -20,8 +22,39 @@ class PartitionLaneTest {
           new BatchRules(false, false, Compression.NONE, 1_000, 0, DELIVERY_NANOS, 5),
           new MemoryBudget(1 << 20, () -> {}));
 
+  private final PartitionLane idempotent =
+      new PartitionLane(
+          new TopicPartition("orders", 0),
+          new BatchRules(true, false, Compression.NONE, 1_000, 0, DELIVERY_NANOS, 5),
+          new MemoryBudget(1 << 20, () -> {}));
+
   private static PendingRecord record(long nanos) {
     return new PendingRecord("orders", 0, 0, null, new byte[1], List.of(), 0, nanos, null);
+  }
+
+  /** Sends one idempotent batch for each of these creation times. */
+  private List<ProducerBatch> send(long... nanos) {
+    idempotent.begin(new Identity(7, (short) 0));
+    List<ProducerBatch> batches = new ArrayList<>();
+    for (long each : nanos) {
+      idempotent.append(record(each));
+      batches.add(requireNonNull(idempotent.take()));
+    }
+    return batches;
+  }
+
+  @Test
+  void retryAfterARestartOfTheSequence_keepsTheOrder() {
+    List<ProducerBatch> sent = send(0, 1, 2);
+    for (ProducerBatch batch : sent) {
+      idempotent.failed(batch, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, "", 3, 0);
+    }
+    idempotent.failed(requireNonNull(idempotent.take()), ErrorCode.NOT_ENOUGH_REPLICAS, "", 4, 0);
+
+    for (ProducerBatch batch : sent) {
+      assertThat(idempotent.take()).isSameAs(batch);
+      idempotent.succeeded(batch, 0, 0);
+    }
   }
 
   @Test
