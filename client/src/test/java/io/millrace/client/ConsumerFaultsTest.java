@@ -145,6 +145,8 @@ class ConsumerFaultsTest {
       assertThatThrownBy(() -> consumer.poll(Duration.ofSeconds(10)))
           .isInstanceOf(MillraceException.class)
           .hasMessageContaining("truncated");
+      assertThatThrownBy(() -> consumer.poll(Duration.ofSeconds(10)))
+          .hasMessageContaining("truncated");
     }
   }
 

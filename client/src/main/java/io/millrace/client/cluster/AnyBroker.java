@@ -37,6 +37,7 @@ final class AnyBroker {
   private final Supplier<ClusterView> view;
   private final List<BrokerInfo> bootstrap;
   private final Set<String> silent = new HashSet<>();
+  private int failuresInARow;
 
   AnyBroker(
       ClientConfig config,
@@ -61,7 +62,12 @@ final class AnyBroker {
 
   /** Prefers a broker that is likely to respond; otherwise returns any other. */
   BrokerInfo choose() {
-    BrokerInfo answers = chooseBeside(Set.of());
+    // All known brokers may have been replaced, so every second retry uses a bootstrap address.
+    boolean startsOver = failuresInARow > 0 && failuresInARow % 2 == 0;
+    BrokerInfo answers = startsOver ? pick(bootstrap, Set.of()) : null;
+    if (answers == null) {
+      answers = chooseBeside(Set.of());
+    }
     return answers != null ? answers : bootstrap.get(random.nextInt(bootstrap.size()));
   }
 
@@ -124,6 +130,7 @@ final class AnyBroker {
                 patience.cancel();
                 silent.remove(address);
                 unanswered--;
+                failuresInARow = said == null ? failuresInARow + 1 : 0;
                 if (said != null) {
                   answer.complete(said);
                 } else if (unanswered == 0) {

@@ -4,6 +4,7 @@ import io.millrace.client.OffsetAndMetadata;
 import io.millrace.client.OffsetSpec;
 import io.millrace.client.TopicPartition;
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.protocol.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,10 @@ final class FetchTarget {
   State afterSuspension;
   @Nullable OffsetSpec lookup;
   long offset;
+
+  /** The topic that the offset belongs to; zero until a fetch has succeeded. */
+  Uuid topicId = Uuid.ZERO;
+
   int lastEpoch = -1;
   int leaderEpoch = -1;
   int readReplica = -1;
@@ -95,10 +100,22 @@ final class FetchTarget {
   }
 
   /** Discards the position and schedules a lookup. */
-  void lose(OffsetSpec spec) {
+  void lose(@Nullable OffsetSpec spec) {
     state = State.LOOKUP;
     lookup = spec;
     lastEpoch = -1;
+  }
+
+  /**
+   * Discards everything that is known about the topic.
+   *
+   * @param spec where to start, or null to report that there is no position
+   */
+  void forgetTopic(@Nullable OffsetSpec spec) {
+    lose(spec);
+    topicId = Uuid.ZERO;
+    leaderEpoch = -1;
+    readReplica = -1;
   }
 
   /** Resumes at the committed offset. Its leader epoch is used to detect log truncation. */

@@ -236,7 +236,7 @@ final class Fetcher {
               if (answer instanceof FetchResponse response
                   && response.errorCode() == ErrorCode.NONE.code()) {
                 FetchMessages.answers(response, names)
-                    .forEach((partition, data) -> take(asked, offsets, partition, data));
+                    .forEach((partition, data) -> take(asked, offsets, view, partition, data));
               } else {
                 MillraceException reason =
                     failure == null ? Failures.closed() : Failures.of(failure);
@@ -255,6 +255,7 @@ final class Fetcher {
   private void take(
       Map<TopicPartition, FetchTarget> asked,
       Map<TopicPartition, Long> offsets,
+      ClusterView askedWith,
       TopicPartition partition,
       PartitionData data) {
     FetchTarget target = asked.get(partition);
@@ -268,8 +269,11 @@ final class Fetcher {
     }
     ErrorCode error = ErrorCode.forCode(data.errorCode());
     if (error == ErrorCode.NONE) {
-      if (data.preferredReadReplica() >= 0) {
+      target.topicId = askedWith.topicId(partition.topic());
+      if (cluster.view().brokers().containsKey(data.preferredReadReplica())) {
         target.readReplica = data.preferredReadReplica();
+      } else if (data.preferredReadReplica() >= 0) {
+        tryLater(target); // that broker is newer than the metadata
       }
       if (data.records() instanceof MemoryRecords records && records.sizeInBytes() > 0) {
         takeRecords(target, records, data);

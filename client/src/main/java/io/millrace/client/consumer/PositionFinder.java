@@ -15,6 +15,7 @@ import io.millrace.client.network.Failures;
 import io.millrace.client.network.LinkUse;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.OffsetForLeaderEpochResponse;
 import io.millrace.protocol.message.OffsetForLeaderEpochResponse.EpochEndOffset;
 import io.millrace.protocol.message.ResponseMessage;
@@ -65,6 +66,7 @@ final class PositionFinder {
     Map<TopicPartition, Long> asked = new HashMap<>();
     Map<TopicPartition, Long> generations = new HashMap<>();
     for (FetchTarget target : List.copyOf(all)) {
+      resetIfTopicIsNew(target, view);
       if (target.state == State.LOOKUP && target.notBeforeNanos <= now) {
         OffsetSpec spec = target.lookup;
         if (spec == null) {
@@ -90,6 +92,23 @@ final class PositionFinder {
                               found,
                               failure)));
     }
+  }
+
+  /** An offset of a deleted topic means nothing in a new topic of the same name. */
+  private void resetIfTopicIsNew(FetchTarget target, ClusterView view) {
+    Uuid current = view.topicId(target.partition.topic());
+    if (target.state != State.FETCHING
+        || target.topicId.equals(Uuid.ZERO)
+        || current.equals(Uuid.ZERO)
+        || current.equals(target.topicId)) {
+      return;
+    }
+    LOG.info(
+        "position reset partition={} offset={} to={} reason=\"the topic was deleted and created again\"",
+        target.partition,
+        target.offset,
+        config.offsetReset());
+    target.forgetTopic(StartAt.reset(config.offsetReset()).lookup());
   }
 
   private static MillraceException noPosition(TopicPartition partition) {
@@ -184,6 +203,7 @@ final class PositionFinder {
             + ", and was read up to "
             + target.offset;
     if (config.offsetReset() == OffsetReset.NONE) {
+      target.leaderEpoch--; // report it again until the application seeks
       fail(target, new MillraceException(ErrorCode.OFFSET_OUT_OF_RANGE, what));
       return;
     }

@@ -53,12 +53,12 @@ final class CommittedOffsets {
       List<TopicPartition> asked) {
     Identity member = identity.get();
     ClusterView view = cluster.view();
-    Map<Uuid, String> names = OffsetMessages.names(asked, view);
+    Map<Uuid, String> names = OffsetMessages.names(asked, view::topicId);
     return coordinators
         .send(
             member.groupId(),
-            OffsetMessages.fetch(member, asked, view),
-            OffsetMessages.maxVersion(asked, view),
+            OffsetMessages.fetch(member, asked, view::topicId),
+            OffsetMessages.maxVersion(asked, view::topicId),
             cluster.config().requestTimeout().toNanos())
         .thenApply(answer -> read(member.groupId(), answer, asked, names));
   }

@@ -10,6 +10,7 @@ import io.millrace.client.cluster.CoordinatorKind;
 import io.millrace.client.cluster.CoordinatorLookup;
 import io.millrace.client.network.Failures;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.Uuid;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Queue;
@@ -51,7 +52,8 @@ public final class GroupClient {
     CoordinatorLookup coordinators = new CoordinatorLookup(cluster, CoordinatorKind.GROUP);
     MemberState state = new MemberState(config, rack, memberId);
     this.committer =
-        new OffsetCommitter(cluster, coordinators, this::identity, this::membershipInDoubt);
+        new OffsetCommitter(
+            cluster, coordinators, this::identity, this::topicId, this::membershipInDoubt);
     this.membership =
         new GroupMembership(
             config, state, cluster, coordinators, this::put, this::awayNanos, this::membershipLost);
@@ -147,6 +149,16 @@ public final class GroupClient {
       result.completeExceptionally(Failures.closed());
     }
     return result;
+  }
+
+  /** Offsets belong to the topic that was assigned, even if a new topic has taken its name. */
+  private Uuid topicId(String topic) {
+    for (GroupPartition owned : membership.state().owned()) {
+      if (owned.partition().topic().equals(topic)) {
+        return owned.topicId();
+      }
+    }
+    return cluster.view().topicId(topic);
   }
 
   /** Fetches the committed offsets; partitions without one are absent. Completes on the loop. */

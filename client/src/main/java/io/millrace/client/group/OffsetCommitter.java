@@ -4,7 +4,6 @@ import io.millrace.client.MillraceException;
 import io.millrace.client.OffsetAndMetadata;
 import io.millrace.client.TopicPartition;
 import io.millrace.client.cluster.ClusterClient;
-import io.millrace.client.cluster.ClusterView;
 import io.millrace.client.cluster.CoordinatorLookup;
 import io.millrace.client.network.Failures;
 import io.millrace.concurrent.ConfinedTo;
@@ -17,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +35,7 @@ final class OffsetCommitter {
   private final ClusterClient cluster;
   private final CoordinatorLookup coordinators;
   private final Supplier<Identity> identity;
+  private final Function<String, Uuid> topicIds;
   private final Runnable onDoubt;
   private final List<Commit> waiting = new ArrayList<>();
   private List<Commit> underWay = List.of();
@@ -49,16 +50,19 @@ final class OffsetCommitter {
 
   /**
    * @param identity supplies the current member id and epoch; throws when no commit is allowed
+   * @param topicIds the id of the topic that the offsets for a name belong to; zero if unknown
    * @param onDoubt runs when the coordinator rejects the member id or epoch
    */
   OffsetCommitter(
       ClusterClient cluster,
       CoordinatorLookup coordinators,
       Supplier<Identity> identity,
+      Function<String, Uuid> topicIds,
       Runnable onDoubt) {
     this.cluster = cluster;
     this.coordinators = coordinators;
     this.identity = identity;
+    this.topicIds = topicIds;
     this.onDoubt = onDoubt;
   }
 
@@ -108,14 +112,13 @@ final class OffsetCommitter {
       succeed();
       return;
     }
-    ClusterView view = cluster.view();
-    Map<Uuid, String> names = OffsetMessages.names(merged.keySet(), view);
+    Map<Uuid, String> names = OffsetMessages.names(merged.keySet(), topicIds);
     long sentFor = membership;
     coordinators
         .send(
             member.groupId(),
-            OffsetMessages.commit(member, merged, view),
-            OffsetMessages.maxVersion(merged.keySet(), view),
+            OffsetMessages.commit(member, merged, topicIds),
+            OffsetMessages.maxVersion(merged.keySet(), topicIds),
             cluster.config().requestTimeout().toNanos())
         .whenComplete(
             (answer, failure) -> {
@@ -227,10 +230,12 @@ final class OffsetCommitter {
   }
 
   /**
-   * Whether to retry. A stale epoch is retriable, because the next heartbeat returns the new one.
+   * Whether to retry. A stale epoch is retriable, because the next heartbeat returns the new one. A
+   * deleted topic does not come back.
    */
   private static boolean mayPass(MillraceException reason) {
-    return reason.isRetriable() || reason.error() == ErrorCode.STALE_MEMBER_EPOCH;
+    return (reason.isRetriable() && reason.error() != ErrorCode.UNKNOWN_TOPIC_ID)
+        || reason.error() == ErrorCode.STALE_MEMBER_EPOCH;
   }
 
   private static boolean isAboutTheMember(MillraceException reason) {

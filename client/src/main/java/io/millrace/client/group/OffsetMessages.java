@@ -2,7 +2,6 @@ package io.millrace.client.group;
 
 import io.millrace.client.OffsetAndMetadata;
 import io.millrace.client.TopicPartition;
-import io.millrace.client.cluster.ClusterView;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.OffsetCommitRequest;
@@ -21,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -39,14 +39,14 @@ final class OffsetMessages {
   record Fetched(ErrorCode error, @Nullable OffsetAndMetadata offset) {}
 
   /** The highest usable version; newer versions need the ids of all topics. */
-  static short maxVersion(Collection<TopicPartition> partitions, ClusterView view) {
+  static short maxVersion(Collection<TopicPartition> partitions, Function<String, Uuid> ids) {
     boolean allKnown =
-        partitions.stream().noneMatch(each -> view.topicId(each.topic()).equals(Uuid.ZERO));
+        partitions.stream().noneMatch(each -> ids.apply(each.topic()).equals(Uuid.ZERO));
     return allKnown ? Short.MAX_VALUE : LAST_WITH_NAMES;
   }
 
   static OffsetCommitRequest commit(
-      Identity member, Map<TopicPartition, OffsetAndMetadata> offsets, ClusterView view) {
+      Identity member, Map<TopicPartition, OffsetAndMetadata> offsets, Function<String, Uuid> ids) {
     Map<String, List<OffsetCommitRequestPartition>> byTopic = new LinkedHashMap<>();
     offsets.forEach(
         (partition, offset) ->
@@ -65,7 +65,7 @@ final class OffsetMessages {
             topics.add(
                 OffsetCommitRequestTopic.builder()
                     .name(topic)
-                    .topicId(view.topicId(topic))
+                    .topicId(ids.apply(topic))
                     .partitions(partitions)
                     .build()));
     return OffsetCommitRequest.builder()
@@ -102,7 +102,7 @@ final class OffsetMessages {
   }
 
   static OffsetFetchRequest fetch(
-      Identity member, Collection<TopicPartition> partitions, ClusterView view) {
+      Identity member, Collection<TopicPartition> partitions, Function<String, Uuid> ids) {
     Map<String, List<Integer>> byTopic =
         partitions.stream()
             .collect(
@@ -116,7 +116,7 @@ final class OffsetMessages {
             topics.add(
                 OffsetFetchRequestTopics.builder()
                     .name(topic)
-                    .topicId(view.topicId(topic))
+                    .topicId(ids.apply(topic))
                     .partitionIndexes(numbers)
                     .build()));
     return OffsetFetchRequest.builder()
@@ -159,10 +159,11 @@ final class OffsetMessages {
   }
 
   /** The topic names by id, for decoding the response. */
-  static Map<Uuid, String> names(Collection<TopicPartition> partitions, ClusterView view) {
+  static Map<Uuid, String> names(
+      Collection<TopicPartition> partitions, Function<String, Uuid> ids) {
     Map<Uuid, String> names = new HashMap<>();
     Set<String> topics = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
-    topics.forEach(topic -> names.put(view.topicId(topic), topic));
+    topics.forEach(topic -> names.put(ids.apply(topic), topic));
     return names;
   }
 }

@@ -54,6 +54,12 @@ public final class FakeBrokers implements ScriptedLinks.Brokers {
 
   public boolean loading;
 
+  /** The id of the topic for metadata and fetches. The group keeps {@link #TOPIC_ID}. */
+  public Uuid topicId = TOPIC_ID;
+
+  /** The number of brokers in the metadata. */
+  public int brokers = BROKERS;
+
   /** Whether the topic can be looked up by name; if false, only by id. */
   public boolean knowsNames = true;
 
@@ -200,13 +206,13 @@ public final class FakeBrokers implements ScriptedLinks.Brokers {
             request.topics(), List.<MetadataRequest.MetadataRequestTopic>of())) {
       boolean isKnown =
           asked.name() == null
-              ? asked.topicId().equals(TOPIC_ID)
+              ? asked.topicId().equals(topicId)
               : knowsNames && TOPIC.equals(asked.name());
       MetadataResponse.MetadataResponseTopic.Builder topic =
           MetadataResponse.MetadataResponseTopic.builder();
       topics.add(
           isKnown
-              ? topic.name(TOPIC).topicId(TOPIC_ID).partitions(partitions()).build()
+              ? topic.name(TOPIC).topicId(topicId).partitions(partitions()).build()
               : topic
                   .name(asked.name())
                   .topicId(asked.topicId())
@@ -216,7 +222,7 @@ public final class FakeBrokers implements ScriptedLinks.Brokers {
     return MetadataResponse.builder()
         .clusterId("fake")
         .brokers(
-            IntStream.range(0, BROKERS)
+            IntStream.range(0, brokers)
                 .mapToObj(
                     node ->
                         MetadataResponse.MetadataResponseBroker.builder()
@@ -271,6 +277,10 @@ public final class FakeBrokers implements ScriptedLinks.Brokers {
             FetchResponse.PartitionData.builder()
                 .partitionIndex(asked.partition())
                 .highWatermark(end);
+        if (!topic.topicId().equals(topicId)) {
+          answers.add(answer.errorCode(ErrorCode.UNKNOWN_TOPIC_ID.code()).records(null).build());
+          continue;
+        }
         answers.add(
             asked.fetchOffset() > end
                 ? answer.errorCode(ErrorCode.OFFSET_OUT_OF_RANGE.code()).records(null).build()
