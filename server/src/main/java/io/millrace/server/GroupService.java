@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -73,13 +74,15 @@ final class GroupService implements ImageListener {
     this.image = image;
     this.ends = ends;
     this.timers = timers;
+    // A shard that is loaded again must not repeat the member ids that its predecessor issued.
+    AtomicLong seeds = new AtomicLong(randomSeed);
     this.runtime =
         new CoordinatorRuntime<>(
             new CoordinatorRuntime.Setup<>(
                 GroupCoordinator.TOPIC,
                 partition ->
                     new GroupShard(
-                        config.rules(), randomSeed + partition, lostMembers, Peer.newestId()),
+                        config.rules(), seeds.incrementAndGet(), lostMembers, Peer.newestId()),
                 new GroupRecordCodec(),
                 clock,
                 image,

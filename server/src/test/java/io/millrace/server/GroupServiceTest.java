@@ -7,21 +7,29 @@ import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.FindCoordinatorResponse.Coordinator;
+import io.millrace.protocol.message.JoinGroupRequest;
+import io.millrace.protocol.message.JoinGroupResponse;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.coordinator.group.GroupCoordinator;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.NullUnmarked;
@@ -179,9 +187,7 @@ class GroupServiceTest {
     assertThat(GroupCalls.committed(node, GROUP, "unread")).isEqualTo(1);
   }
 
-  @Test
-  void coordinatorFailover_keepsEveryCommit() throws Exception {
-    // given
+  private void startThreeWithOneShard() {
     List<CompletableFuture<Node>> starting = new ArrayList<>();
     TestNodes.cluster(directory, 3)
         .forEach(
@@ -190,6 +196,58 @@ class GroupServiceTest {
               starting.add(Node.start(NodeConfig.from(properties)));
             });
     starting.forEach(node -> nodes.add(TestNodes.await(node)));
+  }
+
+  @Test
+  void coordinatorThatReturns_doesNotRepeatMemberIds() throws Exception {
+    // given
+    startThreeWithOneShard();
+    Node first = GroupCalls.awaitCoordinator(nodes, GROUP);
+    awaitThreeInSync();
+    String before = newMemberId(first);
+
+    // when
+    List<Integer> replicas = partition(first).replicas();
+    lead(List.of(replicas.get(1), replicas.get(0), replicas.get(2)));
+    lead(replicas);
+
+    // then
+    assertThat(GroupCalls.awaitCoordinator(List.of(first), GROUP)).isSameAs(first);
+    assertThat(newMemberId(first)).isNotEmpty().isNotEqualTo(before);
+  }
+
+  private static String newMemberId(Node node) {
+    JoinGroupRequest request =
+        JoinGroupRequest.builder()
+            .groupId(GROUP)
+            .sessionTimeoutMs(30_000)
+            .protocolType("consumer")
+            .protocols(
+                List.of(
+                    new JoinGroupRequest.JoinGroupRequestProtocol("range", ByteBuffer.allocate(0))))
+            .build();
+    return ((JoinGroupResponse) GroupCalls.send(node, request)).memberId();
+  }
+
+  /** Makes the first of these replicas the coordinator. */
+  private void lead(List<Integer> replicas) throws Exception {
+    TopicPartition shard = new TopicPartition(GroupCoordinator.TOPIC, 0);
+    try (Admin admin = Admin.create(client(nodes.get(0)))) {
+      admin
+          .alterPartitionReassignments(
+              Map.of(shard, Optional.of(new NewPartitionReassignment(replicas))))
+          .all()
+          .get();
+      admin.electLeaders(ElectionType.PREFERRED, Set.of(shard)).partitions().get();
+    }
+    TestNodes.awaitTrue(
+        () -> nodes.stream().allMatch(node -> partition(node).leader() == replicas.get(0)));
+  }
+
+  @Test
+  void coordinatorFailover_keepsEveryCommit() throws Exception {
+    // given
+    startThreeWithOneShard();
     createTopic(nodes.get(0), "orders");
     Node first = GroupCalls.awaitCoordinator(nodes, GROUP);
     TestNodes.awaitTrue(() -> partition(first).isr().size() == 3);
