@@ -116,7 +116,7 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
     if (state != State.ACTIVE) {
       fail(
           answer,
-          state == State.LOADING
+          state == State.LOADING && log.isLed()
               ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
               : ErrorCode.NOT_COORDINATOR);
       return;

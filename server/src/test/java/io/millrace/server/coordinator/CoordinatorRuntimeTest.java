@@ -122,6 +122,24 @@ class CoordinatorRuntimeTest {
   }
 
   @Test
+  void loadingCoordinatorWithoutItsLease_sendsClientsAway() {
+    add(3);
+    loop.run();
+    MemoryLog next = log.next();
+    next.failReads(true);
+    runtime.start(0, 6, next);
+    CompletableFuture<Integer> whileLed = get();
+    loop.run();
+
+    next.loseLease();
+    CompletableFuture<Integer> afterwards = get();
+    loop.run();
+
+    assertThat(errorOf(whileLed)).isEqualTo(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+    assertThat(errorOf(afterwards)).isEqualTo(ErrorCode.NOT_COORDINATOR);
+  }
+
+  @Test
   void unreadableLog_isRetriedWithOneWarning() {
     add(3);
     loop.run();
