@@ -47,7 +47,7 @@ final class ClassicJoin {
       GroupClient client,
       JoinGroupRequest request,
       Answer<JoinGroupResponse> answer) {
-    ErrorCode error = check(group, request);
+    ErrorCode error = check(group, client, request);
     if (error != ErrorCode.NONE) {
       turn.answer(answer, ClassicResponses.joinError(request.memberId(), error));
     } else if (request.memberId().isEmpty()) {
@@ -57,7 +57,7 @@ final class ClassicJoin {
     }
   }
 
-  private ErrorCode check(ClassicGroup group, JoinGroupRequest request) {
+  private ErrorCode check(ClassicGroup group, GroupClient client, JoinGroupRequest request) {
     ClassicMember known = group.member(request.memberId());
     int maxSize = config.classic().maxSize();
     boolean hasRoom =
@@ -68,7 +68,10 @@ final class ClassicJoin {
           case EMPTY -> true;
         };
     int others = group.metadataBytes() - (known == null ? 0 : known.metadataBytes());
-    long metadataBytes = (long) others + RequestBounds.bytes(request.protocols());
+    long metadataBytes =
+        (long) others
+            + RequestBounds.bytes(
+                request.groupInstanceId(), client.clientId(), request.protocols());
     // One half of the record is for the metadata, the other half for the assignment.
     if (!hasRoom || metadataBytes > config.maxRecordBytes() / 2) {
       group.removePending(request.memberId());

@@ -160,7 +160,7 @@ public final class ClassicMember {
   }
 
   int metadataBytes() {
-    return RequestBounds.bytes(protocols);
+    return RequestBounds.bytes(instanceId, clientId, protocols);
   }
 
   /** The assignment in the form that the leader sent. */

@@ -3,6 +3,7 @@ package io.millrace.server.coordinator.group.membership;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.millrace.protocol.message.JoinGroupRequest;
 import io.millrace.protocol.message.JoinGroupRequest.JoinGroupRequestProtocol;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,9 @@ public final class RequestBounds {
   /** The usual size of ids, client id and host. */
   private static final int MEMBER_BYTES = 200;
 
+  /** The host, the unique part of the member id, the timeouts and the lengths of all fields. */
+  private static final int FIXED_MEMBER_BYTES = 110;
+
   private RequestBounds() {}
 
   public static boolean isText(@Nullable String text) {
@@ -36,11 +40,17 @@ public final class RequestBounds {
    * The largest size that a member of a classic group can have in a record, without its assignment.
    * Only the protocol that the group selects is stored.
    */
-  public static int bytes(List<JoinGroupRequestProtocol> protocols) {
-    return MEMBER_BYTES + protocols.stream().mapToInt(RequestBounds::bytes).max().orElse(0);
+  public static int bytes(
+      @Nullable String instanceId, String clientId, List<JoinGroupRequestProtocol> protocols) {
+    // The member id repeats the instance id, or else the client id.
+    String texts = clientId + (instanceId == null ? clientId : instanceId + instanceId);
+    int ids = texts.getBytes(StandardCharsets.UTF_8).length;
+    return FIXED_MEMBER_BYTES
+        + ids
+        + protocols.stream().mapToInt(RequestBounds::bytes).max().orElse(0);
   }
 
-  /** As {@link #bytes}, of a member that is stored with all its protocols. */
+  /** The size of a member that is stored with all its protocols, in a record of its own. */
   public static int bytesOfAll(List<JoinGroupRequestProtocol> protocols) {
     return MEMBER_BYTES + protocols.stream().mapToInt(RequestBounds::bytes).sum();
   }
