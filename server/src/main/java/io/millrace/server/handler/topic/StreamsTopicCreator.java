@@ -8,6 +8,8 @@ import io.millrace.metadata.request.CreateTopics.NewTopic;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.StreamsGroupHeartbeatRequest.TopicInfo;
 import io.millrace.server.config.TopicDefaults;
+import io.millrace.server.handler.InternalTopics;
+import io.millrace.server.handler.QueueView;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -59,7 +61,9 @@ public final class StreamsTopicCreator {
     List<NewTopic> untried = new ArrayList<>();
     for (TopicInfo topic : topics) {
       Attempt last = attempts.get(topic.name());
-      if (last == null) {
+      if (InternalTopics.isInternal(topic.name()) || QueueView.parse(topic.name()) != null) {
+        problems.put(topic.name(), "the name is reserved by the broker");
+      } else if (last == null) {
         attempts.put(topic.name(), new Attempt(now + TIMEOUT_NANOS, null));
         untried.add(newTopic(topic));
       } else if (last.problem() != null) {
