@@ -2,6 +2,8 @@ package io.millrace.server.network;
 
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.protocol.ApiKey;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.codec.MalformedMessageException;
 import io.millrace.protocol.codec.OutboundFrame;
 import io.millrace.protocol.codec.WireWriter;
@@ -18,6 +20,7 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -48,9 +51,14 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   private final RequestDecoder decoder;
   private final FrameDecoder frames;
   private final ResponseSequencer sequencer = new ResponseSequencer();
+
+  /** Frames that had already been read when the connection reached a limit. */
+  private final ArrayDeque<ByteBuf> held = new ArrayDeque<>();
+
   private final Peer peer;
   private final ReadPause pause;
   private boolean reading;
+  private boolean handlingHeld;
   private boolean unflushed;
   private boolean flushScheduled;
   private boolean waitsForMemory;
@@ -91,13 +99,42 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     reading = true;
     ByteBuf frame = (ByteBuf) message;
+    if (closed) {
+      frame.release();
+    } else if (held.isEmpty() && hasRoom(ctx)) {
+      handle(ctx, frame);
+    } else {
+      held.add(frame);
+    }
+  }
+
+  /** Whether there is room for another answer. */
+  private boolean hasRoom(ChannelHandlerContext ctx) {
+    return sequencer.size() < shared.maxQueuedRequests() && ctx.channel().isWritable();
+  }
+
+  private void handle(ChannelHandlerContext ctx, ByteBuf frame) {
     try {
-      if (!closed) {
-        onFrame(ctx, frame);
-      }
+      onFrame(ctx, frame);
     } finally {
       frame.release();
     }
+  }
+
+  private void handleHeld(ChannelHandlerContext ctx) {
+    handlingHeld = true;
+    try {
+      while (!held.isEmpty() && (closed || hasRoom(ctx))) {
+        handle(ctx, held.remove());
+      }
+    } finally {
+      handlingHeld = false;
+    }
+  }
+
+  private void dropHeld() {
+    held.forEach(ByteBuf::release);
+    held.clear();
   }
 
   private void onFrame(ChannelHandlerContext ctx, ByteBuf frame) {
@@ -116,7 +153,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     shared.budget().take(bytes);
     giveReservationBack(); // the reservation was for this frame
     fetches |= context.apiKey() == ApiKey.FETCH;
-    usesMemory |= bytes > LARGE_FETCH_BYTES || !onlyReads(context.apiKey());
+    usesMemory |= bytes > LARGE_FETCH_BYTES || !freesMemory(context.apiKey());
     peer.fetchSentAfter(sequencer.size() == 0 ? fetchAnsweredNanos : Peer.NEVER);
     peer.wasSilentFor(now - lastArrivalNanos);
     lastArrivalNanos = now;
@@ -125,7 +162,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         shared
             .quotas()
             .allowance(
-                context.identity(), context.clientId(), decoded.request(), context.version());
+                context.identity(),
+                context.clientId(),
+                decoded.request(),
+                context.version(),
+                () -> context.permissions().allows(AclOperation.CLUSTER_ACTION, Resource.CLUSTER));
     peer.allow(slot.allowance);
     CompletableFuture<Reply> answer;
     try {
@@ -140,9 +181,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     applyBackPressure(ctx);
   }
 
-  /** The requests that a follower sends, or that a consumer sends on its fetch connection. */
-  private static boolean onlyReads(ApiKey key) {
+  /**
+   * The requests that waiting produce requests depend on, and those that open their connections.
+   */
+  private static boolean freesMemory(ApiKey key) {
     return key == ApiKey.FETCH
+        || key == ApiKey.ADD_PARTITIONS_TO_TXN
+        || key == ApiKey.WRITE_TXN_MARKERS
         || key == ApiKey.API_VERSIONS
         || key == ApiKey.SASL_HANDSHAKE
         || key == ApiKey.SASL_AUTHENTICATE
@@ -304,17 +349,14 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void applyBackPressure(ChannelHandlerContext ctx) {
-    if (closed) {
+    if (closed || handlingHeld) {
       return;
     }
+    handleHeld(ctx);
     // A throttled client must not hold reserved memory, so such a frame is read to its end.
     boolean throttled = pause.isActive() && reserved == 0;
     boolean memory = !throttled && mustWaitForMemory(ctx);
-    boolean read =
-        !throttled
-            && !memory
-            && sequencer.size() < shared.maxQueuedRequests()
-            && ctx.channel().isWritable();
+    boolean read = !throttled && !memory && hasRoom(ctx);
     if (ctx.channel().config().isAutoRead() != read) {
       ctx.channel().config().setAutoRead(read);
       if (read && reserved > 0) {
@@ -418,6 +460,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
     closed = true;
+    handleHeld(ctx); // a producer with acks=0 does not wait before it closes
     peer.gone();
     pause.cancel();
     giveReservationBack();
@@ -456,6 +499,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
   /** Closes the connection from this side, so actions for a broken connection do not run. */
   private void close(ChannelHandlerContext ctx) {
+    dropHeld();
     peer.forget();
     flush(ctx);
     ctx.close();

@@ -2,6 +2,7 @@ package io.millrace.server.quota;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.metadata.image.ConfigsImage;
+import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.OffsetForLeaderEpochRequest;
 import io.millrace.protocol.message.RequestMessage;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,10 +71,21 @@ public final class Quotas {
     return rules;
   }
 
-  /** The quotas for a request. */
+  /**
+   * The quotas for a request.
+   *
+   * @param mayActAsNode whether the client has ClusterAction
+   */
   public Allowance allowance(
-      Identity who, @Nullable String clientId, RequestMessage request, short version) {
-    if (rules.limits().isEmpty() || who.isNode() || isExempt(request, version)) {
+      Identity who,
+      @Nullable String clientId,
+      RequestMessage request,
+      short version,
+      BooleanSupplier mayActAsNode) {
+    if (rules.limits().isEmpty()
+        || who.isNode()
+        || request.apiKey() == ApiKey.API_VERSIONS
+        || (isNodeRequest(request, version) && mayActAsNode.getAsBoolean())) {
       return Allowance.UNLIMITED;
     }
     QuotaEntity client = QuotaEntity.of(who.principal().name(), clientId == null ? "" : clientId);
@@ -85,7 +98,7 @@ public final class Quotas {
   }
 
   /** Nodes without certificates are recognized only by their requests. */
-  private static boolean isExempt(RequestMessage request, short version) {
+  private static boolean isNodeRequest(RequestMessage request, short version) {
     if (request instanceof FetchRequest fetch) {
       return fetch.replicaId() >= 0 || fetch.replicaState().replicaId() >= 0;
     }
@@ -93,7 +106,7 @@ public final class Quotas {
       return epochs.topics().isEmpty(); // a follower ends the wait of its fetch
     }
     return switch (request.apiKey()) {
-      case API_VERSIONS, WRITE_TXN_MARKERS -> true;
+      case WRITE_TXN_MARKERS -> true;
       case ADD_PARTITIONS_TO_TXN -> version >= 4;
       default -> false;
     };

@@ -10,6 +10,7 @@ import io.millrace.metadata.image.ConfigsImage;
 import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.codec.FrameLimits;
 import io.millrace.protocol.codec.WireWriter;
+import io.millrace.protocol.message.AddPartitionsToTxnRequest;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.ProduceRequest;
 import io.millrace.protocol.message.RequestHeader;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -101,6 +103,32 @@ class ClientConnectionTest {
     // then
     assertThat(answers).hasSize(2);
     assertThat(follower.config().isAutoRead()).isTrue();
+  }
+
+  @Test
+  void checkOfATransaction_isReadWhileProducesThatWaitForItUseTheMemory() {
+    connect().writeInbound(produce());
+    EmbeddedChannel leader = connect();
+
+    leader.writeInbound(frame(AddPartitionsToTxnRequest.builder().build(), (short) 4));
+
+    assertThat(leader.config().isAutoRead()).isTrue();
+  }
+
+  @Test
+  void requestsOfOneRead_waitWhileTooManyAreUnanswered() {
+    EmbeddedChannel client = connect();
+    client.writeInbound(Stream.generate(ClientConnectionTest::produce).limit(150).toArray());
+    assertThat(answers).hasSize(100);
+
+    answers.get(0).complete(Reply.NONE);
+    client.runPendingTasks();
+    assertThat(answers).hasSize(101);
+
+    client.close();
+    client.runPendingTasks();
+    assertThat(answers).as("they may have acks=0").hasSize(150);
+    assertThat(budget.used()).isZero();
   }
 
   @Test

@@ -112,16 +112,25 @@ class QuotasTest {
     assertThat(alice(FetchRequest.builder().replicaId(2).build()).isLimited()).isFalse();
     assertThat(
             quotas
-                .allowance(Identity.anonymous(HERE).asNode(2), "", PRODUCE, (short) 9)
+                .allowance(Identity.anonymous(HERE).asNode(2), "", PRODUCE, (short) 9, () -> true)
                 .isLimited())
         .isFalse();
+  }
+
+  @Test
+  void clientThatPosesAsAFollower_isLimited() {
+    set(ALICE, "request_percentage", 10);
+    FetchRequest fetch = FetchRequest.builder().replicaId(2).build();
+
+    assertThat(quotas.allowance(user("alice"), "app", fetch, (short) 12, () -> false).isLimited())
+        .isTrue();
   }
 
   @Test
   void mutations_areRefusedInDebt_unlessTheVersionIsTooOld() {
     set(ALICE, "controller_mutation_rate", 1);
     Allowance modern = alice(CREATE);
-    Allowance old = quotas.allowance(user("alice"), "app", CREATE, (short) 5);
+    Allowance old = quotas.allowance(user("alice"), "app", CREATE, (short) 5, () -> true);
 
     assertThat(modern.tryMutate("a", 15)).isTrue();
     assertThat(modern.tryMutate("b", 1)).isFalse();
@@ -159,11 +168,12 @@ class QuotasTest {
   }
 
   private Allowance alice(RequestMessage request) {
-    return quotas.allowance(user("alice"), "app", request, request.apiKey().highestVersion());
+    return quotas.allowance(
+        user("alice"), "app", request, request.apiKey().highestVersion(), () -> true);
   }
 
   private int produce(String user, String clientId, int bytes) {
-    Allowance allowance = quotas.allowance(user(user), clientId, PRODUCE, (short) 9);
+    Allowance allowance = quotas.allowance(user(user), clientId, PRODUCE, (short) 9, () -> true);
     allowance.received(bytes, 0);
     return allowance.answered(0, 0);
   }

@@ -24,6 +24,7 @@ import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -142,8 +143,12 @@ final class MetadataHandler implements RequestHandler<MetadataRequest> {
       }
       return answers;
     }
+    // Each topic is described once, or a small request could need any amount of memory.
+    Set<@Nullable Object> seen = new HashSet<>();
     for (MetadataRequestTopic one : wanted) {
-      answers.add(wanted(context, view, one, withOperations, creationFailures));
+      if (seen.add(one.topicId().equals(Uuid.ZERO) ? one.name() : one.topicId())) {
+        answers.add(wanted(context, view, one, withOperations, creationFailures));
+      }
     }
     return answers;
   }
