@@ -3,7 +3,6 @@ package io.millrace.metadata.image;
 import io.millrace.protocol.sasl.ScramCredential;
 import io.millrace.protocol.sasl.ScramText;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * What clients can log in with.
@@ -12,11 +11,20 @@ import java.util.Objects;
  * @param tokens by id, including expired ones that were not removed yet
  */
 public record CredentialsImage(
-    PersistentMap<String, List<ScramCredential>> users,
-    PersistentMap<String, DelegationToken> tokens,
-    Setup setup) {
+    PersistentMap<String, User> users, PersistentMap<String, DelegationToken> tokens, Setup setup) {
   public static final CredentialsImage EMPTY =
       new CredentialsImage(PersistentMap.empty(), PersistentMap.empty(), new Setup("", List.of()));
+
+  /**
+   * A user who logs in with a password.
+   *
+   * @param createdRevision distinguishes the user from a removed one of the same name
+   */
+  public record User(List<ScramCredential> credentials, long createdRevision) {
+    public User {
+      credentials = List.copyOf(credentials);
+    }
+  }
 
   /**
    * Written together with the first user.
@@ -42,7 +50,20 @@ public record CredentialsImage(
 
   /** The credentials of a user; empty if there is no such user. */
   public List<ScramCredential> of(String user) {
-    return Objects.requireNonNullElse(users.get(user), List.of());
+    User stored = users.get(user);
+    return stored == null ? List.of() : stored.credentials();
+  }
+
+  /** Whether the user that was created at this revision still exists. */
+  public boolean hasUser(String name, long createdRevision) {
+    User stored = users.get(name);
+    return stored != null && stored.createdRevision() == createdRevision;
+  }
+
+  /** When a user was created; {@code otherwise} if there is no such user. */
+  public long createdRevision(String name, long otherwise) {
+    User stored = users.get(name);
+    return stored == null ? otherwise : stored.createdRevision();
   }
 
   public CredentialsImage withoutUser(String name) {

@@ -26,7 +26,9 @@ final class CredentialValues {
   static CredentialRecord decode(RecordKey.Credential key, ByteString value)
       throws InvalidProtocolBufferException {
     if (key instanceof RecordKey.User user) {
-      return new UserRecord(user.name(), keys(UserValue.parseFrom(value).getCredentialsList()));
+      UserValue stored = UserValue.parseFrom(value);
+      return new UserRecord(
+          user.name(), keys(stored.getCredentialsList()), stored.getCreatedRevision());
     }
     if (key instanceof RecordKey.Token token) {
       return new TokenRecord(token(token.id(), DelegationTokenValue.parseFrom(value)));
@@ -38,7 +40,10 @@ final class CredentialValues {
 
   static Message encode(CredentialRecord record) {
     if (record instanceof UserRecord user) {
-      return UserValue.newBuilder().addAllCredentials(values(user.credentials())).build();
+      return UserValue.newBuilder()
+          .addAllCredentials(values(user.credentials()))
+          .setCreatedRevision(user.createdRevision())
+          .build();
     }
     if (record instanceof TokenRecord token) {
       return value(token.token());

@@ -76,7 +76,8 @@ public sealed interface MetadataRecord {
   }
 
   /** The SCRAM credentials of a user. */
-  record UserRecord(String name, List<ScramCredential> credentials) implements CredentialRecord {
+  record UserRecord(String name, List<ScramCredential> credentials, long createdRevision)
+      implements CredentialRecord {
     public UserRecord {
       credentials = List.copyOf(credentials);
     }
@@ -89,7 +90,9 @@ public sealed interface MetadataRecord {
     @Override
     public CredentialsImage addTo(CredentialsImage image) {
       return new CredentialsImage(
-          image.users().with(name, credentials), image.tokens(), image.setup());
+          image.users().with(name, new CredentialsImage.User(credentials, createdRevision)),
+          image.tokens(),
+          image.setup());
     }
   }
 

@@ -33,7 +33,11 @@ public record AddInitialUser(
     String secret = before.decoySecret().isEmpty() ? setup.decoySecret() : before.decoySecret();
     return new ControlDecision<>(
         List.of(
-            MetadataChange.put(new UserRecord(name, credentials)),
+            MetadataChange.put(
+                new UserRecord(
+                    name,
+                    credentials,
+                    image.credentials().createdRevision(name, image.revision()))),
             MetadataChange.put(new LoginSetupRecord(new CredentialsImage.Setup(secret, applied)))),
         Result.OK);
   }

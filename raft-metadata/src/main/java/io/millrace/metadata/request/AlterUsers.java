@@ -39,8 +39,7 @@ public record AlterUsers(Map<String, Change> users, CredentialsImage.Setup setup
   public ControlDecision<Response> decide(MetadataImage image, DecisionContext context) {
     List<MetadataChange> changes = new ArrayList<>();
     Map<String, Result> results = new LinkedHashMap<>();
-    users.forEach(
-        (name, change) -> results.put(name, alter(image.credentials(), name, change, changes)));
+    users.forEach((name, change) -> results.put(name, alter(image, name, change, changes)));
     if (!changes.isEmpty() && image.credentials().setup().decoySecret().isEmpty()) {
       changes.add(MetadataChange.put(new LoginSetupRecord(setup)));
     }
@@ -67,7 +66,8 @@ public record AlterUsers(Map<String, Change> users, CredentialsImage.Setup setup
   }
 
   private static Result alter(
-      CredentialsImage image, String name, Change change, List<MetadataChange> changes) {
+      MetadataImage metadata, String name, Change change, List<MetadataChange> changes) {
+    CredentialsImage image = metadata.credentials();
     Result named = checkName(name);
     if (!named.isOk()) {
       return named;
@@ -89,7 +89,12 @@ public record AlterUsers(Map<String, Change> users, CredentialsImage.Setup setup
       }
     }
     if (!kept.isEmpty()) {
-      changes.add(MetadataChange.put(new UserRecord(name, List.copyOf(kept.values()))));
+      changes.add(
+          MetadataChange.put(
+              new UserRecord(
+                  name,
+                  List.copyOf(kept.values()),
+                  image.createdRevision(name, metadata.revision()))));
       return Result.OK;
     }
     changes.add(MetadataChange.delete(new RecordKey.User(name)));

@@ -9,8 +9,13 @@ import io.millrace.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Stores a delegation token. It also removes expired ones, so they cannot pile up. */
-public record CreateToken(DelegationToken token) implements ControllerRequest<Result> {
+/**
+ * Stores a delegation token. It also removes expired ones, so they cannot pile up.
+ *
+ * @param requesterRevision when the requester was created; negative if it is not a stored user
+ */
+public record CreateToken(DelegationToken token, long requesterRevision)
+    implements ControllerRequest<Result> {
   /** Every user may create tokens, and every node keeps them in memory. */
   static final int MAX_TOKENS_PER_OWNER = 1_000;
 
@@ -20,6 +25,12 @@ public record CreateToken(DelegationToken token) implements ControllerRequest<Re
   public ControlDecision<Result> decide(MetadataImage image, DecisionContext context) {
     if (image.credentials().tokens().containsKey(token.id())) {
       return ControlDecision.answer(Result.OK); // the first answer was lost
+    }
+    if (requesterRevision >= 0
+        && !image.credentials().hasUser(token.requester().name(), requesterRevision)) {
+      return ControlDecision.answer(
+          Result.of(
+              ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED, token.requester() + " was removed"));
     }
     List<MetadataChange> changes = new ArrayList<>();
     changes.add(MetadataChange.put(new TokenRecord(token)));

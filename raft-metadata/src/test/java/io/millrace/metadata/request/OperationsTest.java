@@ -53,7 +53,7 @@ class OperationsTest {
             new AddInitialUser("id", "alice", keys, CredentialsImage.Setup.random()), ERROR),
         new Example<>(
             new CreateToken(
-                new DelegationToken("id", alice, alice, List.of(alice), 1, 2, 3, "f", keys)),
+                new DelegationToken("id", alice, alice, List.of(alice), 1, 2, 3, "f", keys), 4),
             ERROR),
         new Example<>(
             new ChangeTokenExpiry("f", alice, -1, 2),

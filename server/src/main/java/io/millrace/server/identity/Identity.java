@@ -10,23 +10,31 @@ import java.net.InetAddress;
  *
  * @param address where the connection comes from
  * @param byToken whether it logged in with a delegation token; the principal is the token's owner
+ * @param userRevision when its user was created in the metadata, or {@link #NOT_STORED}
  * @param nodeId the node of this cluster that its certificate names, or {@link #NO_NODE}
  */
-public record Identity(Principal principal, InetAddress address, boolean byToken, int nodeId) {
+public record Identity(
+    Principal principal, InetAddress address, boolean byToken, long userRevision, int nodeId) {
   public static final int NO_NODE = -1;
+  public static final long NOT_STORED = -1;
 
   public static Identity anonymous(InetAddress address) {
-    return new Identity(Principal.ANONYMOUS, address, false, NO_NODE);
+    return new Identity(Principal.ANONYMOUS, address, false, NOT_STORED, NO_NODE);
   }
 
   /** The same client after it authenticated with its own credentials. */
   public Identity as(Principal authenticated) {
-    return new Identity(authenticated, address, false, NO_NODE);
+    return asUser(authenticated, NOT_STORED);
+  }
+
+  /** The same client after it authenticated as the user that was created at this revision. */
+  public Identity asUser(Principal user, long createdRevision) {
+    return new Identity(user, address, false, createdRevision, NO_NODE);
   }
 
   /** The same client after it authenticated with a delegation token. */
   public Identity asTokenOf(Principal owner) {
-    return new Identity(owner, address, true, NO_NODE);
+    return new Identity(owner, address, true, NOT_STORED, NO_NODE);
   }
 
   /** The same client after it authenticated as a node of this cluster. Nodes need no ACLs. */
@@ -35,6 +43,7 @@ public record Identity(Principal principal, InetAddress address, boolean byToken
         new Principal("Node", id == NodeRule.ANY_NODE ? "unnumbered" : Integer.toString(id)),
         address,
         false,
+        NOT_STORED,
         id);
   }
 

@@ -9,6 +9,7 @@ import io.millrace.protocol.acl.Principal;
 import io.millrace.protocol.sasl.ScramCredential;
 import io.millrace.protocol.sasl.ScramMechanism;
 import io.millrace.protocol.sasl.ScramText;
+import io.millrace.server.identity.Identity;
 import io.millrace.server.sasl.Exchange.Login;
 import java.util.List;
 import java.util.function.Supplier;
@@ -37,13 +38,16 @@ final class Accounts {
   }
 
   Account user(String name, ScramMechanism mechanism) {
+    CredentialsImage image = credentials.get();
+    long created = image.createdRevision(name, Identity.NOT_STORED);
     Login login =
         new Login(
             Principal.user(name),
             false,
+            created,
             Login.NEVER,
-            () -> credentials.get().users().containsKey(name));
-    return choose(credentials.get().of(name), login, decoy("user " + name, mechanism));
+            () -> credentials.get().hasUser(name, created));
+    return choose(image.of(name), login, decoy("user " + name, mechanism));
   }
 
   Account token(String id, ScramMechanism mechanism) {
@@ -55,7 +59,12 @@ final class Accounts {
     }
     return choose(
         token.keys(),
-        new Login(token.owner(), true, token.expiryMs(), () -> unexpired(id) != null),
+        new Login(
+            token.owner(),
+            true,
+            Identity.NOT_STORED,
+            token.expiryMs(),
+            () -> unexpired(id) != null),
         decoy);
   }
 

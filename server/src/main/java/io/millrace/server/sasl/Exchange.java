@@ -2,6 +2,7 @@ package io.millrace.server.sasl;
 
 import io.millrace.protocol.acl.Principal;
 import io.millrace.protocol.sasl.LoginFailure;
+import io.millrace.server.identity.Identity;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,15 +41,21 @@ interface Exchange {
    * The result of a successful login.
    *
    * @param byToken whether the credential is a delegation token
+   * @param userRevision see {@link Identity#userRevision}
    * @param expiryMs when the credential expires, in milliseconds since the epoch, or {@link #NEVER}
    * @param exists whether the user or token has not been removed; asked for each request
    */
-  record Login(Principal principal, boolean byToken, long expiryMs, BooleanSupplier exists) {
+  record Login(
+      Principal principal,
+      boolean byToken,
+      long userRevision,
+      long expiryMs,
+      BooleanSupplier exists) {
     static final long NEVER = Long.MAX_VALUE;
 
     /** A user that is not in the metadata. */
     static Login external(String user, long expiryMs) {
-      return new Login(Principal.user(user), false, expiryMs, () -> true);
+      return new Login(Principal.user(user), false, Identity.NOT_STORED, expiryMs, () -> true);
     }
   }
 }

@@ -248,7 +248,9 @@ public final class SaslSession {
 
   private Identity identity(Login proven) {
     Identity client = Identity.anonymous(address);
-    return proven.byToken() ? client.asTokenOf(proven.principal()) : client.as(proven.principal());
+    return proven.byToken()
+        ? client.asTokenOf(proven.principal())
+        : client.asUser(proven.principal(), proven.userRevision());
   }
 
   private CompletableFuture<SaslAuthenticateResponse> refuse(LoginFailure failure) {

@@ -9,7 +9,9 @@ import io.millrace.concurrent.ManualClock;
 import io.millrace.concurrent.ManualLoop;
 import io.millrace.concurrent.RateLimitedLog;
 import io.millrace.metadata.image.CredentialsImage;
+import io.millrace.metadata.image.CredentialsImage.User;
 import io.millrace.metadata.image.PersistentMap;
+import io.millrace.metadata.record.MetadataRecord.UserRecord;
 import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.codec.FrameLimits;
 import io.millrace.protocol.codec.WireReader;
@@ -73,7 +75,10 @@ class SaslGateTest {
   private final PendingLogins pending = new PendingLogins(2);
   private CredentialsImage credentials =
       new CredentialsImage(
-          CredentialsImage.EMPTY.users().with("alice", KEYS).with("bob", KEYS),
+          CredentialsImage.EMPTY
+              .users()
+              .with("alice", new User(KEYS, 1))
+              .with("bob", new User(KEYS, 2)),
           PersistentMap.empty(),
           CredentialsImage.Setup.random());
   private final Logins logins =
@@ -220,6 +225,15 @@ class SaslGateTest {
 
     assertThat(open.play("m").served).isEmpty();
     assertThat(inProgress.play("p").channel.isOpen()).isFalse();
+  }
+
+  @Test
+  void userThatIsAddedAgain_doesNotGetTheOldConnections() {
+    Client open = new Client().play("hfp");
+
+    credentials = new UserRecord("alice", KEYS, 9).addTo(credentials);
+
+    assertThat(open.play("m").served).isEmpty();
   }
 
   @Test

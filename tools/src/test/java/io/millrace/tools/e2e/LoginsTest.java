@@ -124,7 +124,7 @@ class LoginsTest {
       CredentialsImage stored = node.node().image().credentials();
       SECRETS.add(stored.setup().decoySecret());
       List<ScramCredential> keys = new ArrayList<>();
-      stored.users().values().forEach(keys::addAll);
+      stored.users().values().forEach(user -> keys.addAll(user.credentials()));
       stored.tokens().values().forEach(token -> keys.addAll(token.keys()));
       keys.forEach(one -> SECRETS.addAll(List.of(one.salt(), one.storedKey(), one.serverKey())));
       ConfigResource broker = ConfigResource.broker(1);

@@ -145,7 +145,12 @@ final class TokenHandlers {
   private CompletableFuture<Reply> store(RequestContext context, DelegationToken token) {
     Function<Result, Reply> answer =
         result -> result.isOk() ? created(token, context.version()) : notCreated(result.error());
-    return controller.send(context, new CreateToken(token), TIMEOUT_MS, answer, answer);
+    return controller.send(
+        context,
+        new CreateToken(token, context.identity().userRevision()),
+        TIMEOUT_MS,
+        answer,
+        answer);
   }
 
   private Reply created(DelegationToken token, short version) {
