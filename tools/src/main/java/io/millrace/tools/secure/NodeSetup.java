@@ -2,6 +2,7 @@ package io.millrace.tools.secure;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.protocol.security.SecurityProtocol;
+import io.millrace.protocol.tls.TlsKeys;
 import io.millrace.server.authority.CertificateAuthority;
 import io.millrace.server.authority.Pem;
 import io.millrace.server.config.Endpoint;
@@ -26,6 +27,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -46,6 +48,7 @@ final class NodeSetup {
   static final String CONTROLLERS = "controller.quorum.bootstrap.servers";
   static final String INTER_BROKER = "inter.broker.listener.name";
   static final String PROTOCOLS = "listener.security.protocol.map";
+  static final String REVOCATIONS = TlsKeys.REVOCATIONS;
   private static final String KEY_STORE = "ssl.keystore.location";
   private static final Set<String> EVERY_INTERFACE = Set.of("", "0.0.0.0", "::");
 
@@ -116,6 +119,24 @@ final class NodeSetup {
     return directory().resolve("node-" + id() + ".pem");
   }
 
+  private Path revocationsFile() {
+    return directory().resolve("crl.pem");
+  }
+
+  /** The node's list of revoked certificates in Base64; empty if it has none. */
+  String revocations() throws IOException {
+    return get(REVOCATIONS).isEmpty()
+        ? ""
+        : Base64.getEncoder().encodeToString(Files.readAllBytes(Path.of(get(REVOCATIONS))));
+  }
+
+  /** Stores the {@link #revocations} of another node, for {@link #turnOnSecurity}. */
+  void installRevocations(String list) throws IOException {
+    if (!list.isEmpty() && !(hasAuthority() && Files.exists(revocationsFile()))) {
+      DurableFiles.replace(revocationsFile(), Base64.getDecoder().decode(list));
+    }
+  }
+
   boolean hasAuthority() {
     return Files.exists(directory().resolve(CertificateAuthority.KEY_FILE));
   }
@@ -176,6 +197,9 @@ final class NodeSetup {
     set(PROTOCOLS, String.join(",", protocols));
     set(KEY_STORE, keyStore().toString());
     set("ssl.truststore.location", authorityFile().toString());
+    if (get(REVOCATIONS).isEmpty() && Files.exists(revocationsFile())) {
+      set(REVOCATIONS, revocationsFile().toString());
+    }
     set("authorizer.class.name", "standard");
     set(
         SUPER_USERS,

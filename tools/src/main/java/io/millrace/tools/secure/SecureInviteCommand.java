@@ -95,6 +95,8 @@ final class SecureInviteCommand implements Callable<Integer> {
             issuer.get(NodeSetup.TRANSITION),
             NodeSetup.INTER_BROKER,
             issuer.config().listeners().interBroker(),
+            NodeSetup.REVOCATIONS,
+            issuer.revocations(),
             NodeSetup.CONTROLLERS,
             issuer.controllers().stream().map(Address::toString).collect(Collectors.joining(",")));
     String fingerprint = Invitations.sha256(issuer.authority().certificate().getEncoded());

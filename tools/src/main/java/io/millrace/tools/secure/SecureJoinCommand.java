@@ -42,6 +42,9 @@ import picocli.CommandLine.Parameters;
       "The node that printed the token must have been started. The new key never leaves this machine."
     })
 final class SecureJoinCommand implements Callable<Integer> {
+  /** Leaves room for a long list of revoked certificates. */
+  private static final int MAX_RESPONSE_BYTES = 16 << 20;
+
   @Parameters(
       index = "0",
       paramLabel = "TOKEN",
@@ -105,6 +108,7 @@ final class SecureJoinCommand implements Callable<Integer> {
         && node.get("controller.quorum.voters").isEmpty()) {
       node.set(NodeSetup.CONTROLLERS, cluster.getOrDefault(NodeSetup.CONTROLLERS, ""));
     }
+    node.installRevocations(cluster.getOrDefault(NodeSetup.REVOCATIONS, ""));
     node.turnOnSecurity(
         cluster.getOrDefault(NodeSetup.SUPER_USERS, ""),
         cluster.getOrDefault(NodeSetup.TRANSITION, ""));
@@ -170,7 +174,11 @@ final class SecureJoinCommand implements Callable<Integer> {
                   .put(frame)
                   .array());
       DataInputStream in = new DataInputStream(socket.getInputStream());
-      byte[] answer = new byte[Math.max(0, Math.min(in.readInt(), JoinMessages.MAX_BYTES))];
+      int size = in.readInt();
+      if (size < 0 || size > MAX_RESPONSE_BYTES) {
+        throw new IOException("the response has " + size + " bytes, limit " + MAX_RESPONSE_BYTES);
+      }
+      byte[] answer = new byte[size];
       in.readFully(answer);
       return JoinMessages.Response.decode(answer);
     } catch (IOException | GeneralSecurityException e) {

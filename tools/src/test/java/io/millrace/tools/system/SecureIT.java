@@ -224,6 +224,25 @@ class SecureIT {
   }
 
   @Test
+  void newNode_getsTheListOfRevokedCertificates(@TempDir Path directory) throws Exception {
+    Path list = Files.writeString(directory.resolve("revoked"), "the list");
+    Path issuer =
+        Files.writeString(
+            first.resolveSibling("with-list.properties"),
+            Files.readString(first) + "\nssl.crl.location=" + list + "\n");
+    Path file = directory.resolve("node.properties");
+
+    ok(
+        "secure join --host localhost --port",
+        FreePorts.find(),
+        token(ok("secure invite 5", issuer)),
+        file);
+
+    assertThat(security(file, "crl.pem")).hasContent("the list");
+    assertThat(file).content().contains("ssl.crl.location=" + security(file, "crl.pem"));
+  }
+
+  @Test
   void renewal_addsHosts_andLeavesTheNodesFileAlone() throws IOException {
     String before = Files.readString(second);
 
