@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Replicas leave the brokers that are to be emptied.
- *   <li>Replicas of a partition in the same rack move to racks that the partition does not use yet.
+ *   <li>Replicas of a partition in the same rack move to racks that have fewer of them.
  *   <li>Brokers get the same number of replicas. A new broker gets those that bring it closest to
  *       its share of the bytes.
  *   <li>Brokers exchange replicas until none has much more bytes than another.
@@ -166,22 +166,32 @@ public final class BalancePlanner {
     return changed;
   }
 
-  /** Whether the partition uses no fewer racks after the move. */
+  /** Whether the partition is spread over the racks at least as evenly after the move. */
   private boolean keepsRacks(Planned one, Load from, Load to) {
     return from.rack.equals(to.rack)
-        || racks(with(one.brokers, from.id(), to.id())) >= racks(one.brokers);
+        || spread(with(one.brokers, from.id(), to.id())) >= spread(one.brokers);
   }
 
-  private int racks(List<Integer> brokers) {
-    int racks = 0;
+  /**
+   * The number of pairs of replicas in different racks. It is highest if they are spread evenly.
+   */
+  private int spread(List<Integer> brokers) {
+    int pairs = 0;
     for (int i = 0; i < brokers.size(); i++) {
-      boolean isNew = true;
-      for (int j = 0; j < i && isNew; j++) {
-        isNew = !rack(brokers.get(i)).equals(rack(brokers.get(j)));
+      for (int j = 0; j < i; j++) {
+        pairs += rack(brokers.get(i)).equals(rack(brokers.get(j))) ? 0 : 1;
       }
-      racks += isNew ? 1 : 0;
     }
-    return racks;
+    return pairs;
+  }
+
+  /** The highest possible {@link #spread}. */
+  private static long evenSpread(int replicas, long racks) {
+    long pairs = 0;
+    for (int i = 0; i < replicas; i++) {
+      pairs += i - i / racks; // the earlier replicas in other racks
+    }
+    return pairs;
   }
 
   private String rack(int broker) {
@@ -246,20 +256,20 @@ public final class BalancePlanner {
   }
 
   /**
-   * Among the receivers that keep the partition in the most racks, the one with the fewest
+   * Among the receivers that spread the partition best over the racks, the one with the fewest
    * replicas. If there are several, the one with the fewest bytes.
    */
   private @Nullable Load bestReceiver(Planned one, int from, Predicate<Load> accepted) {
     Load best = null;
-    int bestRacks = -1;
+    int bestSpread = -1;
     for (Load load : loads.values()) {
       if (load.host.takesReplicas() && accepted.test(load) && !one.brokers.contains(load.id())) {
-        int racks = racks(with(one.brokers, from, load.id()));
+        int spread = spread(with(one.brokers, from, load.id()));
         if (best == null
-            || racks > bestRacks
-            || (racks == bestRacks && BY_REPLICAS.compare(load, best) < 0)) {
+            || spread > bestSpread
+            || (spread == bestSpread && BY_REPLICAS.compare(load, best) < 0)) {
           best = load;
-          bestRacks = racks;
+          bestSpread = spread;
         }
       }
     }
@@ -282,12 +292,14 @@ public final class BalancePlanner {
       for (int i = one.brokers.size() - 1; i >= 0; i--) {
         int broker = one.brokers.get(i);
         Load from = loads.get(broker);
-        int used = racks(one.brokers);
+        int used = spread(one.brokers);
         Load to =
-            used < Math.min(racks, one.brokers.size()) && from != null && from.host.takesReplicas()
+            used < evenSpread(one.brokers.size(), racks)
+                    && from != null
+                    && from.host.takesReplicas()
                 ? bestReceiver(one, broker, BalancePlanner::isFilled)
                 : null;
-        if (to != null && racks(with(one.brokers, broker, to.id())) > used) {
+        if (to != null && spread(with(one.brokers, broker, to.id())) > used) {
           move(index, broker, to);
         }
       }

@@ -5,17 +5,16 @@ import io.millrace.metadata.image.MetadataImage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
  * Distributes replicas over the active brokers that take new ones. Leaders rotate over all brokers,
- * and the followers of their partitions over the others. The replicas of a partition are in
- * different racks if there are enough. Deterministic for a seed.
+ * and the followers of their partitions over the others. The replicas of a partition are spread
+ * evenly over the racks. Deterministic for a seed.
  */
 public final class ReplicaPlacer {
 
@@ -44,13 +43,14 @@ public final class ReplicaPlacer {
     // all partitions.
     int shift = count > 1 ? (partition / count) % (count - 1) : 0;
     List<Integer> replicas = new ArrayList<>(replicationFactor);
-    Set<String> racks = new HashSet<>();
+    Map<String, Integer> perRack = new HashMap<>();
     replicas.add(order.get(first).id());
-    racks.add(rack(order.get(first)));
-    for (boolean otherRackOnly : new boolean[] {true, false}) {
+    perRack.put(rack(order.get(first)), 1);
+    for (int limit = 1; limit <= replicationFactor; limit++) {
       for (int i = 0; i < count - 1 && replicas.size() < replicationFactor; i++) {
         BrokerImage broker = order.get((first + 1 + (shift + i) % (count - 1)) % count);
-        if (!replicas.contains(broker.id()) && (racks.add(rack(broker)) || !otherRackOnly)) {
+        if (!replicas.contains(broker.id()) && perRack.getOrDefault(rack(broker), 0) < limit) {
+          perRack.merge(rack(broker), 1, Integer::sum);
           replicas.add(broker.id());
         }
       }

@@ -100,6 +100,15 @@ class BalancePlannerTest {
     assertThat(racks(hosts, after.get(0))).isEqualTo(3);
   }
 
+  @Test
+  void fourReplicasInTwoRacks_areSplitEvenly() {
+    // Odd and even brokers are in different racks.
+    List<Replicas> plan =
+        BalancePlanner.plan(hosts(6, 2), List.of(partition("t", 0, 5, 1, 3, 5, 2)));
+
+    assertThat(plan.get(0).brokers()).filteredOn(id -> id % 2 == 0).hasSize(2);
+  }
+
   /** Random clusters with racks, dead and emptied brokers, and very different sizes. */
   @Test
   void anyPlan_keepsTheInvariants_andASecondPlanIsEmpty() {

@@ -139,6 +139,18 @@ class TopicOperationsTest {
   }
 
   @Test
+  void placement_splitsFourReplicasEvenlyOverTwoRacks() {
+    MetadataImage image = MetadataImage.EMPTY;
+    for (int id = 1; id <= 7; id++) {
+      image = Images.withBroker(image, id, "rack-" + id % 2);
+    }
+
+    for (PartitionImage state : topic(created(image, new NewTopic("t", 50, 4)), "t").partitions()) {
+      assertThat(state.replicas()).hasSize(4).filteredOn(id -> id % 2 == 0).hasSize(2);
+    }
+  }
+
+  @Test
   void fencedBrokers_getNoReplicas_andStartOutsideIsrWhenAssigned() {
     MetadataImage image = Images.fenced(three, 2);
 
