@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.config.ClientMetricsConfigs;
 import io.millrace.config.ConfigException;
+import io.millrace.config.ConfigKey;
 import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.config.TopicConfigKey;
 import io.millrace.config.TopicConfigs;
@@ -9,6 +10,7 @@ import io.millrace.config.TopicValues;
 import io.millrace.metadata.MetadataConfig;
 import io.millrace.metadata.controller.ControllerConfig;
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.ConfigsImage;
 import io.millrace.metadata.quorum.QuorumConfig;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.request.ConfigValidator;
@@ -120,10 +122,19 @@ final class MetadataSetup {
     }
 
     @Override
-    public @Nullable String defaultValue(ConfigResource resource, String key) {
+    public @Nullable String defaultValue(
+        ConfigsImage configs, ConfigResource resource, String key) {
       TopicConfigKey known =
           resource.type() == ConfigResource.Type.TOPIC ? TopicConfigs.find(key) : null;
-      return known == null ? null : topicDefaults.getOrDefault(key, known.key().defaultText());
+      if (known == null) {
+        return null;
+      }
+      ConfigKey<?> nodeKey = known.nodeKey();
+      String clusterDefault =
+          nodeKey == null ? null : configs.get(ConfigResource.BROKER_DEFAULT, nodeKey.name());
+      return clusterDefault != null
+          ? clusterDefault
+          : topicDefaults.getOrDefault(key, known.key().defaultText());
     }
   }
 }

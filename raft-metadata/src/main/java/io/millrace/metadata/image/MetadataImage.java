@@ -67,12 +67,16 @@ public record MetadataImage(
   /** Whether a replica outside the ISR may lead the topic if no in-sync replica is alive. */
   public boolean allowsUncleanElection(String topic) {
     String setting = configs.get(ConfigResource.topic(topic), UNCLEAN_ELECTION);
-    return setting == null ? allowsUncleanElectionByDefault() : Boolean.parseBoolean(setting);
+    return setting == null ? allowsUncleanElectionByDefault() : isTrue(setting);
   }
 
   /** The same for topics that do not set it. */
   public boolean allowsUncleanElectionByDefault() {
-    return Boolean.parseBoolean(configs.get(ConfigResource.BROKER_DEFAULT, UNCLEAN_ELECTION));
+    return isTrue(configs.get(ConfigResource.BROKER_DEFAULT, UNCLEAN_ELECTION));
+  }
+
+  private static boolean isTrue(@Nullable String value) {
+    return value != null && Boolean.parseBoolean(value.trim());
   }
 
   /** Whether an operator wants the broker to get no new replicas. */
@@ -83,7 +87,7 @@ public record MetadataImage(
 
   /** Whether an operator wants all replicas of the broker on other brokers. */
   public boolean isDrained(int broker) {
-    return Boolean.parseBoolean(brokerConfig(broker, DRAIN));
+    return isTrue(brokerConfig(broker, DRAIN));
   }
 
   /**

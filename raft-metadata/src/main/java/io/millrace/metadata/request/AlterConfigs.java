@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Changes configs of resources. Each resource changes completely or not at all. */
@@ -164,7 +165,10 @@ public record AlterConfigs(List<ResourceChange> resources, boolean validateOnly)
       String before = present.get(one.key());
       String value =
           newValue(
-              one, before != null ? before : context.configs().defaultValue(resource, one.key()));
+              one,
+              before != null
+                  ? before
+                  : context.configs().defaultValue(image.configs(), resource, one.key()));
       if (value != null) {
         int bytes = value.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > MAX_VALUE_BYTES) {
@@ -183,7 +187,7 @@ public record AlterConfigs(List<ResourceChange> resources, boolean validateOnly)
         if (!valid.isOk()) {
           return valid;
         }
-        if (one.key().equals(MetadataImage.DRAIN) && Boolean.parseBoolean(value)) {
+        if (one.key().equals(MetadataImage.DRAIN) && Boolean.parseBoolean(value.trim())) {
           Result possible = checkDrain(image, resource);
           if (!possible.isOk()) {
             return possible;
@@ -228,9 +232,10 @@ public record AlterConfigs(List<ResourceChange> resources, boolean validateOnly)
   }
 
   private static Set<String> items(@Nullable String list) {
-    return list == null || list.isEmpty()
-        ? new LinkedHashSet<>()
-        : new LinkedHashSet<>(Arrays.asList(list.split(",")));
+    return Arrays.stream(Objects.requireNonNullElse(list, "").split(","))
+        .map(String::trim)
+        .filter(item -> !item.isEmpty())
+        .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
   private static Result checkExists(MetadataImage image, ConfigResource resource) {

@@ -1,6 +1,7 @@
 package io.millrace.metadata.request;
 
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.ConfigsImage;
 import org.jspecify.annotations.Nullable;
 
 /** What the controller knows about dynamic configs. Any thread. */
@@ -14,7 +15,7 @@ public interface ConfigValidator {
   Result validate(ConfigResource resource, String key, String value);
 
   /** The value in force if the resource does not set the config; null if there is none. */
-  default @Nullable String defaultValue(ConfigResource resource, String key) {
+  default @Nullable String defaultValue(ConfigsImage configs, ConfigResource resource, String key) {
     return null;
   }
 }

@@ -3,6 +3,7 @@ package io.millrace.metadata.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.ConfigsImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.request.AlterConfigs.Change;
 import io.millrace.metadata.request.AlterConfigs.Operation;
@@ -39,6 +40,8 @@ class AlterConfigsTest {
         Arguments.of(change("number", Operation.DELETE, null), Map.of("list", "a,b")),
         Arguments.of(
             change("list", Operation.APPEND, "b,c"), Map.of("list", "a,b,c", "number", "1")),
+        Arguments.of(
+            change("list", Operation.SUBTRACT, "x, b"), Map.of("list", "a", "number", "1")),
         Arguments.of(change("list", Operation.SUBTRACT, "a,x"), Map.of("list", "b", "number", "1")),
         Arguments.of(
             change("new", Operation.APPEND, "a"), Map.of("list", "a,b", "number", "1", "new", "a")),
@@ -64,7 +67,7 @@ class AlterConfigsTest {
           }
 
           @Override
-          public String defaultValue(ConfigResource resource, String key) {
+          public String defaultValue(ConfigsImage configs, ConfigResource resource, String key) {
             return "delete";
           }
         };
