@@ -15,8 +15,10 @@ import io.millrace.metadata.record.History;
 import io.millrace.metadata.record.ImageReplay;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
+import io.millrace.metadata.record.RecordKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -172,13 +174,14 @@ final class BatchWriter {
     KvView before = log.view();
     batch.result = null;
     batch.waitForRevision = -1;
-    takePart(batch)
-        .forEach(
-            (key, change) -> {
-              change.addTo(command);
-              Operation<?> origin = Objects.requireNonNull(batch.origins.get(key));
-              history.add(change, before, origin.actor(), origin.name());
-            });
+    List<Map.Entry<String, MetadataChange>> part = new ArrayList<>(takePart(batch).entrySet());
+    part.forEach(entry -> entry.getValue().addTo(command));
+    // The history keeps only the first changes of a large revision, so topics come first.
+    part.sort(Comparator.comparing(entry -> !(entry.getValue().key() instanceof RecordKey.Topic)));
+    for (Map.Entry<String, MetadataChange> entry : part) {
+      Operation<?> origin = Objects.requireNonNull(batch.origins.get(entry.getKey()));
+      history.add(entry.getValue(), before, origin.actor(), origin.name());
+    }
     command.addPuts(history.put());
     log.propose(command.build())
         .whenComplete((result, error) -> loop.execute(() -> answered(batch, result, error)));

@@ -7,8 +7,11 @@ import io.millrace.metadata.kv.proto.KvEntry;
 import io.millrace.metadata.kv.proto.KvPut;
 import io.millrace.metadata.record.proto.HistoryChangeValue;
 import io.millrace.metadata.record.proto.HistoryValue;
+import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The last {@link #LENGTH} revisions of the metadata: what changed, when, and who asked for it. The
@@ -91,6 +94,22 @@ public final class History {
       }
     }
     return found;
+  }
+
+  /** The names of the topics that these revisions deleted. */
+  public static Map<Uuid, String> deletedTopics(List<HistoryValue> revisions) {
+    Map<Uuid, String> names = new HashMap<>();
+    for (HistoryValue revision : revisions) {
+      for (HistoryChangeValue change : revision.getChangesList()) {
+        if (!change.hasAfter()
+            && RecordKey.parse(change.getKey()) instanceof RecordKey.Topic
+            && RecordValues.decode(change.getKey(), change.getBefore())
+                instanceof MetadataRecord.TopicRecord topic) {
+          names.put(topic.id(), topic.name());
+        }
+      }
+    }
+    return names;
   }
 
   private static HistoryValue parse(ByteString value) {

@@ -11,6 +11,7 @@ import io.millrace.metadata.record.proto.HistoryValue;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,7 +82,7 @@ public record ReadMetadata(String prefix, long historyAfter, String from)
           if (!next[0].isEmpty() || entry.getKey().compareTo(from) < 0) {
             return;
           }
-          String key = readable(image, entry.getKey());
+          String key = readable(image, Map.of(), entry.getKey());
           if (key.startsWith(prefix) && !History.contains(key)) {
             if (chars[0] < ENOUGH_CHARS) {
               String value = ValueText.json(entry.getKey(), entry.getValue());
@@ -98,9 +99,11 @@ public record ReadMetadata(String prefix, long historyAfter, String from)
   private Response history(MetadataImage image, KvView store) {
     List<Entry> found = new ArrayList<>();
     int chars = 0;
-    for (HistoryValue revision : History.after(store, historyAfter)) {
+    List<HistoryValue> revisions = History.after(store, historyAfter);
+    Map<Uuid, String> deleted = History.deletedTopics(revisions);
+    for (HistoryValue revision : revisions) {
       for (HistoryChangeValue change : revision.getChangesList()) {
-        String key = readable(image, change.getKey());
+        String key = readable(image, deleted, change.getKey());
         if (key.startsWith(prefix)) {
           Entry entry = entry(revision, change, key);
           found.add(entry);
@@ -134,16 +137,15 @@ public record ReadMetadata(String prefix, long historyAfter, String from)
         ValueText.difference(change.getKey(), before, after));
   }
 
-  /** The key with the name of its topic. Deleted topics keep their ids. */
-  private static String readable(MetadataImage image, String key) {
+  /** The key with the name of its topic, if that is known. */
+  private static String readable(MetadataImage image, Map<Uuid, String> deleted, String key) {
     if (!key.startsWith(TOPICS)) {
       return key;
     }
     int end = key.indexOf('/', TOPICS.length());
     String id = key.substring(TOPICS.length(), end < 0 ? key.length() : end);
     TopicImage topic = image.topics().topic(Uuid.parse(id));
-    return topic == null
-        ? key
-        : TOPICS + topic.name() + key.substring(TOPICS.length() + id.length());
+    String name = topic != null ? topic.name() : deleted.get(Uuid.parse(id));
+    return name == null ? key : TOPICS + name + key.substring(TOPICS.length() + id.length());
   }
 }

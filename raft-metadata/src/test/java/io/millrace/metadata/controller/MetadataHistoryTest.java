@@ -9,7 +9,9 @@ import io.millrace.metadata.request.AlterConfigs.Change;
 import io.millrace.metadata.request.AlterConfigs.Operation;
 import io.millrace.metadata.request.AlterConfigs.ResourceChange;
 import io.millrace.metadata.request.CreateTopics;
+import io.millrace.metadata.request.DeleteTopics;
 import io.millrace.metadata.request.ReadMetadata;
+import io.millrace.metadata.request.TopicRef;
 import io.millrace.metadata.simulation.SimulatedQuorum.Weather;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,6 +80,23 @@ class MetadataHistoryTest {
               assertThat(partition.key()).isEqualTo("/topics/orders/partitions/000000");
               assertThat(partition.value()).contains("\"replicas\":[1]", "\"leader\":1");
             });
+  }
+
+  @Test
+  void deletionOfLargeTopics_isFoundByTheirNames() {
+    start();
+    List<String> names = List.of("orders", "returns");
+    for (String name : names) {
+      cluster.await(new CreateTopics(List.of(new CreateTopics.NewTopic(name, 200, 1)), false));
+    }
+    cluster.await(new DeleteTopics(names.stream().map(name -> new TopicRef(null, name)).toList()));
+
+    for (String name : names) {
+      assertThat(cluster.await(new ReadMetadata("/topics/" + name, 0, "")).entries())
+          .filteredOn(entry -> entry.key().equals("/topics/" + name))
+          .extracting(ReadMetadata.Entry::operation)
+          .containsExactly("CreateTopics", "DeleteTopics");
+    }
   }
 
   @Test
