@@ -49,7 +49,8 @@ final class ProducerSequenceTest {
     assertThat(send(fixture, 0, 99, "v99").error())
         .isEqualTo(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
     assertThat(send(fixture, 0, 100, "v100").error())
-        .isEqualTo(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        .isNotEqualTo(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    assertThat(fixture.values()).hasSize(6);
   }
 
   @Test

@@ -32,6 +32,9 @@ final class ProducerEntry {
    */
   boolean hasAllSequences;
 
+  /** The log has seen all sequences from this one to the last one. */
+  private int firstSequence;
+
   /** Where the first batch or marker of this epoch is; -1 when that was before the snapshot. */
   private long epochStart = -1;
 
@@ -59,8 +62,8 @@ final class ProducerEntry {
    */
   boolean hasAccepted(int baseSequence, int lastSequence) {
     int behind = lastSequence() - lastSequence;
-    return hasAllSequences
-        && 0 <= baseSequence
+    return !batches.isEmpty()
+        && (hasAllSequences ? 0 : firstSequence) <= baseSequence
         && baseSequence <= lastSequence
         && 0 <= behind
         && behind <= MAX_BEHIND;
@@ -98,8 +101,10 @@ final class ProducerEntry {
   }
 
   void remember(Sent sent) {
-    if (batches.isEmpty()) {
+    // After a gap, from compaction or an expiry on the leader, earlier sequences are uncertain.
+    if (batches.isEmpty() || sent.baseSequence() != ((lastSequence() + 1) & Integer.MAX_VALUE)) {
       hasAllSequences = sent.baseSequence() == 0;
+      firstSequence = sent.baseSequence();
     }
     if (batches.size() == BATCHES_KEPT) {
       batches.removeFirst();

@@ -4,6 +4,7 @@ import io.millrace.metadata.image.PartitionImage;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -70,6 +71,13 @@ class MoveSimulationTest {
         run(cluster, stage, victim, powerLoss, seed);
       }
     }
+  }
+
+  /** The new leader has copied a compacted log without the producer's first batches. */
+  @Test
+  void retryOfAnOldBatchAfterAMove_isRecognized() {
+    long seed = 652148571406L;
+    run(new SimulatedCluster(seed, true), Stage.ENDED, Victim.CONTROLLER, false, seed);
   }
 
   private static void run(
