@@ -217,6 +217,66 @@ final class LogCleanerTest {
   }
 
   @Test
+  void removingTheCompactPolicy_endsARunningCleaning_atAnyStep() {
+    boolean cleaned = false;
+    for (int steps = 0; !cleaned; steps++) {
+      assertThat(steps).isLessThan(10_000);
+      LogFixture fixture = forty();
+      fixture.clock.advanceMillis(150);
+      fixture.runSteps(steps);
+      cleaned = fixture.manager.cleanerStats().cleanings() > 0;
+      int before = offsets(fixture).size();
+
+      fixture.log.reconfigure(fixture.configWith("cleanup.policy", "delete"));
+      clean(fixture);
+
+      // A swap that has begun is completed. A segment has at most 14 records.
+      assertThat(offsets(fixture)).as("after %d steps", steps).hasSizeGreaterThan(before - 15);
+    }
+  }
+
+  @Test
+  void tooManyOpenFiles_atAnyStep_leaveTheLogInService() {
+    boolean cleaned = false;
+    for (int steps = 0; !cleaned; steps++) {
+      assertThat(steps).isLessThan(10_000);
+      LogFixture fixture = forty();
+      fixture.clock.advanceMillis(150);
+      fixture.runSteps(steps);
+      cleaned = fixture.manager.cleanerStats().cleanings() > 0;
+
+      fixture.disk.refuseToOpen(true);
+      clean(fixture);
+      fixture.disk.refuseToOpen(false);
+      fixture.clock.advanceMillis(600_000);
+      clean(fixture);
+
+      assertThat(offsets(fixture)).as("after %d steps", steps).startsWith(37L, 38L, 39L);
+    }
+  }
+
+  @Test
+  void tombstoneOfAQuietLog_isRemovedAfterARestart() {
+    LogFixture fixture = CompactedLog.open();
+    put(fixture, "a", "1");
+    put(fixture, "a", null);
+    put(fixture, "b", "1");
+    seal(fixture);
+    clean(fixture);
+    fixture.clock.advanceMillis(1000);
+    fixture.run();
+    assertThat(offsets(fixture)).startsWith(1L);
+
+    fixture.crashAndReopen();
+    fixture.log.setHighWatermark(fixture.log.logEndOffset());
+    fixture.log.setAllReplicasInSync(true);
+    fixture.clock.advanceMillis(10_000);
+    clean(fixture);
+
+    assertThat(offsets(fixture)).startsWith(2L);
+  }
+
+  @Test
   void removingTheCompactPolicy_endsCleaning() {
     // given
     LogFixture fixture = CompactedLog.open();

@@ -188,6 +188,43 @@ final class LogTrimTest {
   }
 
   @Test
+  void recordsWithoutTimestamps_expireByTheAgeOfTheirFile() {
+    LogFixture fixture = new LogFixture("retention.ms", "1000");
+    fixture.append(Batches.of(-1, "a"));
+    fixture.log.setHighWatermark(1);
+    fixture.disk.setModifiedMs(fixture.clock.wallMillis());
+    retainTwice(fixture);
+    assertThat(fixture.log.logStartOffset()).isZero();
+
+    fixture.clock.advanceMillis(2000);
+    retainTwice(fixture);
+
+    assertThat(fixture.log.logStartOffset()).isEqualTo(1);
+  }
+
+  private static void retainTwice(LogFixture fixture) {
+    for (int i = 0; i < 2; i++) {
+      fixture.manager.retain();
+      fixture.run();
+    }
+  }
+
+  @Test
+  void tooManyOpenFiles_delayRetention() {
+    LogFixture fixture = withTen("retention.ms", "1000");
+    fixture.log.setHighWatermark(10);
+    fixture.clock.advanceMillis(2000);
+    fixture.disk.refuseToOpen(true);
+    retainTwice(fixture);
+
+    fixture.disk.refuseToOpen(false);
+    fixture.clock.advanceMillis(2000);
+    retainTwice(fixture);
+
+    assertThat(fixture.log.logStartOffset()).isEqualTo(10);
+  }
+
+  @Test
   void readInFlight_outlivesTheSegmentsRemoval() {
     LogFixture fixture =
         withTen("segment.bytes", "250", "retention.bytes", "0", "file.delete.delay.ms", "100");

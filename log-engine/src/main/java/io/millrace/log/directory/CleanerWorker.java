@@ -11,6 +11,7 @@ import io.millrace.log.partition.SegmentedLog;
 import io.millrace.log.segment.DamagedSegmentException;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.storage.DiskWork;
+import io.millrace.log.storage.TooManyOpenFilesException;
 import io.millrace.protocol.record.CorruptRecordsException;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -334,6 +335,9 @@ final class CleanerWorker {
         () -> {
           try {
             work.run();
+          } catch (TooManyOpenFilesException e) {
+            loop.schedule(() -> onDisk(run, work, then), TooManyOpenFilesException.RETRY_NANOS);
+            return;
           } catch (IOException e) {
             failedFlush(run, e);
             return;

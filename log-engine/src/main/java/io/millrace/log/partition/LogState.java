@@ -12,6 +12,7 @@ import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.segment.SegmentList;
 import io.millrace.log.storage.LogStorage;
+import io.millrace.log.storage.TooManyOpenFilesException;
 import io.millrace.log.tail.LogTail;
 import java.io.IOException;
 import java.util.List;
@@ -113,6 +114,11 @@ public final class LogState {
     this.recent = new RecentRecords(clock, recovered.logEnd());
     this.refused = new RefusedBatches(clock.monotonicNanos());
     this.cleaning = new CleaningState(recovered.cleanedTo());
+    if (recovered.cleanedTo() > 0) { // the horizons are not stored, but this is an upper bound
+      long now = clock.wallMillis();
+      cleaning.nextHorizonMs =
+          now + Math.min(config.compaction().deleteRetentionMs(), Long.MAX_VALUE - now);
+    }
     this.unit = new FlushUnit(directory);
     this.handedOver = unit;
     publishLastStable();
@@ -201,6 +207,15 @@ public final class LogState {
     unit.producers(nextOffset, producers.encode());
     segments.add(next);
     unit.segmentWritten(next);
+  }
+
+  /** Like {@link #roll}, for background work that tries again in its next round. */
+  void rollIfPossible() throws IOException {
+    try {
+      roll();
+    } catch (TooManyOpenFilesException e) {
+      // Nothing has changed, because the new file is created first.
+    }
   }
 
   /** Takes what must be flushed up to here. */

@@ -217,7 +217,7 @@ final class LogTrimmer {
     if (active.endPosition() > 0
         && active.nextOffset() <= state.offsets.highWatermarkAcquire()
         && isExpired(active, config, nowMs)) {
-      state.roll();
+      state.rollIfPossible();
     }
     removeExpired(nowMs);
   }
@@ -228,6 +228,13 @@ final class LogTrimmer {
     }
     try {
       long newest = segment.maxTimestamp();
+      // Without timestamps, use the file's age, once all its data is written. An active
+      // segment that seems too old is only rolled.
+      if (newest < 0
+          && segment.endPosition() > 0
+          && (state.isSettled(segment) || segment.equals(state.segments.active()))) {
+        newest = segment.modifiedMs();
+      }
       return newest >= 0 && nowMs - newest > config.retentionMs();
     } catch (DamagedSegmentException e) {
       log.suspect(e.offset());

@@ -106,8 +106,9 @@ public final class SegmentSwap {
       }
     }
     cleaned.takeNameOf(sources.get(0));
-    state.segments.replace(next);
+    // In this order: a reader of the new list must not find the aborted records in the tail.
     state.tail.clearBelow(cleaned.nextOffset());
+    state.segments.replace(next);
     sources.get(0).markReplaced();
     return true;
   }

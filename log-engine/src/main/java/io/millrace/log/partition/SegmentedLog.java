@@ -448,7 +448,7 @@ public final class SegmentedLog implements PartitionLog {
         && nowMs - active.firstAppendMs() > state.config.effectiveSegmentMs()) {
       try {
         writeStaged();
-        state.roll();
+        state.rollIfPossible();
         host.flushSoon(this);
       } catch (IOException e) {
         failed(e);
@@ -475,10 +475,11 @@ public final class SegmentedLog implements PartitionLog {
         && SegmentSwap.areCurrent(state, input.segments());
   }
 
-  /** Starts replacing segments with a cleaned one; null if they have changed. */
+  /** Starts replacing segments with a cleaned one; null if they or the policy have changed. */
   public @Nullable SegmentSwap beginSwap(int generation, Compaction.Rewritten rewritten) {
     boolean current =
         isServing()
+            && state.config.compaction().enabled()
             && state.generation == generation
             && SegmentSwap.areCurrent(state, rewritten.sources());
     return current

@@ -151,6 +151,11 @@ public final class Segment {
     return segment;
   }
 
+  /** When the file was last written, in milliseconds since the epoch. */
+  public long modifiedMs() throws IOException {
+    return storage.modifiedMs(path(SegmentFiles.LOG));
+  }
+
   private String path(String suffix) {
     return AtomicFile.join(directory, SegmentFiles.name(baseOffset, suffix));
   }

@@ -122,6 +122,11 @@ public final class FileLogStorage implements LogStorage {
   }
 
   @Override
+  public long modifiedMs(String path) throws IOException {
+    return Files.getLastModifiedTime(resolve(path)).toMillis();
+  }
+
+  @Override
   public void createDirectory(String directory) throws IOException {
     Path path = resolve(directory);
     try {

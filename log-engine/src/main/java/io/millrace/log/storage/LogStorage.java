@@ -47,6 +47,9 @@ public interface LogStorage {
    */
   boolean exists(String path) throws IOException;
 
+  /** When a file was last written, in milliseconds since the epoch. */
+  long modifiedMs(String path) throws IOException;
+
   void createDirectory(String directory) throws IOException;
 
   /**

@@ -72,6 +72,7 @@ public final class SimulatedStorage implements LogStorage {
   private boolean died;
   private boolean cached;
   private int cacheProbes;
+  private long modifiedMs = Long.MAX_VALUE;
 
   public SimulatedStorage(String name) {
     this.name = name;
@@ -85,6 +86,11 @@ public final class SimulatedStorage implements LogStorage {
   /** How often a file was asked whether it is in the page cache. */
   public int cacheProbes() {
     return cacheProbes;
+  }
+
+  /** Sets the modification time of all files. At first it is in the far future. */
+  public void setModifiedMs(long time) {
+    modifiedMs = time;
   }
 
   // ---- faults
@@ -349,6 +355,14 @@ public final class SimulatedStorage implements LogStorage {
     } catch (IOException e) {
       return false;
     }
+  }
+
+  @Override
+  public long modifiedMs(String path) throws IOException {
+    if (!exists(path)) {
+      throw new NoSuchFileException(path);
+    }
+    return modifiedMs;
   }
 
   @Override
