@@ -46,6 +46,9 @@ final class ReplicaRole {
   /** Called with each new role. Set with each state. */
   private Consumer<@Nullable FetchTarget> onRole = target -> {};
 
+  /** The leader that this replica last followed, or {@link PartitionImage#NO_LEADER}. */
+  private int lastFollowed = PartitionImage.NO_LEADER;
+
   private int partitionEpoch = -1;
   private boolean stopped;
 
@@ -193,6 +196,11 @@ final class ReplicaRole {
       lastLedEpoch = state.leaderEpoch();
       next = leader = new LeaderPartition(log, context, waiters, state, logEnd);
     } else if (state.hasLeader()) {
+      if (mustCopyAgain(state, logEnd)) {
+        log.truncateFullyAndStartAt(0);
+        logEnd = 0;
+      }
+      lastFollowed = state.leader();
       next =
           follower =
               new FollowerPartition(
@@ -235,6 +243,26 @@ final class ReplicaRole {
       leader.start();
     }
     return follower;
+  }
+
+  /**
+   * Whether this log must be copied again from the start, although the epochs show no divergence.
+   * This is decided before the role's first fetch, so the replica cannot be about to join the ISR.
+   */
+  private boolean mustCopyAgain(PartitionImage state, long logEnd) {
+    int self = context.nodeId();
+    if (logEnd == 0 || state.isr().contains(self) || state.eligible().contains(self)) {
+      return false;
+    }
+    // Without an epoch, we cannot tell whether an uncleanly elected leader has other records.
+    boolean isUnverifiable = log.logStartOffset() == logEnd && log.latestEpoch() < 0;
+    // The new leader may have removed the tombstones and markers for records that were copied.
+    boolean mayMissDeletions =
+        (state.isBeingAdded(self) || state.wiped().contains(self))
+            && lastFollowed != PartitionImage.NO_LEADER
+            && lastFollowed != state.leader()
+            && context.topicConfigs().logConfig(log.id().topic()).compaction().enabled();
+    return isUnverifiable || mayMissDeletions;
   }
 
   /** Ends the current role permanently. */

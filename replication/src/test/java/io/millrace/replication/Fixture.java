@@ -49,6 +49,7 @@ final class Fixture {
   BrokerStanding standing = BrokerStanding.CONFIRMED;
   boolean uncleanElection;
   int minInSync = 2;
+  LogConfig logConfig = LogConfig.DEFAULT;
   @Nullable FetchTarget following;
 
   Fixture() {
@@ -81,7 +82,7 @@ final class Fixture {
 
           @Override
           public LogConfig logConfig(String topic) {
-            return LogConfig.DEFAULT;
+            return logConfig;
           }
         };
     ReplicaContext context =

@@ -10,6 +10,7 @@ import io.millrace.log.LogStorageException;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.simulated.Batches;
 import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.Reassignment;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.CorruptRecordsException;
 import io.millrace.protocol.record.MemoryRecords;
@@ -25,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FollowerPartitionTest {
 
@@ -110,6 +113,44 @@ class FollowerPartitionTest {
     node.state(2, 3, 2, 2);
     close.take(data(batch(3, 3, "d"), far), listener);
     assertThat(Objects.requireNonNull(node.following).purpose()).isEqualTo(Purpose.CATCH_UP);
+  }
+
+  /** Follows as the replica that a move from brokers 2 and 3 adds. */
+  private FetchTarget copy(int leader, int epoch) {
+    List<Integer> all = List.of(1, 2, 3);
+    Reassignment move = new Reassignment(List.of(2, 3), all, "");
+    node.partition.apply(
+        new PartitionImage(0, all, List.of(2, 3), leader, epoch, epoch, move, List.of(), List.of()),
+        target -> node.following = target);
+    node.runAll();
+    FetchTarget target = Objects.requireNonNull(node.following);
+    target.start(listener);
+    node.runAll();
+    return target;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"compact, 3, 0", "compact, 2, 2", "delete, 3, 2"})
+  void copyOfACompactedLog_startsAgainWithAnotherLeader(String policy, int leader, long offset) {
+    node.logConfig = new TopicValues(Map.of("cleanup.policy", policy), Map.of()).log();
+    copy(2, 3).take(data(batch(0, 3, "a", "b"), 100), listener);
+    node.runAll();
+
+    copy(leader, 4);
+
+    assertThat(last().fetchOffset()).isEqualTo(offset);
+  }
+
+  @Test
+  void emptyLogWithoutAnEpoch_doesNotSkipTheRecordsOfAnUncleanLeader() {
+    follow(2, 3, 0, 2)
+        .take(new FetchedData(last(), MemoryRecords.EMPTY, 50, 50, null, true), listener);
+    node.runAll();
+    assertThat(last().fetchOffset()).isEqualTo(50);
+
+    follow(3, 4, 1, 3);
+
+    assertThat(last().fetchOffset()).isZero();
   }
 
   @Test
