@@ -283,7 +283,8 @@ final class TransactionalOffsets {
     for (Asked one : asked) {
       one.ended |= one.producerId == producerId && one.producerEpoch <= marker.endedEpoch();
     }
-    for (String group : offsets.endTransaction(turn, producerId, marker.commit())) {
+    for (String group :
+        offsets.endTransaction(turn, producerId, marker.endedEpoch(), marker.commit())) {
       Group known = groups.get(group);
       if (known != null) {
         groups.removeIfBlank(known);

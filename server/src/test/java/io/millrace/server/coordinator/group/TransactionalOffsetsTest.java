@@ -191,6 +191,15 @@ class TransactionalOffsetsTest {
   }
 
   @Test
+  void offsetsOfATransactionWhoseMarkerWasLost_areNotCommittedWithTheNextOne() {
+    commit(5);
+
+    end((short) (NEXT + 1), true, 1);
+
+    assertThat(fixture.fetch(0)).isEqualTo(-1);
+  }
+
+  @Test
   void delayedOffsetOfAnOlderClient_doesNotReplaceThatOfTheNextTransaction() {
     version = 4;
     fixture.connection = 2;

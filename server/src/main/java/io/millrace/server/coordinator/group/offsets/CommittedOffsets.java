@@ -236,15 +236,16 @@ public final class CommittedOffsets {
    * Commits the pending offsets of a producer, or drops them. A committed offset also replaces what
    * other producers have stored before it for the same partition.
    *
+   * @param epoch of the transaction. Older offsets are dropped: their marker was lost
    * @return the groups that had any
    */
   public Set<String> endTransaction(
-      CoordinatorTurn<GroupRecord> turn, long producerId, boolean committed) {
+      CoordinatorTurn<GroupRecord> turn, long producerId, int epoch, boolean committed) {
     Set<String> changed = new HashSet<>();
     for (PendingRecord record : pending.of(producerId)) {
       changed.add(record.group());
       PendingValue value = record.value();
-      if (committed && value != null) {
+      if (committed && value != null && value.epoch() >= epoch) {
         TopicImage topic = turn.image().topics().topic(value.offset().topicId());
         if (topic != null) {
           added.catchUp(turn, record.group(), topic);
