@@ -189,18 +189,33 @@ final class QueueRedrive {
             .computeIfAbsent(letter.partition(), partition -> new ArrayList<>())
             .add(new RedrivenLetter(record.offset(), reopens ? letter.offset() : NONE));
       }
-      return reportDeleted(gone)
-          .thenCompose(reported -> send(byPartition))
+      return reportDeleted(gone).thenCompose(reported -> reopen(byPartition, reopened));
+    }
+
+    /** The leader stops at a message that was deleted meanwhile, so report it and send again. */
+    private CompletableFuture<Void> reopen(
+        Map<Integer, List<RedrivenLetter>> byPartition, Map<Long, DeadLetter> reopened) {
+      return send(byPartition)
           .thenCompose(
               answers -> {
                 answers.forEach(answer -> returned += answer.reopened());
-                // Retention may have deleted more since the redrive began.
-                return reportDeleted(
+                List<DeadLetter> gone =
                     answers.stream()
                         .flatMap(answer -> answer.goneLetters().stream())
-                        .map(reopened::get)
+                        .map(reopened::remove)
                         .filter(Objects::nonNull)
-                        .toList());
+                        .toList();
+                if (gone.isEmpty()) {
+                  return CompletableFuture.allOf();
+                }
+                for (List<RedrivenLetter> letters : byPartition.values()) {
+                  letters.replaceAll(
+                      one ->
+                          reopened.containsKey(one.offset())
+                              ? one
+                              : new RedrivenLetter(one.offset(), NONE));
+                }
+                return reportDeleted(gone).thenCompose(reported -> reopen(byPartition, reopened));
               });
     }
 

@@ -196,13 +196,18 @@ class QueueDurabilityTest extends QueueFixture {
     ann.acknowledge(REJECT, 0, 2);
     log.start = 1;
     var gone = new Redrive.Letter(0, 0);
+    var second = new Redrive.Letter(1, 1);
+    var third = new Redrive.Letter(2, 2);
+    var withGone = new Redrive(QueueWorld.DEAD_LETTERS, List.of(gone, second, third));
     var redrive =
-        new Redrive(
-            QueueWorld.DEAD_LETTERS,
-            List.of(gone, new Redrive.Letter(1, 1), new Redrive.Letter(2, 2)));
+        new Redrive(QueueWorld.DEAD_LETTERS, List.of(new Redrive.Letter(0, -1), second, third));
 
+    for (int attempt = 0; attempt < 2; attempt++) { // the cursor does not pass it
+      assertThat(world.await(world.admin().redrive(KEY, withGone)))
+          .isEqualTo(new Redrive.Outcome(0, List.of(gone)));
+    }
     assertThat(world.await(world.admin().redrive(KEY, redrive)))
-        .isEqualTo(new Redrive.Outcome(2, List.of(gone)));
+        .isEqualTo(new Redrive.Outcome(2, List.of()));
     assertThat(ann.fetch(1)).isEqualTo(Map.of(1L, 1));
     ann.acknowledge(ACCEPT, 1, 1);
     Member cy = restart();

@@ -11,13 +11,14 @@ import java.util.List;
 public record Redrive(DeadLetterSource source, List<Letter> letters) {
   public static final int MAX_LETTERS = 10_000;
 
-  /** The offset of a dead letter, and that of its original record. */
+  /** The offset of a dead letter, and that of its original record; -1 only moves the cursor. */
   public record Letter(long offset, long originalOffset) {}
 
   /**
    * What a redrive did. Letters that were redriven before appear in neither component.
    *
-   * @param gone letters whose originals are outside of the log
+   * @param gone letters whose originals are outside of the log. The redrive has stopped before the
+   *     first of them.
    */
   public record Outcome(int reopened, List<Letter> gone) {}
 }

@@ -409,10 +409,16 @@ public final class SharePartition {
       if (letter.offset() < next) {
         continue;
       }
-      next = letter.offset() + 1;
-      if (offset < logStart || offset >= Math.max(logEnd, ledger.end())) {
+      boolean hasOriginal = offset >= 0;
+      if (hasOriginal && (offset < logStart || offset >= Math.max(logEnd, ledger.end()))) {
         gone.add(letter);
-      } else if (!taken.contains(offset)
+      }
+      if (!gone.isEmpty()) {
+        continue; // the cursor waits until the client has dealt with the letter
+      }
+      next = letter.offset() + 1;
+      if (hasOriginal
+          && !taken.contains(offset)
           && !ledger.wasReopened(offset)
           && (archiving.remove(offset) || !ledger.isOpen(offset))) {
         journal.record(new Change.Reopen(offset));
