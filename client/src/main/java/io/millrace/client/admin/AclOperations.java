@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** Lists, creates and deletes ACLs. Any thread; continues on the loop. */
@@ -33,6 +34,7 @@ final class AclOperations {
   CompletableFuture<List<Acl>> describe(AclFilter filter) {
     return ask(
         "describeAcls",
+        cluster::askAny,
         AclMessages.describeRequest(filter),
         answer -> {
           DescribeAclsResponse response = (DescribeAclsResponse) answer;
@@ -46,6 +48,7 @@ final class AclOperations {
     acls.forEach(Acl::validate);
     return ask(
         "createAcls",
+        cluster::sendToAny,
         AclMessages.createRequest(acls),
         answer -> {
           for (AclCreationResult result : ((CreateAclsResponse) answer).results()) {
@@ -58,6 +61,7 @@ final class AclOperations {
   CompletableFuture<List<Acl>> delete(Collection<AclFilter> filters) {
     return ask(
         "deleteAcls",
+        cluster::sendToAny,
         AclMessages.deleteRequest(filters),
         answer -> {
           Set<Acl> deleted = new LinkedHashSet<>();
@@ -72,12 +76,18 @@ final class AclOperations {
         });
   }
 
+  /**
+   * @param send for a change, only to one broker: a late copy could undo a later change
+   */
   private <T> CompletableFuture<T> ask(
-      String operation, RequestMessage request, Function<ResponseMessage, T> read) {
+      String operation,
+      BiFunction<RequestMessage, Long, CompletableFuture<ResponseMessage>> send,
+      RequestMessage request,
+      Function<ResponseMessage, T> read) {
     return Attempts.run(
         cluster,
         operation,
         timeoutNanos,
-        () -> cluster.askAny(request, cluster.config().requestTimeout().toNanos()).thenApply(read));
+        () -> send.apply(request, cluster.config().requestTimeout().toNanos()).thenApply(read));
   }
 }

@@ -38,7 +38,7 @@ final class VoterOperations {
         timeoutNanos,
         () ->
             cluster
-                .askAny(request, requestNanos())
+                .sendToAny(request, requestNanos())
                 .thenApply(
                     answer -> {
                       AddRaftVoterResponse response = (AddRaftVoterResponse) answer;
@@ -61,7 +61,7 @@ final class VoterOperations {
         timeoutNanos,
         () ->
             cluster
-                .askAny(request, requestNanos())
+                .sendToAny(request, requestNanos())
                 .thenApply(
                     answer -> {
                       RemoveRaftVoterResponse response = (RemoveRaftVoterResponse) answer;
