@@ -218,7 +218,12 @@ final class PartitionLane {
           putBack(batch.split());
         }
       }
-      case FAIL -> endBadly(batch, error, reason);
+      case FAIL -> {
+        if (SendVerdict.isAboutTheRecords(error)) {
+          batch.noteNeverWritten();
+        }
+        endBadly(batch, error, reason);
+      }
       case FAIL_AND_RENEW_ID -> {
         Identity useless = chain.identity();
         endBadly(batch, error, reason);

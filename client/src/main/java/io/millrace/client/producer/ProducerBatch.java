@@ -198,6 +198,10 @@ final class ProducerBatch {
     mayBeWritten = true;
   }
 
+  void noteNeverWritten() {
+    mayBeWritten = false;
+  }
+
   /** Whether its records have been completed. */
   boolean hasEnded() {
     return ended;

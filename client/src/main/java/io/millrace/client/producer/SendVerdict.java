@@ -33,6 +33,13 @@ enum SendVerdict {
     };
   }
 
+  /** Whether the records are invalid, so that no earlier attempt can have written them either. */
+  static boolean isAboutTheRecords(ErrorCode error) {
+    return error == ErrorCode.INVALID_RECORD
+        || error == ErrorCode.MESSAGE_TOO_LARGE
+        || error == ErrorCode.INVALID_TIMESTAMP;
+  }
+
   /** Whether a failed attempt may nevertheless have written the batch, or may still do so. */
   static boolean leavesOutcomeUnknown(ErrorCode error) {
     return switch (error) {

@@ -58,6 +58,19 @@ class PartitionLaneTest {
   }
 
   @Test
+  void invalidBatchAfterALeaderChange_doesNotFailTheNextOne() {
+    List<ProducerBatch> sent = send(0, 1);
+    for (ProducerBatch batch : sent) {
+      batch.noteUnknownOutcome();
+      idempotent.failed(batch, ErrorCode.NOT_LEADER_OR_FOLLOWER, "", 3, 0);
+    }
+
+    idempotent.failed(requireNonNull(idempotent.take()), ErrorCode.INVALID_RECORD, "", 4, 0);
+
+    assertThat(idempotent.take()).isSameAs(sent.get(1));
+  }
+
+  @Test
   void newBatch_waitsForTheResponseToAnExpiredOne() {
     PendingRecord first = record(0);
     lane.append(first);
