@@ -47,6 +47,9 @@ final class FetchTarget {
   /** The topic that the offset belongs to; zero until a fetch has succeeded. */
   Uuid topicId = Uuid.ZERO;
 
+  /** The deleted topic of the same name. A broker with old metadata may still report it. */
+  Uuid formerTopicId = Uuid.ZERO;
+
   int lastEpoch = -1;
   int leaderEpoch = -1;
   int readReplica = -1;
@@ -113,6 +116,7 @@ final class FetchTarget {
    */
   void forgetTopic(@Nullable OffsetSpec spec) {
     lose(spec);
+    formerTopicId = topicId;
     topicId = Uuid.ZERO;
     leaderEpoch = -1;
     readReplica = -1;

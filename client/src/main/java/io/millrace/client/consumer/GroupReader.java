@@ -55,7 +55,8 @@ final class GroupReader {
   private @Nullable RebalanceRound round;
   private @Nullable MillraceException failed;
   private @Nullable RuntimeException listenerFailure;
-  private boolean telling;
+  private @Nullable Thread teller; // runs the listener
+  private CompletableFuture<Void> listenerReturned = CompletableFuture.allOf();
   private boolean leaving;
   private boolean inTransaction;
   private long nextCommitNanos;
@@ -100,9 +101,9 @@ final class GroupReader {
     progress = source == null ? Progress.HANDED_OVER : source;
   }
 
-  /** Whether the listener is being called. */
+  /** Whether this thread is running the listener. */
   boolean isTelling() {
-    return telling;
+    return teller == Thread.currentThread();
   }
 
   /** Whether a call is leaving the group. A stream that reads meanwhile gets no records. */
@@ -112,7 +113,7 @@ final class GroupReader {
 
   /** Whether records may be returned now. */
   boolean mayRead() {
-    return !group.isLost() && !telling;
+    return !group.isLost() && teller == null;
   }
 
   /**
@@ -121,7 +122,7 @@ final class GroupReader {
    * @throws MillraceException when the membership has ended, or the listener has thrown
    */
   void step() {
-    if (telling) {
+    if (teller != null) {
       throw new IllegalStateException("a rebalance listener cannot read records");
     }
     if (inTransaction) {
@@ -214,7 +215,9 @@ final class GroupReader {
 
   /** Runs the listener without the lock. The step reports its exceptions. */
   void tell(Consumer<RebalanceListener> call) {
-    telling = true;
+    teller = Thread.currentThread();
+    CompletableFuture<Void> returned = new CompletableFuture<>();
+    listenerReturned = returned;
     RebalanceListener told = listener;
     RuntimeException[] thrown = new RuntimeException[1];
     try {
@@ -227,7 +230,8 @@ final class GroupReader {
             }
           });
     } finally {
-      telling = false;
+      teller = null;
+      returned.complete(null);
     }
     if (thrown[0] != null) {
       LOG.warn("the rebalance listener failed group={}", config.groupId(), thrown[0]);
@@ -401,6 +405,9 @@ final class GroupReader {
 
   private void leaveInOrder(long nanos) {
     long deadline = now() + nanos;
+    while (teller != null && !isTelling() && deadline - now() > 0) {
+      gate.await(listenerReturned, deadline - now(), this::drain, false);
+    }
     Set<TopicPartition> all = new HashSet<>(assignment.partitions());
     assignment.cursors().forEach(cursor -> cursor.revoking = true);
     boolean isMember = !group.isLost();

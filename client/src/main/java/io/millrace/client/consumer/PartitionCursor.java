@@ -81,7 +81,7 @@ final class PartitionCursor {
 
   private void goTo(Settled settled) {
     position = settled.offset();
-    restart = restart == UNSETTLED ? position : Math.min(restart, position);
+    restart = restart == UNSETTLED || !hasReturned ? position : Math.min(restart, position);
     leaderEpoch = settled.leaderEpoch();
     if (settled.committed()) {
       committed = settled.offset();

@@ -100,6 +100,7 @@ final class PositionFinder {
     if (target.state != State.FETCHING
         || target.topicId.equals(Uuid.ZERO)
         || current.equals(Uuid.ZERO)
+        || current.equals(target.formerTopicId)
         || current.equals(target.topicId)) {
       return;
     }

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jctools.queues.SpscArrayQueue;
 import org.jspecify.annotations.Nullable;
@@ -33,9 +34,11 @@ final class ProcessingLane<K, V> {
   private final Consumer<Throwable> failed;
   private final AtomicInteger work = new AtomicInteger();
   private final CompletableFuture<Void> quiet = new CompletableFuture<>();
-  private volatile @Nullable OffsetAndMetadata done; // written by the task, read by any thread
+  private volatile @Nullable OffsetAndMetadata
+      done; // written by the task, or by the pump while idle
   private volatile boolean stopped;
-  private long handedOver; // used only by the pump
+  private long offered; // used only by the pump
+  private final AtomicLong handled = new AtomicLong();
 
   /**
    * @param begin the position before the first record
@@ -58,7 +61,6 @@ final class ProcessingLane<K, V> {
     this.executor = executor;
     this.roomAgain = roomAgain;
     this.failed = failed;
-    this.handedOver = begin.offset();
   }
 
   /** Whether another record may be offered. Called by the pump. */
@@ -68,10 +70,13 @@ final class ProcessingLane<K, V> {
 
   /** Queues a record after {@link #hasRoom}. The pump calls this, and then {@link #start}. */
   void offer(ConsumerRecord<K, V> record) {
+    if (isIdle() && record.offset() < processed().offset()) { // the position was reset
+      done = new OffsetAndMetadata(record.offset());
+    }
     if (!queue.offer(record)) {
       throw new IllegalStateException("no room in the lane of " + cursor.partition);
     }
-    handedOver = record.offset() + 1;
+    offered++;
   }
 
   /** Schedules the task that handles the queued records. Any thread. */
@@ -110,7 +115,7 @@ final class ProcessingLane<K, V> {
 
   /** Whether all offered records have been handled. Called by the pump, or under the lock. */
   boolean isIdle() {
-    return processed().offset() >= handedOver;
+    return handled.get() == offered;
   }
 
   private void run() {
@@ -160,6 +165,7 @@ final class ProcessingLane<K, V> {
       return;
     }
     done = new OffsetAndMetadata(record.offset() + 1, record.leaderEpoch(), "");
+    handled.incrementAndGet();
     int waiting = queue.size();
     if (waiting == 0 || waiting == capacity / 2) {
       roomAgain.run();

@@ -249,8 +249,10 @@ final class Readers<K, V> {
 
     @Override
     public void attend() {
-      back();
-      Readers.this.attend();
+      if (group == null || !group.isLeaving()) {
+        back();
+        Readers.this.attend();
+      }
     }
 
     @Override

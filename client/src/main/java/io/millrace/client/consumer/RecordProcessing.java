@@ -1,7 +1,6 @@
 package io.millrace.client.consumer;
 
 import io.millrace.client.ConsumerRecord;
-import io.millrace.client.MillraceException;
 import io.millrace.client.OffsetAndMetadata;
 import io.millrace.client.Processing;
 import io.millrace.client.RecordHandler;
@@ -113,7 +112,7 @@ final class RecordProcessing<K, V> implements Processing, Progress {
       }
       host.attend();
       fill(filled);
-    } catch (MillraceException unreadable) {
+    } catch (RuntimeException unreadable) {
       failed(unreadable);
     } finally {
       host.unlock();

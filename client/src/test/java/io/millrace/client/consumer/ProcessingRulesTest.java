@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.Processing;
+import io.millrace.client.TopicPartition;
 import io.millrace.client.consumer.GroupHarness.Member;
 import io.millrace.client.simulated.FakeBrokers;
 import io.millrace.client.simulated.FakeGroup;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.RequestMessage;
 import java.time.Duration;
@@ -122,6 +124,32 @@ class ProcessingRulesTest {
     handled.forEach(record -> assertThat(record.offset()).isEqualTo(next[record.partition()]++));
     member.consumer().close();
     assertThat(committed()).isEqualTo(200);
+  }
+
+  @Test
+  void handlerThatFailsAfterThePositionWasReset_losesNoRecord() {
+    brokers.produce(40);
+    Member member = harness.member(builder -> builder);
+    TopicPartition partition = GroupHarness.partition(0);
+    member.consumer().assign(List.of(partition));
+    Processing processing =
+        member
+            .consumer()
+            .process(
+                executor,
+                8,
+                record -> {
+                  if (handled.size() == 10) {
+                    throw new IllegalStateException("broken");
+                  }
+                  handled.add(record);
+                });
+    runUntil(() -> handled.size() == 10, 10);
+
+    brokers.topicId = new Uuid(7, 7);
+    runUntil(processing.ended()::isDone, 10);
+
+    assertThat(member.consumer().position(partition)).isZero();
   }
 
   @Test
