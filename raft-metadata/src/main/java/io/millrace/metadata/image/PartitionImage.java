@@ -169,17 +169,7 @@ public record PartitionImage(
     if (eligible.isEmpty() || eligible.stream().noneMatch(removed::test)) {
       return this;
     }
-    List<Integer> rest = eligible.stream().filter(id -> !removed.test(id)).toList();
-    return new PartitionImage(
-        partition,
-        replicas,
-        isr,
-        leader,
-        leaderEpoch,
-        partitionEpoch + 1,
-        reassignment,
-        rest,
-        wiped);
+    return withMarks(eligible.stream().filter(id -> !removed.test(id)).toList(), wiped);
   }
 
   /**
@@ -192,6 +182,10 @@ public record PartitionImage(
     }
     List<Integer> more = new ArrayList<>(wiped);
     more.add(broker);
+    return withMarks(eligible, more);
+  }
+
+  private PartitionImage withMarks(List<Integer> newEligible, List<Integer> newWiped) {
     return new PartitionImage(
         partition,
         replicas,
@@ -200,8 +194,8 @@ public record PartitionImage(
         leaderEpoch,
         partitionEpoch + 1,
         reassignment,
-        eligible,
-        more);
+        newEligible,
+        newWiped);
   }
 
   /**

@@ -52,7 +52,7 @@ final class BrokerDrainCommand implements Callable<Integer> {
     try (Admin admin = cluster.admin()) {
       BrokerSurvey survey = BrokerSurvey.read(cluster, admin);
       survey.broker(id);
-      String voterAdvice = BrokerSurvey.voterAdvice(cluster, admin, id);
+      cluster.await(admin.describeQuorum()); // a missing permission is reported before the drain
       BrokerSurvey.configure(
           cluster, admin, id, List.of(ConfigChange.set("broker.drain.enable", "true")));
       int total = survey.replicas(id);
@@ -73,7 +73,11 @@ final class BrokerDrainCommand implements Callable<Integer> {
       if (failure != null) {
         throw failure;
       }
-      report(survey.broker(id), total, survey.replicas(id), voterAdvice);
+      report(
+          survey.broker(id),
+          total,
+          survey.replicas(id),
+          BrokerSurvey.voterAdvice(cluster, admin, id));
       return ExitCode.OK;
     }
   }

@@ -84,8 +84,7 @@ final class ReassignApplyCommand implements Callable<Integer> {
       Map<TopicPartition, PartitionReassignment> moving =
           cluster.await(admin.listPartitionReassignments());
       if (throttle != null && file == null && !options.areGiven() && !moving.isEmpty()) {
-        // A new plan could undo the moves whose speed is to change.
-        setThrottle(admin);
+        // A new plan could undo the moves in progress.
         return awaitEarlier(admin, moving.keySet());
       }
       Map<TopicPartition, List<Integer>> targets =
@@ -97,7 +96,6 @@ final class ReassignApplyCommand implements Callable<Integer> {
         return done(targets, Map.of());
       }
       if (targets.isEmpty()) {
-        setThrottle(admin);
         return awaitEarlier(admin, moving.keySet());
       }
       long speed = throttle == null ? PlanReport.USUAL_BYTES_PER_SECOND : throttle;
@@ -130,6 +128,7 @@ final class ReassignApplyCommand implements Callable<Integer> {
 
   /** The partitions are balanced only when the moves of an earlier command have ended. */
   private int awaitEarlier(Admin admin, Set<TopicPartition> moving) {
+    setThrottle(admin);
     console.say("No new moves. Partitions still being moved: " + moving.size());
     if (throttle != null) {
       console.say("They are now limited to " + ByteCount.text(throttle) + "/s for each broker.");
