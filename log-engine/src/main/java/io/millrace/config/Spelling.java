@@ -18,6 +18,9 @@ public final class Spelling {
     String best = null;
     int bestDistance = Math.max(2, key.length() / 4) + 1;
     for (String candidate : candidates) {
+      if (Math.abs(key.length() - candidate.length()) > bestDistance) {
+        continue; // also keeps a very long key from taking much time
+      }
       int distance = distance(key, candidate);
       if (distance < bestDistance
           || (distance == bestDistance && best != null && candidate.compareTo(best) < 0)) {

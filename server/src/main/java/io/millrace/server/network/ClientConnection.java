@@ -22,6 +22,7 @@ import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -214,7 +215,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   private void deliver(
       ChannelHandlerContext ctx, Slot slot, @Nullable Reply reply, @Nullable Throwable failure) {
     if (reply == null) {
-      if (!closed) {
+      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+      if (cause instanceof MalformedMessageException) {
+        refuse(
+            ctx,
+            cause.getMessage() + ", api=" + slot.context.apiKey() + " remote=" + peer.remote());
+      } else if (!closed) {
         LOG.error(
             "request failed, closing its connection: api={} version={} remote={}",
             slot.context.apiKey(),
@@ -262,7 +268,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
           slot.allowance.isLimited()
               ? encodeAndCharge(ctx, slot, message)
               : encode(ctx, slot.context, message);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) { // direct memory; a full heap ends the process
       LOG.error(
           "response cannot be encoded, closing its connection: api={} version={} remote={}",
           slot.context.apiKey(),
@@ -321,7 +327,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
           .build()
           .write(out, context.apiKey().responseHeaderVersion(context.version()));
       message.write(out, context.version());
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) {
       out.release();
       throw e;
     }

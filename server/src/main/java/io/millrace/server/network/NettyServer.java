@@ -10,6 +10,7 @@ import io.millrace.protocol.network.OutboundFrameWriter;
 import io.millrace.server.authority.JoinService;
 import io.millrace.server.config.Endpoint;
 import io.millrace.server.config.NetworkConfig;
+import io.millrace.server.handler.RequestLimits;
 import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.server.quota.Quotas;
 import io.millrace.server.sasl.Logins;
@@ -37,10 +38,6 @@ import org.slf4j.LoggerFactory;
  * end this. Called from the threads that start and stop the node.
  */
 public final class NettyServer implements AutoCloseable {
-  /** An array element of a request needs up to 300 bytes of heap while it is handled. */
-  private static final int MAX_REQUEST_ELEMENTS =
-      (int) Math.min(FrameLimits.DEFAULT.maxElements(), Runtime.getRuntime().maxMemory() / 1024);
-
   private static final Logger LOG = LoggerFactory.getLogger(NettyServer.class);
   private static final long STOP_MILLIS = 2000;
   private static final int MAX_EARLY_CONNECTIONS = 1_000;
@@ -216,7 +213,7 @@ public final class NettyServer implements AutoCloseable {
       this.decoder =
           new RequestDecoder(
               shared.processor(),
-              new FrameLimits(config.maxRequestBytes(), MAX_REQUEST_ELEMENTS),
+              new FrameLimits(config.maxRequestBytes(), RequestLimits.MAX_ELEMENTS),
               listener);
     }
 

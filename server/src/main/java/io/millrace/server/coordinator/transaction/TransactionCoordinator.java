@@ -234,7 +234,7 @@ public final class TransactionCoordinator {
       DescribeTransactionsRequest request) {
     List<CompletableFuture<DescribeTransactionsResponse.TransactionState>> answers =
         new ArrayList<>();
-    for (String id : request.transactionalIds()) {
+    for (String id : request.transactionalIds().stream().distinct().toList()) {
       answers.add(
           submit(
               id,

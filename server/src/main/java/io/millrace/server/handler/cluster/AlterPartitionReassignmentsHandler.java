@@ -12,6 +12,7 @@ import io.millrace.protocol.message.AlterPartitionReassignmentsResponse.Reassign
 import io.millrace.replication.PartitionConfigSource;
 import io.millrace.server.handler.ControllerCalls;
 import io.millrace.server.handler.RequestHandler;
+import io.millrace.server.handler.RequestLimits;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ final class AlterPartitionReassignmentsHandler
       RequestContext context, AlterPartitionReassignmentsRequest request) {
     List<Change> changes = new ArrayList<>();
     for (ReassignableTopic topic : request.topics()) {
+      RequestLimits.checkPartitions(topic.name(), changes.size() + topic.partitions().size());
       int minInSync = topics.minInSyncReplicas(topic.name());
       for (ReassignablePartition partition : topic.partitions()) {
         List<Integer> replicas = partition.replicas();

@@ -10,6 +10,7 @@ import io.millrace.protocol.message.ElectLeadersResponse.PartitionResult;
 import io.millrace.protocol.message.ElectLeadersResponse.ReplicaElectionResult;
 import io.millrace.server.handler.ControllerCalls;
 import io.millrace.server.handler.RequestHandler;
+import io.millrace.server.handler.RequestLimits;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import java.util.ArrayList;
@@ -53,6 +54,7 @@ final class ElectLeadersHandler implements RequestHandler<ElectLeadersRequest> {
     }
     List<ElectLeaders.Partition> wanted = new ArrayList<>();
     for (TopicPartitions topic : topics) {
+      RequestLimits.checkPartitions(topic.topic(), wanted.size() + topic.partitions().size());
       topic
           .partitions()
           .forEach(index -> wanted.add(new ElectLeaders.Partition(topic.topic(), index)));

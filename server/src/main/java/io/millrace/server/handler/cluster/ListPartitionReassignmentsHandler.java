@@ -9,11 +9,13 @@ import io.millrace.protocol.message.ListPartitionReassignmentsResponse;
 import io.millrace.protocol.message.ListPartitionReassignmentsResponse.OngoingPartitionReassignment;
 import io.millrace.protocol.message.ListPartitionReassignmentsResponse.OngoingTopicReassignment;
 import io.millrace.server.handler.RequestHandler;
+import io.millrace.server.handler.RequestLimits;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
@@ -39,10 +41,13 @@ final class ListPartitionReassignmentsHandler
         add(moving, topic, partition -> true);
       }
     } else {
+      long searched = 0;
       for (ListPartitionReassignmentsTopics one : wanted) {
         TopicImage topic = now.topics().topic(one.name());
         if (topic != null) {
-          add(moving, topic, one.partitionIndexes()::contains);
+          searched += topic.partitions().size();
+          RequestLimits.checkAnswer(searched, "partitions");
+          add(moving, topic, Set.copyOf(one.partitionIndexes())::contains);
         }
       }
     }

@@ -14,7 +14,11 @@ import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -31,13 +35,20 @@ final class DescribeProducersHandler implements RequestHandler<DescribeProducers
 
   @Override
   public CompletableFuture<Reply> handle(RequestContext context, DescribeProducersRequest request) {
-    return Futures.all(request.topics(), this::describe)
+    Map<String, Set<Integer>> asked = new LinkedHashMap<>(); // each partition once
+    for (TopicRequest topic : request.topics()) {
+      asked
+          .computeIfAbsent(topic.name(), name -> new LinkedHashSet<>())
+          .addAll(topic.partitionIndexes());
+    }
+    return Futures.all(
+            List.copyOf(asked.entrySet()), topic -> describe(topic.getKey(), topic.getValue()))
         .thenApply(topics -> Reply.of(DescribeProducersResponse.builder().topics(topics).build()));
   }
 
-  private CompletableFuture<TopicResponse> describe(TopicRequest topic) {
-    return Futures.all(topic.partitionIndexes(), partition -> describe(topic.name(), partition))
-        .thenApply(answers -> new TopicResponse(topic.name(), answers));
+  private CompletableFuture<TopicResponse> describe(String topic, Set<Integer> indexes) {
+    return Futures.all(List.copyOf(indexes), partition -> describe(topic, partition))
+        .thenApply(answers -> new TopicResponse(topic, answers));
   }
 
   private CompletableFuture<PartitionResponse> describe(String topic, int index) {

@@ -331,6 +331,9 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
    * Waits for every partition of one request. Completed from append loops and the network thread.
    */
   private final class Answer {
+    /** Further partitions get only their error, so that the answer stays small. */
+    private static final int MAX_LISTS_OF_BAD_RECORDS = 1_000;
+
     private final RequestContext context;
     private final ProduceRequest request;
     private final @Nullable ProduceResult[] results;
@@ -338,6 +341,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
     // handed over.
     private final AtomicInteger missing;
     private final CompletableFuture<Reply> done = new CompletableFuture<>();
+    private int listsOfBadRecords;
 
     Answer(RequestContext context, ProduceRequest request) {
       this.context = context;
@@ -406,7 +410,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
               .logStartOffset(result.logStartOffset());
       if (result.error() != ErrorCode.NONE) {
         answer.errorMessage(result.reason());
-        if (!result.badRecords().isEmpty()) {
+        if (!result.badRecords().isEmpty() && listsOfBadRecords++ < MAX_LISTS_OF_BAD_RECORDS) {
           answer.recordErrors(
               result.badRecords().stream()
                   .map(bad -> new BatchIndexAndErrorMessage(bad, result.reason()))

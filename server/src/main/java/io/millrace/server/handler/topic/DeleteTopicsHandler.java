@@ -89,7 +89,8 @@ final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsRequest> {
     wanted.removeAll(Set.copyOf(overQuota));
     CompletableFuture<List<DeletableTopicResult>> deleted =
         CompletableFuture.completedFuture(results);
-    for (List<TopicRef> part : parts(metadata.image(), wanted, PARTITIONS_AT_ONCE)) {
+    for (List<TopicRef> part :
+        parts(metadata.image(), wanted.stream().distinct().toList(), PARTITIONS_AT_ONCE)) {
       deleted = deleted.thenCompose(before -> delete(context, part, request.timeoutMs(), before));
     }
     return deleted.thenApply(DeleteTopicsHandler::answer);

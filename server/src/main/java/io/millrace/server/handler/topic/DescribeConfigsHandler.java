@@ -16,6 +16,7 @@ import io.millrace.protocol.message.DescribeConfigsResponse.DescribeConfigsSynon
 import io.millrace.protocol.message.DescribeConfigsResponse.MetadataEntry;
 import io.millrace.server.handler.ControllerCalls;
 import io.millrace.server.handler.RequestHandler;
+import io.millrace.server.handler.RequestLimits;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import java.util.ArrayList;
@@ -56,8 +57,12 @@ final class DescribeConfigsHandler implements RequestHandler<DescribeConfigsRequ
       return readMetadata(context, resources.get(0));
     }
     List<DescribeConfigsResult> results = new ArrayList<>();
+    long configs = 0;
     for (DescribeConfigsResource resource : resources) {
-      results.add(describe(resource, request));
+      DescribeConfigsResult result = describe(resource, request);
+      configs += result.configs().size();
+      RequestLimits.checkAnswer(configs, "configs");
+      results.add(result);
     }
     return CompletableFuture.completedFuture(
         Reply.of(DescribeConfigsResponse.builder().results(results).build()));

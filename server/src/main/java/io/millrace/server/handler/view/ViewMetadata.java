@@ -11,6 +11,7 @@ import io.millrace.protocol.message.MetadataRequest.MetadataRequestTopic;
 import io.millrace.protocol.message.MetadataResponse;
 import io.millrace.protocol.message.MetadataResponse.MetadataResponseTopic;
 import io.millrace.server.handler.QueueView;
+import io.millrace.server.handler.RequestLimits;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import io.millrace.server.network.RequestProcessor;
@@ -50,11 +51,14 @@ record ViewMetadata(RequestProcessor next, ViewContext broker) {
   private static MetadataResponse renamed(
       MetadataResponse response, Map<String, Set<String>> askedAs) {
     List<MetadataResponseTopic> topics = new ArrayList<>();
+    long copies = 0;
     for (MetadataResponseTopic topic : response.topics()) {
       Set<String> names = askedAs.remove(topic.name());
       if (names == null) {
         topics.add(topic);
       } else {
+        copies += (names.size() - 1L) * topic.partitions().size();
+        RequestLimits.checkAnswer(copies, "partitions of views");
         names.forEach(name -> topics.add(name.equals(topic.name()) ? topic : asView(topic, name)));
       }
     }

@@ -290,6 +290,7 @@ public final class CommittedOffsets {
       return fetchAll(image, offsets, byId, key -> requireStable && pending.has(group, key));
     }
     List<OffsetFetchResponseTopics> topics = new ArrayList<>();
+    Set<Key> answered = new HashSet<>(); // an offset can have kilobytes of metadata
     for (OffsetFetchRequestTopics topic : request.topics()) {
       TopicImage known = find(image, topic.name(), topic.topicId());
       String name = known != null ? known.name() : topic.name();
@@ -312,7 +313,13 @@ public final class CommittedOffsets {
           new OffsetFetchResponseTopics(
               topic.name(),
               topic.topicId(),
-              topic.partitionIndexes().stream().map(answer).toList()));
+              topic.partitionIndexes().stream()
+                  .filter(
+                      partition ->
+                          !offsets.containsKey(new Key(name, partition))
+                              || answered.add(new Key(name, partition)))
+                  .map(answer)
+                  .toList()));
     }
     return topics;
   }

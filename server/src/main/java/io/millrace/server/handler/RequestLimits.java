@@ -1,0 +1,36 @@
+package io.millrace.server.handler;
+
+import io.millrace.protocol.TopicNames;
+import io.millrace.protocol.codec.MalformedMessageException;
+
+/**
+ * Keeps a small request from using up the heap. The checks throw {@link MalformedMessageException},
+ * which closes the connection with a warning.
+ */
+public final class RequestLimits {
+  /**
+   * The most array elements in a request, and in an answer that the request can multiply. Each
+   * needs up to 300 bytes of heap.
+   */
+  public static final int MAX_ELEMENTS =
+      (int) Math.min(4_000_000, Runtime.getRuntime().maxMemory() / 1024);
+
+  private RequestLimits() {}
+
+  /** Checks the number of elements that an answer has so far. */
+  public static void checkAnswer(long elements, String what) {
+    if (elements > MAX_ELEMENTS) {
+      throw new MalformedMessageException(
+          "the answer would have more than " + MAX_ELEMENTS + " " + what);
+    }
+  }
+
+  /** Checks a request that sends the controller a topic name with each partition. */
+  public static void checkPartitions(String topic, long partitions) {
+    if (topic.length() > TopicNames.MAX_LENGTH) {
+      throw new MalformedMessageException(
+          "a topic name has " + topic.length() + " characters, limit " + TopicNames.MAX_LENGTH);
+    }
+    checkAnswer(4 * partitions, "fields"); // each may get an error message
+  }
+}

@@ -1,0 +1,59 @@
+package io.millrace.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.protocol.message.DescribeConfigsRequest;
+import io.millrace.protocol.message.DescribeConfigsRequest.DescribeConfigsResource;
+import io.millrace.protocol.message.ElectLeadersRequest;
+import io.millrace.protocol.message.MetadataRequest;
+import io.millrace.protocol.message.MetadataRequest.MetadataRequestTopic;
+import io.millrace.protocol.message.MetadataResponse;
+import io.millrace.protocol.message.RequestMessage;
+import io.millrace.protocol.network.ConnectionException;
+import io.millrace.server.handler.RequestLimits;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Small requests that ask for huge answers. */
+class RequestLimitsTest {
+  @Test
+  void node_refusesOrShortensHugeAnswers_andGoesOn(@TempDir Path directory) {
+    DescribeConfigsResource broker =
+        DescribeConfigsResource.builder()
+            .resourceType((byte) 4)
+            .resourceName("1")
+            .configurationKeys(null)
+            .build();
+    List<RequestMessage> refused =
+        List.of(
+            DescribeConfigsRequest.builder()
+                .resources(Collections.nCopies(RequestLimits.MAX_ELEMENTS / 10, broker))
+                .build(),
+            ElectLeadersRequest.builder()
+                .topicPartitions(
+                    List.of(
+                        new ElectLeadersRequest.TopicPartitions("x".repeat(30_000), List.of(0))))
+                .build());
+    MetadataRequest repeated =
+        MetadataRequest.builder()
+            .topics(Collections.nCopies(1_000, MetadataRequestTopic.builder().name("a").build()))
+            .allowAutoTopicCreation(false)
+            .build();
+
+    Node node = TestNodes.start(TestNodes.single(directory));
+    try {
+      for (RequestMessage request : refused) {
+        assertThatThrownBy(() -> GroupCalls.send(node, request))
+            .rootCause()
+            .isInstanceOf(ConnectionException.class);
+      }
+      assertThat(((MetadataResponse) GroupCalls.send(node, repeated)).topics()).hasSize(1);
+    } finally {
+      TestNodes.await(node.stop());
+    }
+  }
+}
