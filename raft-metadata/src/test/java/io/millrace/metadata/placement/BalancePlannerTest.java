@@ -101,6 +101,17 @@ class BalancePlannerTest {
   }
 
   @Test
+  void emptiedBroker_isReplacedByOneInItsRack() {
+    List<Host> hosts = new ArrayList<>(hosts(6, 3));
+    hosts.set(2, new Host(3, hosts.get(2).rack(), Use.EMPTY));
+    List<Replicas> before = List.of(partition("t", 0, 5, 1, 2, 3), partition("u", 0, 5, 6));
+
+    List<Replicas> after = applied(before, BalancePlanner.plan(hosts, before));
+
+    assertThat(after.get(0).brokers()).contains(6).doesNotContain(3);
+  }
+
+  @Test
   void fourReplicasInTwoRacks_areSplitEvenly() {
     // Odd and even brokers are in different racks.
     List<Replicas> plan =

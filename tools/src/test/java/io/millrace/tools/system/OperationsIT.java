@@ -4,7 +4,6 @@ import static io.millrace.tools.CommandNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.protocol.network.FreePorts;
 import io.millrace.server.Node;
 import io.millrace.server.NodeStartException;
 import io.millrace.server.config.NodeConfig;
@@ -17,8 +16,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,13 +28,13 @@ import org.apache.kafka.clients.admin.DescribeFeaturesOptions;
 import org.apache.kafka.clients.admin.FeatureMetadata;
 import org.apache.kafka.clients.admin.FinalizedVersionRange;
 import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartitionReplica;
-import org.junit.jupiter.api.AfterAll;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /**
@@ -45,25 +42,14 @@ import picocli.CommandLine;
  * 4 is down, so a move to it stays in progress. Broker 2 has two disks.
  */
 @Timeout(180)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class OperationsIT {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
+class OperationsIT extends SharedCluster {
   private static final String REASSIGN_TOOL = "reassign.ReassignPartitionsCommand";
-
-  @TempDir private static Path directory;
-  private final List<Integer> ports = FreePorts.find(7);
-  private final Map<Integer, Node> nodes = new HashMap<>();
 
   @BeforeAll
   void startCluster() {
     start(1, 2, 3, 4);
     stop(4);
     awaitOutput("broker list", "4 .* fenced");
-  }
-
-  @AfterAll
-  void stopCluster() {
-    stop(nodes.keySet().toArray(Integer[]::new));
   }
 
   @Test
@@ -232,6 +218,8 @@ class OperationsIT {
   void featureLevel_isLoweredAndRaised_withKafkasTool() throws Exception {
     kafkaTool("FeatureCommand", "downgrade --feature group.version=0");
     awaitGroupVersion(0);
+    assertThatThrownBy(this::pollWithTheConsumerProtocol)
+        .isInstanceOf(UnsupportedVersionException.class);
     assertThat(kafkaTool("FeatureCommand", "describe"))
         .containsPattern("group.version.*FinalizedVersionLevel: 0\\s")
         .doesNotContain("metadata.version", "kraft.version");
@@ -329,42 +317,7 @@ class OperationsIT {
     assertThat(run("metadata range /brokers")).isEqualTo(before);
   }
 
-  private void start(Integer... ids) {
-    Map<Integer, CompletableFuture<Node>> starting = new HashMap<>();
-    for (int id : ids) {
-      starting.put(id, Node.start(NodeConfig.from(properties(id))));
-    }
-    starting.forEach((id, node) -> nodes.put(id, node.join()));
-  }
-
-  private void stop(Integer... ids) {
-    Stream.of(ids)
-        .map(id -> Objects.requireNonNull(nodes.remove(id)).stop())
-        .toList()
-        .forEach(CompletableFuture::join);
-  }
-
-  private Properties properties(int id) {
-    boolean votes = id <= 3;
-    Properties properties = new Properties();
-    properties.setProperty("node.id", String.valueOf(id));
-    properties.setProperty("process.roles", votes ? "broker,controller" : "broker");
-    properties.setProperty(
-        "listeners",
-        "PLAINTEXT://"
-            + address(id)
-            + (votes ? ",CONTROLLER://localhost:" + controllerPort(id) : ""));
-    properties.setProperty(
-        "controller.quorum.voters",
-        "1@localhost:%d,2@localhost:%d,3@localhost:%d"
-            .formatted(controllerPort(1), controllerPort(2), controllerPort(3)));
-    properties.setProperty("log.dirs", String.join(",", disks(id)));
-    properties.setProperty("auto.rebalance.enable", "false");
-    properties.setProperty("controller.listener.names", "CONTROLLER");
-    return properties;
-  }
-
-  private static Properties addedBroker(int id, String disk, String controller) {
+  private Properties addedBroker(int id, String disk, String controller) {
     Properties properties = new Properties();
     properties.setProperty("node.id", String.valueOf(id));
     properties.setProperty("listeners", "PLAINTEXT://localhost:0");
@@ -373,52 +326,14 @@ class OperationsIT {
     return properties;
   }
 
-  private static List<String> disks(int id) {
-    String first = directory.resolve("data/node-" + id).toString();
-    return id == 2 ? List.of(first, first + "-second") : List.of(first);
-  }
-
-  private String address(int id) {
-    return "localhost:" + ports.get(id - 1);
-  }
-
-  private int controllerPort(int id) {
-    return ports.get(3 + id);
-  }
-
-  private Ended execute(String command) {
-    return CommandNode.execute(
-        List.of((command + " --timeout-ms 60000 -b " + address(1)).split(" ")));
-  }
-
-  private String run(String command) {
-    Ended ended = execute(command);
-    assertThat(ended.code()).as("%s: %s", command, ended.err()).isZero();
-    return ended.out();
-  }
-
-  private String kafkaTool(String name, String arguments) throws Exception {
-    String line = "--bootstrap-server " + address(1) + " " + arguments;
-    KafkaTool.Result result =
-        KafkaTool.run(directory, "org.apache.kafka.tools." + name, List.of(line.split(" ")));
-    assertThat(result.exitCode()).as("%s: %s", line, result.output()).isZero();
-    return result.output();
-  }
-
-  private void awaitOutput(String command, String pattern) {
-    Await.until(
-        command,
-        LIMIT,
-        () -> {
-          assertThat(run(command)).containsPattern(pattern);
-          return true;
-        });
-  }
-
-  private void awaitReplicas(String topic, String replicas) {
-    awaitOutput(
-        "metadata get /topics/" + topic + "/partitions/000000",
-        "\"replicas\":\\[" + replicas + "]");
+  private void pollWithTheConsumerProtocol() {
+    Map<String, Object> settings =
+        Map.of("bootstrap.servers", address(1), "group.id", "new", "group.protocol", "consumer");
+    try (var consumer =
+        new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+      consumer.subscribe(List.of("any"));
+      consumer.poll(LIMIT);
+    }
   }
 
   /** Waits until all live brokers have this level in their answer to ApiVersions. */
@@ -446,13 +361,13 @@ class OperationsIT {
         .getCurrentReplicaLogDir();
   }
 
-  private static Path plan(String topic, Integer... replicas) throws IOException {
+  private Path plan(String topic, Integer... replicas) throws IOException {
     return file(
         "{\"version\":1,\"partitions\":[{\"topic\":\"%s\",\"partition\":0,\"replicas\":%s}]}"
             .formatted(topic, List.of(replicas)));
   }
 
-  private static Path file(String text) throws IOException {
+  private Path file(String text) throws IOException {
     return Files.writeString(Files.createTempFile(directory, "plan", ".json"), text);
   }
 
