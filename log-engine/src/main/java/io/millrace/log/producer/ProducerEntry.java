@@ -101,7 +101,7 @@ final class ProducerEntry {
   }
 
   void remember(Sent sent) {
-    // After a gap, from compaction or an expiry on the leader, earlier sequences are uncertain.
+    // Compaction or producer expiry on the leader can leave a gap. The batches in it are uncertain.
     if (batches.isEmpty() || sent.baseSequence() != ((lastSequence() + 1) & Integer.MAX_VALUE)) {
       hasAllSequences = sent.baseSequence() == 0;
       firstSequence = sent.baseSequence();

@@ -9,8 +9,8 @@ import io.millrace.protocol.codec.MalformedMessageException;
  */
 public final class RequestLimits {
   /**
-   * The most array elements in a request, and in an answer that the request can multiply. Each
-   * needs up to 300 bytes of heap.
+   * The most array elements in a request, and in an answer that can be much larger than its
+   * request. Each needs up to 300 bytes of heap.
    */
   public static final int MAX_ELEMENTS =
       (int) Math.min(4_000_000, Runtime.getRuntime().maxMemory() / 1024);
@@ -25,12 +25,15 @@ public final class RequestLimits {
     }
   }
 
-  /** Checks a request that sends the controller a topic name with each partition. */
+  /** Checks a request that is forwarded with the topic name repeated for each partition. */
   public static void checkPartitions(String topic, long partitions) {
     if (topic.length() > TopicNames.MAX_LENGTH) {
       throw new MalformedMessageException(
           "a topic name has " + topic.length() + " characters, limit " + TopicNames.MAX_LENGTH);
     }
-    checkAnswer(4 * partitions, "fields"); // each may get an error message
+    int limit = MAX_ELEMENTS / 4; // each may get an error message
+    if (partitions > limit) {
+      throw new MalformedMessageException(partitions + " partitions are named, limit " + limit);
+    }
   }
 }

@@ -13,6 +13,7 @@ import io.millrace.protocol.network.BadFrameException;
 import io.millrace.protocol.network.FrameDecoder;
 import io.millrace.protocol.tls.WrongProtocol;
 import io.millrace.server.network.ResponseSequencer.Slot;
+import io.millrace.server.sasl.SaslSession;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -126,11 +127,25 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     handlingHeld = true;
     try {
       while (!held.isEmpty() && (closed || hasRoom(ctx))) {
-        handle(ctx, held.remove());
+        short api = apiOf(held.getFirst());
+        SaslSession login = peer.sasl();
+        boolean logsIn = api == ApiKey.SASL_HANDSHAKE.id() || api == ApiKey.SASL_AUTHENTICATE.id();
+        String objection = login == null || logsIn ? null : login.objectionToLogin();
+        if (objection != null) {
+          refuse(ctx, objection + ", remote=" + peer.remote());
+        } else if (closed && api != ApiKey.PRODUCE.id()) {
+          held.remove().release();
+        } else {
+          handle(ctx, held.remove());
+        }
       }
     } finally {
       handlingHeld = false;
     }
+  }
+
+  private static short apiOf(ByteBuf frame) {
+    return frame.readableBytes() < Short.BYTES ? -1 : frame.getShort(frame.readerIndex());
   }
 
   private void dropHeld() {
@@ -182,9 +197,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     applyBackPressure(ctx);
   }
 
-  /**
-   * The requests that waiting produce requests depend on, and those that open their connections.
-   */
+  /** The requests that waiting produce requests depend on, and those that set up a connection. */
   private static boolean freesMemory(ApiKey key) {
     return key == ApiKey.FETCH
         || key == ApiKey.ADD_PARTITIONS_TO_TXN
@@ -268,7 +281,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
           slot.allowance.isLimited()
               ? encodeAndCharge(ctx, slot, message)
               : encode(ctx, slot.context, message);
-    } catch (RuntimeException | OutOfMemoryError e) { // direct memory; a full heap ends the process
+    } catch (RuntimeException | OutOfMemoryError e) { // out of direct memory
       LOG.error(
           "response cannot be encoded, closing its connection: api={} version={} remote={}",
           slot.context.apiKey(),
@@ -495,6 +508,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void refuse(ChannelHandlerContext ctx, String reason) {
+    dropHeld();
     if (!closed) {
       closed = true;
       shared.strangers().warn("closed connection: " + reason);

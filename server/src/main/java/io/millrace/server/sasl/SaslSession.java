@@ -124,6 +124,14 @@ public final class SaslSession {
       fail(reason);
       return reason + " (the client needs a security.protocol with SASL)";
     }
+    return objectionToLogin();
+  }
+
+  /** Why the connection must be closed although it has logged in; otherwise null. */
+  public @Nullable String objectionToLogin() {
+    if (login == null) {
+      return null;
+    }
     boolean expired =
         lifetimeMs > 0
             && TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - loginNanos) >= lifetimeMs;

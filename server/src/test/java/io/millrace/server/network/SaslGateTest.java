@@ -237,6 +237,20 @@ class SaslGateTest {
   }
 
   @Test
+  void requestThatWaitsForRoom_isDroppedWhenItsUserIsRemoved() {
+    Client client = new Client().play("hfp");
+    client.channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
+    client.play("m");
+
+    credentials = credentials.withoutUser("alice");
+    client.channel.unsafe().outboundBuffer().setUserDefinedWritability(1, true);
+    client.channel.runPendingTasks();
+
+    assertThat(client.served).isEmpty();
+    assertThat(client.channel.isOpen()).isFalse();
+  }
+
+  @Test
   void frameLimitAndDeadline_applyOnlyBeforeTheLogin() {
     for (String word : List.of("", "h", "0", "hf", "hfp")) {
       Client large = new Client().play(word);

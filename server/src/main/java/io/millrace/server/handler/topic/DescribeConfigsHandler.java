@@ -20,7 +20,9 @@ import io.millrace.server.handler.RequestLimits;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -57,10 +59,15 @@ final class DescribeConfigsHandler implements RequestHandler<DescribeConfigsRequ
       return readMetadata(context, resources.get(0));
     }
     List<DescribeConfigsResult> results = new ArrayList<>();
+    Set<String> topics = new HashSet<>();
     long configs = 0;
     for (DescribeConfigsResource resource : resources) {
       DescribeConfigsResult result = describe(resource, request);
-      configs += result.configs().size();
+      // Only existing topics have configs, so each of them may be described once.
+      boolean isFree =
+          resource.resourceType() == ConfigResource.Type.TOPIC.code()
+              && topics.add(resource.resourceName());
+      configs += isFree ? 0 : result.configs().size();
       RequestLimits.checkAnswer(configs, "configs");
       results.add(result);
     }
