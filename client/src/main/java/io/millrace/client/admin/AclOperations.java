@@ -77,7 +77,8 @@ final class AclOperations {
   }
 
   /**
-   * @param send for a change, only to one broker: a late copy could undo a later change
+   * @param send must send a change to only one broker, because a late copy could undo a later
+   *     change
    */
   private <T> CompletableFuture<T> ask(
       String operation,

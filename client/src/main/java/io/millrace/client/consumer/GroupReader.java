@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,7 +56,7 @@ final class GroupReader {
   private @Nullable RebalanceRound round;
   private @Nullable MillraceException failed;
   private @Nullable RuntimeException listenerFailure;
-  private @Nullable Thread teller; // runs the listener
+  private @Nullable Thread listenerThread;
   private CompletableFuture<Void> listenerReturned = CompletableFuture.allOf();
   private boolean leaving;
   private boolean inTransaction;
@@ -103,7 +104,19 @@ final class GroupReader {
 
   /** Whether this thread is running the listener. */
   boolean isTelling() {
-    return teller == Thread.currentThread();
+    return listenerThread == Thread.currentThread();
+  }
+
+  /** Waits, without the lock, until no other thread is running the listener. */
+  void awaitListener(long nanos) {
+    long deadline = now() + nanos;
+    while (listenerThread != null && !isTelling() && deadline - now() > 0) {
+      CompletableFuture<Boolean> over =
+          listenerReturned
+              .thenApply(none -> true)
+              .completeOnTimeout(false, deadline - now(), TimeUnit.NANOSECONDS);
+      gate.runWithoutLock(over::join);
+    }
   }
 
   /** Whether a call is leaving the group. A stream that reads meanwhile gets no records. */
@@ -113,7 +126,7 @@ final class GroupReader {
 
   /** Whether records may be returned now. */
   boolean mayRead() {
-    return !group.isLost() && teller == null;
+    return !group.isLost() && listenerThread == null;
   }
 
   /**
@@ -122,7 +135,7 @@ final class GroupReader {
    * @throws MillraceException when the membership has ended, or the listener has thrown
    */
   void step() {
-    if (teller != null) {
+    if (listenerThread != null) {
       throw new IllegalStateException("a rebalance listener cannot read records");
     }
     if (inTransaction) {
@@ -215,7 +228,7 @@ final class GroupReader {
 
   /** Runs the listener without the lock. The step reports its exceptions. */
   void tell(Consumer<RebalanceListener> call) {
-    teller = Thread.currentThread();
+    listenerThread = Thread.currentThread();
     CompletableFuture<Void> returned = new CompletableFuture<>();
     listenerReturned = returned;
     RebalanceListener told = listener;
@@ -230,7 +243,7 @@ final class GroupReader {
             }
           });
     } finally {
-      teller = null;
+      listenerThread = null;
       returned.complete(null);
     }
     if (thrown[0] != null) {
@@ -405,9 +418,6 @@ final class GroupReader {
 
   private void leaveInOrder(long nanos) {
     long deadline = now() + nanos;
-    while (teller != null && !isTelling() && deadline - now() > 0) {
-      gate.await(listenerReturned, deadline - now(), this::drain, false);
-    }
     Set<TopicPartition> all = new HashSet<>(assignment.partitions());
     assignment.cursors().forEach(cursor -> cursor.revoking = true);
     boolean isMember = !group.isLost();
@@ -422,7 +432,7 @@ final class GroupReader {
     } else if (isMember) {
       gate.await(commit(Map.of(), deadline - now()), deadline - now(), this::drain, false);
     }
-    if (!all.isEmpty() && subscription != null) {
+    if (!all.isEmpty() && subscription != null && (listenerThread == null || isTelling())) {
       tell(isMember ? each -> each.onRevoked(all) : each -> each.onLost(all));
     }
     assignment.change(all, Set.of());

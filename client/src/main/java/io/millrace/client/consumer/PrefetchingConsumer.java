@@ -150,7 +150,7 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
 
   @Override
   public void unsubscribe() {
-    gate.enter();
+    enterAfterListener(config.client().apiTimeout());
     try {
       if (group != null && group.subscription() != null) {
         group.leave(config.client().apiTimeout().toNanos());
@@ -450,14 +450,14 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
     if (gate.isClosed()) {
       return;
     }
-    gate.enter();
+    long deadline = runtime.clock().monotonicNanos() + timeout.toNanos();
+    enterAfterListener(timeout);
     if (group != null && group.isTelling()) {
       gate.leave();
       throw new IllegalStateException("a rebalance listener cannot close its consumer");
     }
     try {
-      long deadline = runtime.clock().monotonicNanos() + timeout.toNanos();
-      readers.stop(timeout.toNanos());
+      readers.stop(deadline - runtime.clock().monotonicNanos());
       if (group != null) {
         group.leave(deadline - runtime.clock().monotonicNanos());
       }
@@ -467,6 +467,19 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
       gate.leave();
       readers.closed();
       end();
+    }
+  }
+
+  /** A listener on the executor of a stream or of handlers may still need to call the consumer. */
+  private void enterAfterListener(Duration timeout) {
+    gate.lock();
+    try {
+      if (group != null && !gate.isBusy()) {
+        group.awaitListener(timeout.toNanos());
+      }
+      gate.enter();
+    } finally {
+      gate.unlock();
     }
   }
 

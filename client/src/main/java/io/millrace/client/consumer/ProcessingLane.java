@@ -70,8 +70,8 @@ final class ProcessingLane<K, V> {
 
   /** Queues a record after {@link #hasRoom}. The pump calls this, and then {@link #start}. */
   void offer(ConsumerRecord<K, V> record) {
-    if (isIdle() && record.offset() < processed().offset()) { // the position was reset
-      done = new OffsetAndMetadata(record.offset());
+    if (isIdle()) {
+      comesNext(record);
     }
     if (!queue.offer(record)) {
       throw new IllegalStateException("no room in the lane of " + cursor.partition);
@@ -153,7 +153,15 @@ final class ProcessingLane<K, V> {
     }
   }
 
+  /** After a reset of the position, the offsets before it no longer count as processed. */
+  private void comesNext(@Nullable ConsumerRecord<K, V> record) {
+    if (record != null && record.offset() < processed().offset()) {
+      done = new OffsetAndMetadata(record.offset());
+    }
+  }
+
   private void handle(ConsumerRecord<K, V> record) {
+    comesNext(record);
     try {
       handler.handle(record);
     } catch (Throwable broken) { // after any failure, the record counts as unprocessed
@@ -165,6 +173,7 @@ final class ProcessingLane<K, V> {
       return;
     }
     done = new OffsetAndMetadata(record.offset() + 1, record.leaderEpoch(), "");
+    comesNext(queue.peek());
     handled.incrementAndGet();
     int waiting = queue.size();
     if (waiting == 0 || waiting == capacity / 2) {

@@ -219,7 +219,7 @@ final class PartitionLane {
         }
       }
       case FAIL -> {
-        if (SendVerdict.isAboutTheRecords(error)) {
+        if (SendVerdict.rejectsRecords(error)) {
           batch.noteNeverWritten();
         }
         endBadly(batch, error, reason);

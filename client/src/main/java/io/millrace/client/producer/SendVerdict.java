@@ -34,7 +34,7 @@ enum SendVerdict {
   }
 
   /** Whether the records are invalid, so that no earlier attempt can have written them either. */
-  static boolean isAboutTheRecords(ErrorCode error) {
+  static boolean rejectsRecords(ErrorCode error) {
     return error == ErrorCode.INVALID_RECORD
         || error == ErrorCode.MESSAGE_TOO_LARGE
         || error == ErrorCode.INVALID_TIMESTAMP;
