@@ -464,6 +464,32 @@ class StreamsGroupTest {
     assertThat(back.memberEpoch()).isEqualTo(epoch);
   }
 
+  private void stopStaticMember(boolean shutdown) {
+    beat(first("a").instanceId("i").processId("old").build());
+    beat(
+        StreamsGroupHeartbeatRequest.builder()
+            .groupId(GroupFixture.GROUP)
+            .memberId("a")
+            .instanceId("i")
+            .memberEpoch(GroupFixture.LEAVE_STATIC)
+            .shutdownApplication(shutdown)
+            .build());
+  }
+
+  @Test
+  void changedTopology_startsWhenTheStaticMembersHaveLeft() {
+    stopStaticMember(false);
+
+    assertThat(beat(first("b").topology(topology("bills", "other")).build()).errorCode()).isZero();
+  }
+
+  @Test
+  void shutdownRequest_endsWhenTheStaticMembersHaveLeft() {
+    stopStaticMember(true);
+
+    assertThat(status(beat(first("a-2").instanceId("i").build()))).doesNotContain((byte) 4);
+  }
+
   @Test
   void shutdownRequest_reachesAllMembers() {
     int epoch = start("a");

@@ -221,6 +221,10 @@ public final class StreamsGroups {
         remove(turn, group, member.getKey(), "its process has restarted");
       }
     }
+    if (known != null && wanted.epoch() >= known.epoch() && hasStopped(group)) {
+      List.copyOf(group.members().keySet())
+          .forEach(memberId -> remove(turn, group, memberId, "the topology has changed"));
+    }
     if (known == null || group.isEmpty()) {
       if (group.epoch() == 0) { // a member epoch of 0 would mean that the member has not joined
         nextEpoch(turn, group, 0);
@@ -236,7 +240,9 @@ public final class StreamsGroups {
     }
     boolean allKilled =
         group.members().keySet().stream()
-            .allMatch(memberId -> presence.isDisconnected(group.id(), memberId));
+            .allMatch(
+                memberId ->
+                    group.mayBeReplaced(memberId) || presence.isDisconnected(group.id(), memberId));
     return allKilled
         ? new Refusal(
             ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, // clients try again
@@ -249,6 +255,17 @@ public final class StreamsGroups {
                 + " running members of group "
                 + group.id()
                 + ". Stop them before you start a modified application, or change its application.id.");
+  }
+
+  /** Whether the only members are static ones that have left. */
+  private static boolean hasStopped(StreamsGroup group) {
+    return group.members().keySet().stream().allMatch(group::mayBeReplaced);
+  }
+
+  private static void endShutdownIfStopped(StreamsGroup group) {
+    if (hasStopped(group)) {
+      group.memory().shutdownRequester(null);
+    }
   }
 
   /** Remembers the processors of the topology, unless the description is too large. */
@@ -485,6 +502,7 @@ public final class StreamsGroups {
                   new TreeSet<>())));
       turn.timers().cancel(new GroupTimer.Revocation(group.id(), memberId));
       presence.forget(turn, group.id(), memberId);
+      endShutdownIfStopped(group);
     } else {
       remove(turn, group, memberId, "left");
     }
@@ -508,8 +526,8 @@ public final class StreamsGroups {
     nextEpoch(turn, group, group.metadataHash());
     if (group.isEmpty()) {
       group.changes().onEmpty(turn.wallMillis());
-      group.memory().shutdownRequester(null);
     }
+    endShutdownIfStopped(group);
   }
 
   private void forget(CoordinatorTurn<GroupRecord> turn, StreamsGroup group, String memberId) {
