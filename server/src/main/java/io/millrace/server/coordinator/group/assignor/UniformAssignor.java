@@ -145,9 +145,7 @@ final class UniformAssignor implements Assignor {
           step.carryOut(this);
           return true;
         }
-        Map<Uuid, Partition> seen = new TreeMap<>();
-        assigned(step.member).forEach(partition -> seen.putIfAbsent(partition.topic(), partition));
-        for (Partition sample : seen.values()) {
+        for (Partition sample : firstOfEachTopic(assigned(step.member))) {
           for (String taker : subscribers.getOrDefault(sample.topic(), List.of())) {
             if (!reached.containsKey(taker)) {
               Step next = new Step(taker, choose(step.member, taker, sample.topic()), step);
@@ -160,25 +158,31 @@ final class UniformAssignor implements Assignor {
       return false;
     }
 
+    private static List<Partition> firstOfEachTopic(SortedSet<Partition> partitions) {
+      List<Partition> firsts = new ArrayList<>();
+      for (SortedSet<Partition> rest = partitions; !rest.isEmpty(); ) {
+        firsts.add(rest.first());
+        rest = partitions.tailSet(new Partition(rest.first().topic(), Integer.MAX_VALUE));
+      }
+      return firsts;
+    }
+
     /**
      * The partition to move: preferably one that is in the new owner's rack but not in the old
      * owner's.
      */
     private Partition choose(String from, String to, Uuid topic) {
-      Partition chosen = null;
-      for (Partition partition : assigned(from)) {
-        if (!partition.topic().equals(topic)) {
-          continue;
+      SortedSet<Partition> owned =
+          assigned(from).subSet(new Partition(topic, 0), new Partition(topic, Integer.MAX_VALUE));
+      Member taker = group.members().get(to);
+      if (taker != null && taker.rack() != null) {
+        for (Partition partition : owned) {
+          if (isNear(partition, to) && !isNear(partition, from)) {
+            return partition;
+          }
         }
-        if (isNear(partition, to) && !isNear(partition, from)) {
-          return partition;
-        }
-        chosen = partition; // the last one, so that the first ones stay
       }
-      if (chosen == null) {
-        throw new IllegalStateException("member " + from + " has no partition of " + topic);
-      }
-      return chosen;
+      return owned.last(); // so that the first ones stay
     }
   }
 
