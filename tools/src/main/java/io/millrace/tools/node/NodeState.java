@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 
@@ -25,10 +26,11 @@ import java.util.Properties;
  * @param pid the process
  * @param startedMillis when the process started, which distinguishes it from a later one that was
  *     given the same pid
+ * @param origin the same on Linux, but independent of the wall clock; otherwise empty
  * @param phase the node's lifecycle phase
  * @param message a human-readable status
  */
-public record NodeState(long pid, long startedMillis, Phase phase, String message) {
+public record NodeState(long pid, long startedMillis, String origin, Phase phase, String message) {
 
   /** The lifecycle phase of a node. */
   public enum Phase {
@@ -40,6 +42,7 @@ public record NodeState(long pid, long startedMillis, Phase phase, String messag
   }
 
   private static final String FILE = "node.state";
+  private static final int START_TIME_FIELD = 19;
 
   /** The state file in this metadata directory. */
   public static Path file(Path metadataDirectory) {
@@ -49,7 +52,7 @@ public record NodeState(long pid, long startedMillis, Phase phase, String messag
   /** The state of this process. */
   public static NodeState ofThisProcess(Phase phase, String message) {
     ProcessHandle self = ProcessHandle.current();
-    return new NodeState(self.pid(), startOf(self), phase, message);
+    return new NodeState(self.pid(), startOf(self), originOf(self.pid()), phase, message);
   }
 
   /**
@@ -77,6 +80,7 @@ public record NodeState(long pid, long startedMillis, Phase phase, String messag
           new NodeState(
               Long.parseLong(properties.getProperty("pid", "")),
               Long.parseLong(properties.getProperty("started", "")),
+              properties.getProperty("origin", ""),
               Phase.valueOf(properties.getProperty("phase", "")),
               properties.getProperty("message", "")));
     } catch (IllegalArgumentException e) {
@@ -93,6 +97,7 @@ public record NodeState(long pid, long startedMillis, Phase phase, String messag
     Properties properties = new Properties();
     properties.setProperty("pid", Long.toString(pid));
     properties.setProperty("started", Long.toString(startedMillis));
+    properties.setProperty("origin", origin);
     properties.setProperty("phase", phase.name());
     properties.setProperty("message", message);
     StringWriter text = new StringWriter();
@@ -110,18 +115,36 @@ public record NodeState(long pid, long startedMillis, Phase phase, String messag
   public Optional<ProcessHandle> process() {
     return ProcessHandle.of(pid)
         .filter(ProcessHandle::isAlive)
-        .filter(handle -> startOf(handle) == startedMillis)
+        .filter(
+            handle ->
+                origin.isEmpty() ? startOf(handle) == startedMillis : origin.equals(originOf(pid)))
         .filter(handle -> !isZombie(handle.pid()));
   }
 
   /** Detects a zombie process, which Java reports as alive until its parent reaps it. */
   private static boolean isZombie(long pid) {
+    return statusOf(pid).indexOf("Z") == 0;
+  }
+
+  /** The id of the boot, and the clock ticks from then until the process started. */
+  private static String originOf(long pid) {
+    List<String> status = statusOf(pid);
+    return status.size() > START_TIME_FIELD
+        ? readProc("sys/kernel/random/boot_id") + "/" + status.get(START_TIME_FIELD)
+        : "";
+  }
+
+  /** The fields of proc_pid_stat(5) that follow the name of the command. */
+  private static List<String> statusOf(long pid) {
+    String stat = readProc(pid + "/stat");
+    return List.of(stat.substring(stat.lastIndexOf(')') + 1).strip().split(" "));
+  }
+
+  private static String readProc(String path) {
     try {
-      String stat =
-          new String(Files.readAllBytes(Path.of("/proc/" + pid + "/stat")), StandardCharsets.UTF_8);
-      return stat.startsWith("Z", stat.lastIndexOf(')') + 2);
+      return new String(Files.readAllBytes(Path.of("/proc", path)), StandardCharsets.UTF_8).strip();
     } catch (IOException e) {
-      return false; // not on Linux, or gone by now
+      return ""; // not on Linux, or gone by now
     }
   }
 

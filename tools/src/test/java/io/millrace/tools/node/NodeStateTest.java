@@ -51,7 +51,7 @@ class NodeStateTest {
     try (var output = parent.inputReader()) {
       ProcessHandle child = ProcessHandle.of(Long.parseLong(output.readLine())).orElseThrow();
       long started = child.info().startInstant().orElseThrow().toEpochMilli();
-      NodeState state = new NodeState(child.pid(), started, NodeState.Phase.READY, "node 1");
+      NodeState state = new NodeState(child.pid(), started, "", NodeState.Phase.READY, "node 1");
 
       long deadline = System.nanoTime() + 20_000_000_000L;
       while (state.process().isPresent()) {
@@ -62,5 +62,20 @@ class NodeStateTest {
     } finally {
       parent.destroy();
     }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void process_isFoundAfterTheClockWasSet() {
+    NodeState now = NodeState.ofThisProcess(NodeState.Phase.READY, "");
+
+    assertThat(
+            new NodeState(now.pid(), now.startedMillis() - 3_600_000, now.origin(), now.phase(), "")
+                .process())
+        .isPresent();
+    assertThat(
+            new NodeState(now.pid(), now.startedMillis(), now.origin() + "0", now.phase(), "")
+                .process())
+        .isEmpty();
   }
 }
