@@ -367,6 +367,15 @@ class CommandLineTest {
   }
 
   @Test
+  void logDump_reportsDataBehindZerosAsDamage(@TempDir Path directory) throws IOException {
+    byte[] bytes = new byte[100_000];
+    bytes[99_000] = 1;
+    Path segment = Files.write(directory.resolve("00000000000000000000.log"), bytes);
+
+    assertThat(run("log", "dump", segment.toString()).code()).isEqualTo(ExitCode.FAILED);
+  }
+
+  @Test
   void dumpWithoutSegmentFiles_isReported() throws IOException {
     Files.writeString(directory.resolve("millrace.log"), "for people");
 

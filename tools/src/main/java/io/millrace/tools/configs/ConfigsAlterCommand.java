@@ -6,6 +6,7 @@ import io.millrace.client.ConfigResource;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
+import io.millrace.tools.cli.EachResult;
 import io.millrace.tools.cli.ExitCode;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -81,18 +83,20 @@ final class ConfigsAlterCommand implements Callable<Integer> {
     try (Admin admin = cluster.admin()) {
       Map<ConfigResource, CompletableFuture<Void>> answers =
           admin.alterConfigs(wanted, validateOnly);
-      for (ConfigResource resource : resources) {
-        cluster.await(answers.get(resource));
-        if (console.json()) {
-          Map<String, Object> line = new LinkedHashMap<>();
-          line.put("resource", resource.toString());
-          line.put("altered", !validateOnly);
-          console.printJson(line);
-        } else {
-          console.say((validateOnly ? "Would change " : "Changed ") + resource + ".");
-        }
-      }
+      EachResult.report(console, resources, resource -> report(resource, answers.get(resource)));
     }
     return ExitCode.OK;
+  }
+
+  private void report(ConfigResource resource, @Nullable CompletableFuture<Void> result) {
+    cluster.await(result);
+    if (console.json()) {
+      Map<String, Object> line = new LinkedHashMap<>();
+      line.put("resource", resource.toString());
+      line.put("altered", !validateOnly);
+      console.printJson(line);
+    } else {
+      console.say((validateOnly ? "Would change " : "Changed ") + resource + ".");
+    }
   }
 }

@@ -118,7 +118,7 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
                 scopes,
                 cluster.await(answer),
                 file.getOrDefault(name, Map.of()),
-                names.size() > 1);
+                choice.all() || names.size() > 1);
       }
       if (!execute && isDone) {
         String reminder =

@@ -178,9 +178,10 @@ final class LogDumpCommand implements Callable<Integer> {
 
   private String describeEnd(FileChannel file, long position, long size) throws IOException {
     long left = size - position;
-    ByteBuffer head = readFully(file, position, (int) Math.min(left, 4096));
-    while (head.hasRemaining()) {
-      if (head.get() != 0) {
+    byte[] zeros = new byte[1 << 16];
+    for (long next = position; next < size; next += zeros.length) {
+      int length = (int) Math.min(size - next, zeros.length);
+      if (!readFully(file, next, length).equals(ByteBuffer.wrap(zeros, 0, length))) {
         damaged++;
         return "incomplete or corrupt at position "
             + position

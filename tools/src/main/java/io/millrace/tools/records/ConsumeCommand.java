@@ -125,9 +125,8 @@ public final class ConsumeCommand implements Callable<Integer> {
   @Option(
       names = "--isolation-level",
       paramLabel = "LEVEL",
-      defaultValue = "read_uncommitted",
-      description = "read_uncommitted or read_committed. Default: ${DEFAULT-VALUE}.")
-  private IsolationLevel isolation = IsolationLevel.READ_UNCOMMITTED;
+      description = "read_uncommitted or read_committed. Default: read_uncommitted.")
+  private @Nullable IsolationLevel isolation;
 
   @Option(
       names = "--consumer-property",
@@ -151,7 +150,10 @@ public final class ConsumeCommand implements Callable<Integer> {
     String autoCommit = properties.getProperty("enable.auto.commit", "true").strip();
     boolean commits = !autoCommit.equalsIgnoreCase("false");
     ConsumerBuilder<byte[], byte[]> builder =
-        Consumer.builder().properties(properties).isolation(isolation).autoCommit(false);
+        Consumer.builder().properties(properties).autoCommit(false);
+    if (isolation != null) {
+      builder.isolation(isolation);
+    }
     if (group != null) {
       builder.groupId(group);
       if (fromBeginning) {

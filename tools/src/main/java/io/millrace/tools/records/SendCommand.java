@@ -77,17 +77,15 @@ public abstract class SendCommand implements Callable<Integer> {
   @Option(
       names = "--acks",
       paramLabel = "0|1|all",
-      defaultValue = "all",
       description =
-          "Acknowledgements to wait for: none, the leader, or all in-sync replicas. Default: ${DEFAULT-VALUE}.")
-  private String acks = "all";
+          "Acknowledgements to wait for: none, the leader, or all in-sync replicas. Default: all.")
+  private @Nullable String acks;
 
   @Option(
       names = {"-z", "--compression-type"},
       paramLabel = "CODEC",
-      defaultValue = "none",
-      description = "none, gzip, snappy, lz4 or zstd. Default: ${DEFAULT-VALUE}.")
-  private String compression = "none";
+      description = "none, gzip, snappy, lz4 or zstd. Default: none.")
+  private @Nullable String compression;
 
   @Option(
       names = "--producer-property",
@@ -156,9 +154,13 @@ public abstract class SendCommand implements Callable<Integer> {
     properties.setProperty("delivery.timeout.ms", Integer.toString(patienceMs));
     properties.setProperty("request.timeout.ms", Integer.toString(Math.max(1, patienceMs / 2)));
     producerProperties.forEach(properties::setProperty);
-    properties.setProperty("acks", acksCode(acks));
-    ProducerBuilder<byte[], byte[]> builder =
-        Producer.builder().properties(properties).compression(CompressionType.parse(compression));
+    if (acks != null) {
+      properties.setProperty("acks", acksCode(acks));
+    }
+    ProducerBuilder<byte[], byte[]> builder = Producer.builder().properties(properties);
+    if (compression != null) {
+      builder.compression(CompressionType.parse(compression));
+    }
     cluster.check(builder, producerProperties);
     checkTopic();
     boolean isTransactional = builder.config().transactionalId() != null;

@@ -5,6 +5,7 @@ import io.millrace.client.MillraceException;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.Console;
+import io.millrace.tools.cli.EachResult;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.TopicArguments;
 import java.util.LinkedHashMap;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,29 +40,31 @@ final class TopicsDeleteCommand implements Callable<Integer> {
     List<String> topics = topicArguments.required();
     try (Admin admin = cluster.admin()) {
       Map<String, CompletableFuture<Void>> answers = admin.deleteTopics(topics);
-      for (String topic : topics) {
-        boolean deleted = true;
-        try {
-          cluster.await(answers.get(topic));
-        } catch (MillraceException e) {
-          if (!ifExists || e.error() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
-            throw e;
-          }
-          deleted = false;
-        }
-        if (console.json()) {
-          Map<String, Object> answer = new LinkedHashMap<>();
-          answer.put("topic", topic);
-          answer.put("deleted", deleted);
-          console.printJson(answer);
-        } else {
-          console.say(
-              deleted
-                  ? "Deleted topic " + topic + "."
-                  : "Topic " + topic + " does not exist. Nothing was changed.");
-        }
-      }
+      EachResult.report(console, topics, topic -> report(topic, answers.get(topic)));
       return ExitCode.OK;
+    }
+  }
+
+  private void report(String topic, @Nullable CompletableFuture<Void> result) {
+    boolean deleted = true;
+    try {
+      cluster.await(result);
+    } catch (MillraceException e) {
+      if (!ifExists || e.error() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+        throw e;
+      }
+      deleted = false;
+    }
+    if (console.json()) {
+      Map<String, Object> answer = new LinkedHashMap<>();
+      answer.put("topic", topic);
+      answer.put("deleted", deleted);
+      console.printJson(answer);
+    } else {
+      console.say(
+          deleted
+              ? "Deleted topic " + topic + "."
+              : "Topic " + topic + " does not exist. Nothing was changed.");
     }
   }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code millrace topics truncate} against a real node. */
+/** {@code millrace topics truncate} and {@code delete} against a real node. */
 @Timeout(60)
 class TopicsTruncateCommandTest {
 
@@ -73,6 +73,17 @@ class TopicsTruncateCommandTest {
 
     assertThat(node.run("topics truncate orders --all").out()).containsPattern("orders-0 +3 +5 +5");
     assertThat(starts("orders")).containsExactly(5L, 2L);
+  }
+
+  @Test
+  void deletionOfSeveralTopics_reportsEachOfThem() {
+    fill("doomed");
+
+    CommandNode.Ended ended = node.run("topics delete typo doomed");
+
+    assertThat(ended.code()).isEqualTo(ExitCode.FAILED);
+    assertThat(ended.err()).contains("typo does not exist");
+    assertThat(ended.out()).contains("Deleted topic doomed.");
   }
 
   @Test
