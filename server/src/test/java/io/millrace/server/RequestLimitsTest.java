@@ -11,7 +11,7 @@ import io.millrace.protocol.message.MetadataRequest.MetadataRequestTopic;
 import io.millrace.protocol.message.MetadataResponse;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.network.ConnectionException;
-import io.millrace.server.handler.RequestLimits;
+import io.millrace.server.network.RequestLimits;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;

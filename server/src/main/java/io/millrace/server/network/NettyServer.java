@@ -10,7 +10,6 @@ import io.millrace.protocol.network.OutboundFrameWriter;
 import io.millrace.server.authority.JoinService;
 import io.millrace.server.config.Endpoint;
 import io.millrace.server.config.NetworkConfig;
-import io.millrace.server.handler.RequestLimits;
 import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.server.quota.Quotas;
 import io.millrace.server.sasl.Logins;

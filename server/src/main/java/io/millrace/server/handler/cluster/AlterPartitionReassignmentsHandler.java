@@ -1,5 +1,8 @@
 package io.millrace.server.handler.cluster;
 
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.request.AlterPartitionReassignments;
 import io.millrace.metadata.request.AlterPartitionReassignments.Change;
 import io.millrace.metadata.request.AlterPartitionReassignments.PartitionResult;
@@ -12,14 +15,15 @@ import io.millrace.protocol.message.AlterPartitionReassignmentsResponse.Reassign
 import io.millrace.replication.PartitionConfigSource;
 import io.millrace.server.handler.ControllerCalls;
 import io.millrace.server.handler.RequestHandler;
-import io.millrace.server.handler.RequestLimits;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
+import io.millrace.server.network.RequestLimits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Starts and cancels partition reassignments. */
 final class AlterPartitionReassignmentsHandler
@@ -27,8 +31,11 @@ final class AlterPartitionReassignmentsHandler
 
   private final ControllerCalls controller;
   private final PartitionConfigSource topics;
+  private final Supplier<MetadataImage> image;
 
-  AlterPartitionReassignmentsHandler(ControllerCalls controller, PartitionConfigSource topics) {
+  AlterPartitionReassignmentsHandler(
+      ControllerCalls controller, PartitionConfigSource topics, Supplier<MetadataImage> image) {
+    this.image = image;
     this.controller = controller;
     this.topics = topics;
   }
@@ -39,12 +46,14 @@ final class AlterPartitionReassignmentsHandler
     List<Change> changes = new ArrayList<>();
     for (ReassignableTopic topic : request.topics()) {
       RequestLimits.checkPartitions(topic.name(), changes.size() + topic.partitions().size());
-      int minInSync = topics.minInSyncReplicas(topic.name());
       for (ReassignablePartition partition : topic.partitions()) {
         List<Integer> replicas = partition.replicas();
         changes.add(
             replicas == null
-                ? Change.cancel(topic.name(), partition.partitionIndex(), minInSync)
+                ? Change.cancel(
+                    topic.name(),
+                    partition.partitionIndex(),
+                    minInSync(topic.name(), partition.partitionIndex()))
                 : Change.move(topic.name(), partition.partitionIndex(), replicas));
       }
     }
@@ -61,6 +70,15 @@ final class AlterPartitionReassignmentsHandler
                     .errorCode(failure.error().code())
                     .errorMessage(failure.message())
                     .build()));
+  }
+
+  /** The value that the partition's leader enforces. */
+  private int minInSync(String name, int index) {
+    TopicImage topic = image.get().topics().topic(name);
+    PartitionImage state = topic == null ? null : topic.partition(index);
+    return state == null
+        ? topics.minInSyncReplicas(name)
+        : topics.minInSyncReplicas(name, state.replicationFactor());
   }
 
   private static Reply answer(AlterPartitionReassignments.Response response, boolean anyFactor) {

@@ -16,9 +16,9 @@ import io.millrace.protocol.message.DescribeConfigsResponse.DescribeConfigsSynon
 import io.millrace.protocol.message.DescribeConfigsResponse.MetadataEntry;
 import io.millrace.server.handler.ControllerCalls;
 import io.millrace.server.handler.RequestHandler;
-import io.millrace.server.handler.RequestLimits;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
+import io.millrace.server.network.RequestLimits;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -63,7 +63,7 @@ final class DescribeConfigsHandler implements RequestHandler<DescribeConfigsRequ
     long configs = 0;
     for (DescribeConfigsResource resource : resources) {
       DescribeConfigsResult result = describe(resource, request);
-      // Only existing topics have configs, so each of them may be described once.
+      // Only existing topics have configs, so the first description of each does not count.
       boolean isFree =
           resource.resourceType() == ConfigResource.Type.TOPIC.code()
               && topics.add(resource.resourceName());

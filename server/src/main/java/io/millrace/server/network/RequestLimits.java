@@ -1,4 +1,4 @@
-package io.millrace.server.handler;
+package io.millrace.server.network;
 
 import io.millrace.protocol.TopicNames;
 import io.millrace.protocol.codec.MalformedMessageException;
@@ -33,7 +33,8 @@ public final class RequestLimits {
     }
     int limit = MAX_ELEMENTS / 4; // each may get an error message
     if (partitions > limit) {
-      throw new MalformedMessageException(partitions + " partitions are named, limit " + limit);
+      throw new MalformedMessageException(
+          "the request has " + partitions + " partitions, limit " + limit);
     }
   }
 }
