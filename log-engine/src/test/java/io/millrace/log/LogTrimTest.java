@@ -9,6 +9,8 @@ import io.millrace.log.simulated.Batches;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class LogTrimTest {
 
@@ -222,6 +224,22 @@ final class LogTrimTest {
     retainTwice(fixture);
 
     assertThat(fixture.log.logStartOffset()).isEqualTo(10);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 2})
+  void truncationBelowTheLogStart_staysInEffectAfterACrash(long offset) {
+    LogFixture fixture = withTen();
+    fixture.log.setHighWatermark(10);
+    fixture.log.advanceLogStart(8);
+    fixture.stopAndReopen();
+
+    fixture.log.truncateTo(offset);
+    fixture.append("new");
+    fixture.crashAndReopen();
+
+    assertThat(fixture.log.logStartOffset()).isEqualTo(offset);
+    assertThat(fixture.log.logEndOffset()).isEqualTo(offset + 1);
   }
 
   @Test

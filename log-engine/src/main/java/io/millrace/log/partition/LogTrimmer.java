@@ -60,6 +60,7 @@ final class LogTrimmer {
       return;
     }
     LOG.info("truncating partition={} from={} to={}", state.id, state.nextOffset, offset);
+    long formerStart = state.offsets.logStartAcquire();
     state.recent.forgetBefore(offset);
     state.tail.writeOut();
     state.settleSwap();
@@ -109,11 +110,12 @@ final class LogTrimmer {
     }
     restartUnit(kept);
     state.publishLastStable();
-    forgetRecoveryPoint(end);
+    storeLowered(end, formerStart);
   }
 
   void truncateFullyAndStartAt(long offset) throws IOException {
     LOG.info("emptying partition={} end={} startAt={}", state.id, state.nextOffset, offset);
+    long formerStart = state.offsets.logStartAcquire();
     state.tail.writeOut();
     state.settleSwap();
     log.releaseJournal();
@@ -144,7 +146,16 @@ final class LogTrimmer {
     state.offsets.releaseDurableEnd(offset);
     state.flushedEnd = offset;
     restartUnit(List.of(active));
-    forgetRecoveryPoint(offset);
+    storeLowered(offset, formerStart);
+  }
+
+  /** After a crash, the former log start would hide the records that are appended below it. */
+  private void storeLowered(long end, long formerStart) throws IOException {
+    if (formerStart > end) {
+      host.checkpointNow();
+    } else {
+      forgetRecoveryPoint(end);
+    }
   }
 
   /** Lowers every offset that is too high, the log end last. */
