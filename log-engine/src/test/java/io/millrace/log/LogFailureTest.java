@@ -11,7 +11,9 @@ import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.log.tail.TailChunk;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.record.MemoryRecords;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +76,50 @@ final class LogFailureTest {
     assertThat(fixture.values()).containsExactly("a", "b", "c");
     fixture.killAndReopen();
     assertThat(fixture.values()).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void tooManyOpenFiles_refuseANewLog_andLeaveTheOthersInService() {
+    LogFixture fixture = new LogFixture();
+    TopicPartitionId other = new TopicPartitionId(new Uuid(1, 3), "bills", 0);
+    fixture.disk.refuseToOpen(true);
+    assertThatThrownBy(() -> fixture.manager.getOrCreate(other, fixture.config))
+        .isInstanceOf(LogStorageException.class);
+    fixture.run();
+    assertThat(fixture.log.isOffline()).isFalse();
+
+    fixture.disk.refuseToOpen(false);
+
+    assertThat(fixture.manager.getOrCreate(other, fixture.config).isOffline()).isFalse();
+  }
+
+  @Test
+  void tooManyOpenFiles_endAFollowersAppendBeforeTheNewSegment() {
+    LogFixture fixture = new LogFixture("segment.bytes", "100");
+    ByteBuffer both = ByteBuffer.allocate(200);
+    both.put(Batches.ofLeader(0, 1, 1, "a").nioBuffer())
+        .put(Batches.ofLeader(1, 1, 1, "b").nioBuffer());
+    fixture.disk.refuseToOpen(true);
+
+    AppendResult result = fixture.log.appendAsFollower(MemoryRecords.wrap(both.flip()));
+    fixture.disk.refuseToOpen(false);
+    fixture.run();
+
+    assertThat(result).isEqualTo(new AppendResult.Appended(0, 0, -1, 0));
+    assertThat(fixture.log.durableEndOffset()).isEqualTo(1);
+  }
+
+  @Test
+  void tooManyOpenFiles_doNotStopTheFirstAppendAfterACrash() {
+    LogFixture fixture = new LogFixture();
+    fixture.append("a");
+    fixture.stopAndReopen();
+    fixture.crashAndReopen();
+    fixture.disk.refuseToOpen(true);
+
+    fixture.append("b");
+
+    assertThat(fixture.log.isOffline()).isFalse();
   }
 
   @Test

@@ -72,6 +72,9 @@ public final class PartitionRegistry implements ImageListener {
   /** Replicas whose log could not be opened; answered as failed disks. */
   private final Set<Key> broken = ConcurrentHashMap.newKeySet();
 
+  /** Broken replicas that are tried again, because the process had too many open files. */
+  private final Set<TopicPartitionId> lackDescriptors = new HashSet<>();
+
   /**
    * Damaged replicas that are the last in-sync one and cannot be opened. They stay offline until
    * the topic allows unclean elections or another replica leads.
@@ -201,9 +204,18 @@ public final class PartitionRegistry implements ImageListener {
               if (!closed && started) {
                 partitions.values().forEach(this::takeOutOfServiceIfDamaged);
                 logs.damagedLogs().forEach(this::repair);
+                List.copyOf(lackDescriptors).forEach(this::openAgain);
                 deleteMovedLogs();
               }
             });
+  }
+
+  private void openAgain(TopicPartitionId id) {
+    lackDescriptors.remove(id);
+    PartitionImage state = applied.topics().partition(id.topicId(), id.partition());
+    if (state != null && broken.contains(keyOf(id))) {
+      applyState(id, state, false);
+    }
   }
 
   /**
@@ -507,6 +519,9 @@ public final class PartitionRegistry implements ImageListener {
       PartitionLog log = logs.getOrCreate(id, context.topicConfigs().logConfig(id.topic()), isNew);
       return attached(key, log, endedEpoch);
     } catch (LogStorageException e) {
+      if (e.isTemporary()) {
+        lackDescriptors.add(id);
+      }
       if (!partitions.containsKey(key) && broken.add(key)) {
         LOG.error(
             "cannot open the log, partition is offline here partition={} reason={}",

@@ -224,6 +224,9 @@ final class FlushStage {
       if (!broken && hasNewLog()) {
         try {
           storage.syncDirectory("");
+        } catch (TooManyOpenFilesException e) {
+          loops.get(last).schedule(() -> end(last), TooManyOpenFilesException.RETRY_NANOS);
+          return;
         } catch (IOException e) {
           failure = e;
         } catch (RuntimeException e) {

@@ -20,6 +20,7 @@ import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.DiskFullException;
 import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
+import io.millrace.log.storage.TooManyOpenFilesException;
 import io.millrace.log.tail.LogTail;
 import io.millrace.log.tail.TailCache;
 import java.io.IOException;
@@ -188,8 +189,20 @@ final class LogCatalog {
       state.created(first, occupant == Occupant.NOBODY && !isCopy && !deletions.containsKey(name));
       return new SegmentedLog(state, appendLoop, host);
     } catch (IOException e) {
-      disk.failed(e);
+      if (e instanceof TooManyOpenFilesException && !isCopy) {
+        unmark(name); // not a disk failure, and a later attempt can use the empty directory
+      } else {
+        disk.failed(e);
+      }
       throw new LogStorageException("cannot create log " + path(name) + ": " + e.getMessage(), e);
+    }
+  }
+
+  private void unmark(String name) {
+    try {
+      storage.delete(AtomicFile.join(name, PartitionMetadata.FILE));
+    } catch (IOException e) {
+      disk.failed(e);
     }
   }
 

@@ -8,6 +8,7 @@ import io.millrace.log.TransactionMarker;
 import io.millrace.log.producer.ProducerBatch;
 import io.millrace.log.producer.SequenceVerdict;
 import io.millrace.log.segment.Segment;
+import io.millrace.log.storage.TooManyOpenFilesException;
 import io.millrace.log.tail.TailChunk;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.ControlRecords;
@@ -207,7 +208,15 @@ final class LogAppender {
       }
       base = base < 0 ? state.nextOffset : base;
       state.changeEpochs(state.epochs.with(batch.partitionLeaderEpoch(), state.nextOffset));
-      TailChunk chunk = makeRoom(batch.sizeInBytes(), batch.lastOffset(), now);
+      TailChunk chunk;
+      try {
+        chunk = makeRoom(batch.sizeInBytes(), batch.lastOffset(), now);
+      } catch (TooManyOpenFilesException e) {
+        if (state.nextOffset == base) {
+          throw e;
+        }
+        break; // the earlier batches are in the log, and the next fetch returns the rest
+      }
       stage(chunk, chunk.copy(source, batch.position(), batch.sizeInBytes()), now);
     }
     return new AppendResult.Appended(

@@ -198,6 +198,7 @@ public final class LogRecovery {
     } else if (damage != null) {
       damage.remember(storage, directory);
     }
+    segments.get(segments.size() - 1).file(); // an append must not need a file descriptor
     long highWatermark = Math.max(logStart, Math.min(checkpoint.highWatermark(), logEnd));
     long cleanedTo = Math.min(checkpoint.cleanedTo(), logEnd);
     return new RecoveredLog(

@@ -189,20 +189,26 @@ public final class SegmentedLog implements PartitionLog {
     if (state.isOffline()) {
       return new AppendResult.Rejected(ErrorCode.KAFKA_STORAGE_ERROR, state.offlineReason);
     }
+    long endBefore = state.offsets.logEndAcquire();
     try {
       AppendResult result = append.run();
-      if (state.nextOffset > state.offsets.logEndAcquire() && !waitsForWrite) {
-        waitsForWrite = true;
-        host.writeSoon(this);
-      }
+      writeSoonIfBeyond(endBefore);
       return result;
-    } catch (TooManyOpenFilesException e) { // no new segment; nothing has changed
+    } catch (TooManyOpenFilesException e) { // no new segment; earlier batches are in the log
+      writeSoonIfBeyond(endBefore);
       appendRefused();
       return new AppendResult.Rejected(
           ErrorCode.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage()));
     } catch (IOException e) {
       failed(e);
       return new AppendResult.Rejected(ErrorCode.KAFKA_STORAGE_ERROR, state.offlineReason);
+    }
+  }
+
+  private void writeSoonIfBeyond(long end) {
+    if (state.nextOffset > end && !waitsForWrite) {
+      waitsForWrite = true;
+      host.writeSoon(this);
     }
   }
 

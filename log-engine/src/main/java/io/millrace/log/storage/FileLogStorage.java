@@ -195,6 +195,10 @@ public final class FileLogStorage implements LogStorage {
     if (target.equals(root)) {
       throw new IllegalArgumentException("refusing to delete the root " + root);
     }
+    if (!Files.isDirectory(target)) {
+      Files.deleteIfExists(target); // needs no file descriptor
+      return;
+    }
     try (Stream<Path> tree = Files.walk(target)) {
       for (Path each : tree.sorted(Comparator.reverseOrder()).toList()) {
         Files.deleteIfExists(each);
