@@ -189,7 +189,9 @@ public record AlterPartition(int brokerId, long brokerEpoch, List<IsrChange> par
               + state.leader());
     }
     for (Member member : change.isr()) {
-      if (member.brokerId() == state.leader()) {
+      // After a forced removal, the ISR may contain a fenced broker. The leader removes it once it
+      // lags.
+      if (state.isr().contains(member.brokerId())) {
         continue;
       }
       BrokerImage broker = image.cluster().broker(member.brokerId());

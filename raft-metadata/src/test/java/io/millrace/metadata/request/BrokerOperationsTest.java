@@ -353,6 +353,18 @@ class BrokerOperationsTest {
     assertThat(alter(1, 0, 0, 1, 4).error()).isEqualTo(ErrorCode.INVALID_REQUEST);
   }
 
+  /** A forced removal of the last in-sync replica can leave a fenced broker in the ISR. */
+  @Test
+  void isrChange_mayKeepAFencedMember() {
+    PartitionImage state = new PartitionImage(0, List.of(1, 2, 3), List.of(2, 3), 2, 5, 5);
+    MetadataImage forced =
+        Images.apply(
+            Images.fenced(image, 3),
+            List.of(MetadataChange.put(new PartitionRecord(topic(image).id(), state))));
+
+    assertThat(alter(forced, 2, 5, 5, 2, 3, 1).error()).isEqualTo(ErrorCode.NONE);
+  }
+
   @Test
   void isrChange_ofFormerEpochs_isFenced() {
     MetadataImage moved =
