@@ -89,6 +89,9 @@ final class ControllerCalls {
   }
 
   private void attempt(Call<?> call) {
+    if (call.answer.isDone()) {
+      return; // an earlier attempt was answered during the backoff
+    }
     if (!call.waiting.getAsBoolean()) {
       call.answer.completeExceptionally(
           new CancellationException("the client has closed its connection"));
