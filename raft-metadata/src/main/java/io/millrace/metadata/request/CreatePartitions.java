@@ -1,6 +1,8 @@
 package io.millrace.metadata.request;
 
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.Reassignment;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.placement.ReplicaPlacer;
 import io.millrace.metadata.record.MetadataChange;
@@ -98,7 +100,9 @@ public record CreatePartitions(List<Growth> topics, boolean validateOnly)
               + growth.assignments().size()
               + " assignments");
     }
-    int factor = topic.partitions().get(0).replicationFactor();
+    PartitionImage first = topic.partitions().get(0);
+    Reassignment move = first.reassignment();
+    int factor = (move == null ? first.replicas() : move.target()).size();
     ReplicaPlacer placer = growth.assignments().isEmpty() ? newPartitions.placer(factor) : null;
     List<PartitionRecord> records = new ArrayList<>();
     for (int i = 0; i < added; i++) {

@@ -151,6 +151,18 @@ class TopicOperationsTest {
   }
 
   @Test
+  void partitionsAddedDuringAMove_getTheNewReplicationFactor() {
+    MetadataImage image = created(three, new NewTopic("t", 1, 1));
+    var move = AlterPartitionReassignments.Change.move("t", 0, List.of(1, 2, 3));
+    image =
+        Images.after(image, decide(image, new AlterPartitionReassignments(List.of(move), true)));
+
+    var grown = decide(image, new CreatePartitions(List.of(new Growth("t", 2, List.of())), false));
+
+    assertThat(topic(Images.after(image, grown), "t").partitions().get(1).replicas()).hasSize(3);
+  }
+
+  @Test
   void fencedBrokers_getNoReplicas_andStartOutsideIsrWhenAssigned() {
     MetadataImage image = Images.fenced(three, 2);
 

@@ -74,7 +74,7 @@ public final class ClusterRoutes {
         Route.of(
             ApiKey.ALTER_PARTITION_REASSIGNMENTS,
             AlterPartitionReassignmentsRequest.class,
-            new AlterPartitionReassignmentsHandler(controller, topics)));
+            new AlterPartitionReassignmentsHandler(controller, topics, metadata::image)));
     routes.add(
         Route.of(
             ApiKey.LIST_PARTITION_REASSIGNMENTS,
