@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -118,6 +119,9 @@ public record ListenerConfig(
       advertised.put(endpoint.listener(), endpoint);
     }
     Map<String, SecurityProtocol> protocols = protocols(values);
+    if (values.isGiven(SECURITY_MAP)) {
+      requireProtocols(values, protocols, names, controllerNames);
+    }
     return new ListenerConfig(
         client,
         advertised,
@@ -165,6 +169,38 @@ public record ListenerConfig(
     return values.get(CONTROLLER_NAMES).stream()
         .map(Endpoint::listenerName)
         .collect(Collectors.toSet());
+  }
+
+  /**
+   * A typo in the map must not turn security off. The controller may be left out only if no
+   * listener is secured.
+   */
+  private static void requireProtocols(
+      ConfigValues values,
+      Map<String, SecurityProtocol> protocols,
+      Set<String> listeners,
+      Set<String> controllers) {
+    // Kafka's sample map lists SSL:SSL and the like although no listener has these names.
+    boolean isSecured =
+        protocols.entrySet().stream()
+            .filter(
+                entry ->
+                    listeners.contains(entry.getKey())
+                        || SecurityProtocol.find(entry.getKey()) == null)
+            .anyMatch(entry -> entry.getValue() != SecurityProtocol.PLAINTEXT);
+    Set<String> required = new TreeSet<>(listeners);
+    if (!isSecured) {
+      required.removeAll(controllers);
+    } else if (values.isGiven(CONTROLLER_NAMES)) {
+      required.addAll(controllers);
+    }
+    required.removeAll(protocols.keySet());
+    if (!required.isEmpty()) {
+      throw ConfigValues.bad(
+          SECURITY_MAP,
+          String.join(",", values.get(SECURITY_MAP)),
+          "an entry for the listener " + String.join(" and ", required));
+    }
   }
 
   private static Map<String, SecurityProtocol> protocols(ConfigValues values) {

@@ -52,6 +52,7 @@ final class NodeFile {
       }
     }
     file.takeBrokerId(others);
+    file.refusePlaceholders(others.getOrDefault("config.providers", ""));
     file.warnOfIgnored(others.keySet());
     file.checkValues();
     return file;
@@ -85,6 +86,20 @@ final class NodeFile {
     String id = settings.putIfAbsent(QuorumConfig.NODE_ID.name(), old);
     if (id != null && !id.equals(old)) {
       throw ConfigException.badValue("broker.id", old, "the same as node.id=" + id);
+    }
+  }
+
+  /** Kafka resolves placeholders. Here, a placeholder for a password would become the password. */
+  private void refusePlaceholders(String providers) {
+    for (String provider : providers.split(",", -1)) {
+      settings.forEach(
+          (key, value) -> {
+            if (!provider.isBlank() && value.contains("${" + provider.trim() + ":")) {
+              throw new ConfigException(
+                  key
+                      + " has a placeholder, but config.providers is not supported: write the value into the file");
+            }
+          });
     }
   }
 

@@ -60,6 +60,30 @@ class NodeConfigTest {
   }
 
   @Test
+  void placeholderOfAConfigProvider_isRefused() {
+    assertThatThrownBy(
+            () ->
+                config(
+                    "config.providers",
+                    "file, env",
+                    "delegation.token.secret.key",
+                    "${env:SECRET}"))
+        .hasMessageContaining("delegation.token.secret.key has a placeholder");
+  }
+
+  @Test
+  void listenerThatIsMissingInTheProtocolMap_isRefused() {
+    assertThatThrownBy(
+            () ->
+                config(
+                    "listeners",
+                    "CLIENTS://:9092",
+                    "listener.security.protocol.map",
+                    "CLIENT:SASL_PLAINTEXT"))
+        .hasMessageContaining("an entry for the listener CLIENTS");
+  }
+
+  @Test
   void kafkaSampleFile_isAccepted() {
     NodeConfig config =
         config(
