@@ -160,11 +160,26 @@ final class StoreFiles {
     try {
       TrustManagerFactory managers =
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      managers.init(authorities == null ? null : trustStore(authorities));
+      managers.init(authorities == null ? null : withoutRevoked(trustStore(authorities)));
       return (X509ExtendedTrustManager) managers.getTrustManagers()[0];
     } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
       throw unusable(TlsKeys.TRUSTSTORE, TlsKeys.AUTHORITIES, e);
     }
+  }
+
+  /**
+   * Removes revoked authorities, because a peer can omit an intermediate that is in the trust
+   * store.
+   */
+  private KeyStore withoutRevoked(KeyStore store) throws GeneralSecurityException {
+    List<X509CRL> lists = revocations();
+    for (String alias : Collections.list(store.aliases())) {
+      Certificate certificate = store.getCertificate(alias);
+      if (certificate != null && lists.stream().anyMatch(list -> list.isRevoked(certificate))) {
+        store.deleteEntry(alias);
+      }
+    }
+    return store;
   }
 
   private KeyStore trustStore(byte[] content) throws IOException, GeneralSecurityException {

@@ -188,6 +188,14 @@ class TlsPortTest {
   }
 
   @Test
+  void revokedAuthorityInTheTrustStore_isNotTrusted() throws Exception {
+    listen(mutual().with(TlsKeys.REVOCATIONS, write("crl", CA.revoke(CA.root()))));
+
+    assertThatThrownBy(() -> connect(CA.trusting(CA.issue("CN=eve"))))
+        .hasCauseInstanceOf(ConnectionException.class);
+  }
+
+  @Test
   void revocationOfANode_alsoClosesConnectionsToIt() throws Exception {
     Issued stolen = CA.node("a", 1);
     bind(new TlsPort(null, trust(1, CA.trusting(stolen)), null, false, pending, THREADS, THREADS));
