@@ -275,6 +275,24 @@ class GroupMigrationTest {
   }
 
   @Test
+  void groupThatIsTooLargeForOneRecord_doesNotBecomeClassic() {
+    fixture.beat(first("new").build());
+    ByteBuffer large = GroupFixture.subscription("orders", ByteBuffer.allocate(400_000));
+    for (int i = 0; i < 3; i++) {
+      JoinGroupRequest request =
+          GroupFixture.joining("")
+              .protocols(List.of(new JoinGroupRequestProtocol("range", large)))
+              .build();
+      assertThat(fixture.now(fixture.join(3, request)).errorCode()).isZero();
+    }
+
+    assertThat(fixture.beat(first("new").memberEpoch(GroupFixture.LEAVE).build()).errorCode())
+        .isZero();
+
+    assertThat(fixture.group().type()).isEqualTo(GroupType.CONSUMER);
+  }
+
+  @Test
   void downgradedGroup_rebalancesAfterAFailover() {
     String old = classicOwner();
     fixture.beat(first("new").build());

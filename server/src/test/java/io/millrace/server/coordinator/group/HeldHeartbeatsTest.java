@@ -18,6 +18,7 @@ import io.millrace.server.coordinator.group.membership.GroupClient;
 import io.millrace.server.coordinator.group.membership.HeartbeatRelease;
 import io.millrace.server.coordinator.group.record.ConsumerProtocol;
 import io.millrace.server.coordinator.group.record.PartitionSet;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -369,17 +370,47 @@ class HeldHeartbeatsTest {
     assertThat(fixture.now(newcomer).generationId()).isEqualTo(2);
   }
 
+  /** The leader of two members takes these partitions and leaves. Returns its assignment. */
+  private ByteBuffer leaderLeavesWith(PartitionSet partitions) {
+    String leader = fixture.stableGroupOfOne();
+    fixture.joinNew();
+    fixture.now(fixture.join(9, joining(leader).build()));
+    ByteBuffer assignment = ConsumerProtocol.assignment((short) 1, partitions, fixture.image);
+    fixture.now(
+        fixture.groups.syncGroup(
+            GroupFixture.client(3),
+            SyncGroupRequest.builder()
+                .groupId(GroupFixture.GROUP)
+                .memberId(leader)
+                .generationId(2)
+                .assignments(
+                    List.of(
+                        new SyncGroupRequest.SyncGroupRequestAssignment(
+                            leader, assignment.duplicate())))
+                .build()));
+    fixture.leave(leader);
+    return assignment;
+  }
+
+  @Test
+  void leaderThatHasMissedAPartition_isNotReplacedWithoutARebalance() {
+    leaderLeavesWith(PartitionSet.of(GroupFixture.ORDERS, 0, 1, 2, 3, 4));
+
+    assertThat(fixture.joinNew()).isNotDone();
+    assertThat(fixture.state()).isEqualTo("PreparingRebalance");
+  }
+
   @Test
   void newMemberThatReplacesTheLeader_leadsWithoutAssigning() {
-    List<String> two = stableGroupOfTwo();
-    fixture.leave(two.get(0));
+    ByteBuffer assignment =
+        leaderLeavesWith(PartitionSet.of(GroupFixture.ORDERS, 0, 1, 2, 3, 4, 5));
     JoinGroupResponse newcomer = fixture.now(fixture.joinNew());
     assertThat(newcomer.generationId()).isEqualTo(2);
     assertThat(newcomer.leader()).isEqualTo(newcomer.memberId());
     assertThat(newcomer.skipAssignment()).isTrue();
     assertThat(newcomer.members()).hasSize(2);
-    assertThat(text(fixture.now(fixture.sync(newcomer.memberId(), 2, Map.of())).assignment()))
-        .isEqualTo("left");
+    assertThat(fixture.now(fixture.sync(newcomer.memberId(), 2, Map.of())).assignment())
+        .isEqualTo(assignment);
   }
 
   @Test

@@ -50,6 +50,9 @@ final class ClassicJoin {
     ErrorCode error = check(group, client, request);
     if (error != ErrorCode.NONE) {
       turn.answer(answer, ClassicResponses.joinError(request.memberId(), error));
+      if (error == ErrorCode.GROUP_MAX_SIZE_REACHED && group.removePending(request.memberId())) {
+        rebalance.completeJoinIfAll(turn, group); // the others may have waited only for this one
+      }
     } else if (request.memberId().isEmpty()) {
       joinWithoutId(turn, group, client, request, answer);
     } else {
@@ -74,7 +77,6 @@ final class ClassicJoin {
                 request.groupInstanceId(), client.clientId(), request.protocols());
     // One half of the record is for the metadata, the other half for the assignment.
     if (!hasRoom || metadataBytes > config.maxRecordBytes() / 2) {
-      group.removePending(request.memberId());
       return ErrorCode.GROUP_MAX_SIZE_REACHED;
     }
     return group.supports(request.protocolType(), request.protocols())

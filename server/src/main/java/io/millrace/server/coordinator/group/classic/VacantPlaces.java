@@ -1,11 +1,13 @@
 package io.millrace.server.coordinator.group.classic;
 
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.TopicImage;
 import io.millrace.protocol.message.JoinGroupRequest.JoinGroupRequestProtocol;
 import io.millrace.server.coordinator.group.record.ConsumerProtocol;
 import io.millrace.server.coordinator.group.record.ConsumerProtocol.Subscription;
 import io.millrace.server.coordinator.group.record.PartitionSet;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -78,7 +80,9 @@ final class VacantPlaces {
     for (Iterator<Place> each = places.iterator(); each.hasNext(); ) {
       Place place = each.next();
       // A new leader must be told to skip the assignment.
-      boolean mayLead = !place.wasLeader() || version >= FIRST_WITH_SKIP_ASSIGNMENT;
+      boolean mayLead =
+          !place.wasLeader()
+              || (version >= FIRST_WITH_SKIP_ASSIGNMENT && isAllAssigned(group, protocol, image));
       if (mayLead
           && areAlike(place.member(), newMember, protocol)
           && hasNothingToRevoke(place.member(), protocol, image)) {
@@ -88,6 +92,26 @@ final class VacantPlaces {
       }
     }
     return null;
+  }
+
+  /** Only the leader notices new partitions, and its successor would assume they are assigned. */
+  private boolean isAllAssigned(ClassicGroup group, String protocol, MetadataImage image) {
+    List<ClassicMember> owners = new ArrayList<>(group.members());
+    places.forEach(place -> owners.add(place.member()));
+    Set<String> topics = new HashSet<>();
+    int assigned = 0;
+    for (ClassicMember owner : owners) {
+      Subscription subscription = ConsumerProtocol.subscription(owner.metadata(protocol));
+      PartitionSet partitions = ConsumerProtocol.assignment(owner.assignment(), image);
+      topics.addAll(subscription == null ? List.of() : subscription.topics());
+      assigned += partitions == null ? 0 : partitions.size();
+    }
+    int existing = 0;
+    for (String name : topics) {
+      TopicImage topic = image.topics().topic(name);
+      existing += topic == null ? 0 : topic.partitions().size();
+    }
+    return assigned >= existing;
   }
 
   private static boolean areAlike(ClassicMember left, ClassicMember joining, String protocol) {

@@ -75,11 +75,14 @@ final class EmulatedMembers {
       return ClassicResponses.joinError(memberId, ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
     }
     PartitionSet owned = ConsumerProtocol.partitions(subscription.owned(), turn.image());
-    // A member that was removed without knowing it still reads its old partitions. The error makes
-    // it
-    // give them up before it joins.
-    if (!group.current(holder == null ? memberId : holder).held().containsAll(owned)) {
-      return ClassicResponses.joinError(memberId, ErrorCode.UNKNOWN_MEMBER_ID);
+    PartitionSet held = group.current(holder == null ? memberId : holder).held();
+    // A member that was removed without knowing it still reads its old partitions. Apache's client
+    // gives them up after UNKNOWN_MEMBER_ID, and librdkafka after the MEMBER_ID_REQUIRED that
+    // follows.
+    if (!held.containsAll(owned)) {
+      boolean isSecondTry = memberId.isEmpty() && client.version() >= FIRST_WITH_REQUIRED_MEMBER_ID;
+      return ClassicResponses.joinError(
+          memberId, isSecondTry ? ErrorCode.MEMBER_ID_REQUIRED : ErrorCode.UNKNOWN_MEMBER_ID);
     }
     if (memberId.isEmpty()) {
       memberId = (instanceId != null ? instanceId : client.clientId()) + "-" + Uuid.random(random);

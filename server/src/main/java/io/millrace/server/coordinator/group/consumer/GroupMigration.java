@@ -8,6 +8,7 @@ import io.millrace.server.coordinator.group.classic.ClassicMember;
 import io.millrace.server.coordinator.group.membership.Group;
 import io.millrace.server.coordinator.group.membership.GroupConfig;
 import io.millrace.server.coordinator.group.membership.GroupTimer;
+import io.millrace.server.coordinator.group.membership.RequestBounds;
 import io.millrace.server.coordinator.group.record.ConsumerProtocol;
 import io.millrace.server.coordinator.group.record.ConsumerProtocol.Subscription;
 import io.millrace.server.coordinator.group.record.GroupRecord;
@@ -178,7 +179,26 @@ public final class GroupMigration {
       return group;
     }
     String protocol = commonProtocol(consumer);
-    return protocol == null ? group : convert(turn, consumer, protocol);
+    return protocol != null && fitsIntoOneRecord(turn, consumer, protocol)
+        ? convert(turn, consumer, protocol)
+        : group;
+  }
+
+  /** As in a classic group, the metadata and the assignments may each use half of the record. */
+  private boolean fitsIntoOneRecord(
+      CoordinatorTurn<GroupRecord> turn, ConsumerGroup group, String protocol) {
+    long metadata = 0;
+    long assignments = 0;
+    for (Map.Entry<String, MemberValue> member : group.members().entrySet()) {
+      ClassicSide classic = member.getValue().classic();
+      if (classic != null) {
+        ClassicMemberValue value =
+            downgraded(turn, group, member.getKey(), member.getValue(), classic, protocol);
+        metadata += RequestBounds.bytes(value.instanceId(), value.clientId(), classic.protocols());
+        assignments += value.assignment().remaining();
+      }
+    }
+    return Math.max(metadata, assignments) <= config.maxRecordBytes() / 2;
   }
 
   private ClassicGroup convert(
