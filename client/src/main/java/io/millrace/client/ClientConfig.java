@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.concurrent.Timeouts;
 import io.millrace.protocol.security.SecuritySettings;
 import java.time.Duration;
 import java.util.List;
@@ -38,6 +39,8 @@ public record ClientConfig(
     SecuritySettings security) {
 
   public ClientConfig {
+    apiTimeout = Timeouts.capped(apiTimeout);
+    metadataMaxAge = Timeouts.capped(metadataMaxAge);
     bootstrapServers = List.copyOf(bootstrapServers);
     if (bootstrapServers.isEmpty()) {
       throw new IllegalArgumentException(

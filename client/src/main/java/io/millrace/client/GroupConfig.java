@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.concurrent.Timeouts;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,8 @@ public record GroupConfig(
     Duration autoCommitInterval) {
 
   public GroupConfig {
+    maxPollInterval = Timeouts.capped(maxPollInterval);
+    autoCommitInterval = Timeouts.capped(autoCommitInterval);
     if (groupId.isEmpty()) {
       throw new IllegalArgumentException("group.id is empty");
     }

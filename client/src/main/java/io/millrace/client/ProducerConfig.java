@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.concurrent.Timeouts;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,8 @@ public record ProducerConfig(
     Duration transactionTimeout) {
 
   public ProducerConfig {
+    maxBlock = Timeouts.capped(maxBlock);
+    deliveryTimeout = Timeouts.capped(deliveryTimeout);
     Checks.notNegative("linger.ms", linger);
     Checks.notNegative("max.block.ms", maxBlock);
     Checks.range("batch.size", batchSize, 0, 64 << 20);

@@ -169,6 +169,13 @@ public final class ClusterClient {
     topics.forEach(this::track);
   }
 
+  /** Stops tracking these topics, and drops their metadata. */
+  public void forget(Set<String> topics) {
+    assert loop.owns("forget");
+    tracked.removeAll(topics);
+    view = view.without(topics);
+  }
+
   /** Marks the metadata as stale and requests an update as soon as the backoff allows. */
   public void refresh() {
     assert loop.owns("refresh");

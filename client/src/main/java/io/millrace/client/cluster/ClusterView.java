@@ -6,6 +6,7 @@ import io.millrace.client.cluster.TopicView.PartitionView;
 import io.millrace.protocol.Uuid;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +65,12 @@ public record ClusterView(
     Map<Uuid, String> names = new HashMap<>();
     topics.values().forEach(topic -> names.put(topic.id(), topic.name()));
     return names;
+  }
+
+  ClusterView without(Set<String> names) {
+    Map<String, TopicView> rest = new HashMap<>(topics);
+    rest.keySet().removeAll(names);
+    return new ClusterView(clusterId, controllerId, brokers, rest);
   }
 
   /**

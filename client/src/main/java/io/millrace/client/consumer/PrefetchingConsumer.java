@@ -19,6 +19,7 @@ import io.millrace.client.TopicPartition;
 import io.millrace.client.cluster.ClientRuntime;
 import io.millrace.client.group.GroupClient;
 import io.millrace.client.group.Subscription;
+import io.millrace.concurrent.Timeouts;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import java.time.Duration;
@@ -277,7 +278,7 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
       readers.requireNone();
       readers.back();
       try {
-        return pollUntil(runtime.clock().monotonicNanos() + timeout.toNanos());
+        return pollUntil(runtime.clock().monotonicNanos() + Timeouts.nanos(timeout));
       } finally {
         readers.away();
       }
@@ -450,7 +451,7 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
     if (gate.isClosed()) {
       return;
     }
-    long deadline = runtime.clock().monotonicNanos() + timeout.toNanos();
+    long deadline = runtime.clock().monotonicNanos() + Timeouts.nanos(timeout);
     enterAfterListener(timeout);
     if (group != null && group.isTelling()) {
       gate.leave();
@@ -474,8 +475,8 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
   private void enterAfterListener(Duration timeout) {
     gate.lock();
     try {
-      if (group != null && !gate.isBusy()) {
-        group.awaitListener(timeout.toNanos());
+      if (group != null && (!gate.isBusy() || readers.hasReader())) {
+        group.awaitListener(Timeouts.nanos(timeout));
       }
       gate.enter();
     } finally {

@@ -46,7 +46,7 @@ final class Readers<K, V> {
   }
 
   void requireNone() {
-    if (subscription != null || processing != null) {
+    if (hasReader()) {
       throw new IllegalStateException(
           "records go to a "
               + (subscription != null ? "subscriber; cancel it" : "handler; stop it")
@@ -174,6 +174,11 @@ final class Readers<K, V> {
       CompletableFuture<Void> ended = handlers.stop().exceptionally(failure -> null);
       gate.await(ended, nanos, reader::takeEvents, false);
     }
+  }
+
+  /** Whether records go to a subscriber or a handler. */
+  boolean hasReader() {
+    return subscription != null || processing != null;
   }
 
   /** Notifies the stream that the consumer is closed. Called without the lock. */

@@ -12,6 +12,7 @@ import io.millrace.client.Transaction;
 import io.millrace.client.TransactionBody;
 import io.millrace.client.cluster.ClientRuntime;
 import io.millrace.concurrent.Inbox;
+import io.millrace.concurrent.Timeouts;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.RecordBatch;
 import java.time.Duration;
@@ -299,7 +300,7 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
 
   /** Schedules the end first, because the closing thread waits for it even if a step fails. */
   private void beginClose(Duration timeout) {
-    runtime.loop().schedule(this::finishClose, Math.max(0, timeout.toNanos()));
+    runtime.loop().schedule(this::finishClose, Math.max(0, Timeouts.nanos(timeout)));
     inbox.takeAll();
     if (sender.transactions() != null) { // the remaining records belong to no transaction
       sender.failAll(closedMeanwhile());

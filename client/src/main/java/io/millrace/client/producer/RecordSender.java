@@ -22,6 +22,7 @@ import io.millrace.protocol.record.Compression;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("the producer's loop")
 final class RecordSender {
+  /** Asking for the metadata of an unused topic would create it again after its deletion. */
+  private static final long FORGET_TOPIC_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private final ProducerConfig config;
   private final ClusterClient cluster;
@@ -107,7 +111,11 @@ final class RecordSender {
       routers.put(record.topic, router);
       cluster.track(record.topic);
     }
+    boolean wasWaiting = router.hasWaiting();
     router.route(record, cluster.view(), routed, cluster.clock().monotonicNanos());
+    if (!wasWaiting && router.hasWaiting() && cluster.view().topic(record.topic) != null) {
+      cluster.refresh(); // the topic or the partition may be new
+    }
   }
 
   /**
@@ -372,7 +380,24 @@ final class RecordSender {
     if (isWaiting) {
       cluster.refresh();
     }
+    forgetUnusedTopics(now);
     pump();
+  }
+
+  /** Keeps the topics' lanes, which hold the sequence numbers. */
+  private void forgetUnusedTopics(long now) {
+    Set<String> unused = new HashSet<>();
+    routers.forEach(
+        (topic, router) -> {
+          if (!router.hasWaiting() && now - router.lastUsedNanos() >= FORGET_TOPIC_NANOS) {
+            unused.add(topic);
+          }
+        });
+    if (!unused.isEmpty()) {
+      busy.forEach(lane -> unused.remove(lane.partition().topic()));
+      routers.keySet().removeAll(unused);
+      cluster.forget(unused);
+    }
   }
 
   private void scheduleNext() {
@@ -408,6 +433,7 @@ final class RecordSender {
     for (TopicRouter router : routers.values()) {
       if (router.expiresAtNanos() <= now) {
         router.expire(cluster.view(), routed, now);
+        router.routeWaiting(cluster.view(), routed, now);
       }
     }
     pump();
@@ -426,6 +452,9 @@ final class RecordSender {
     public void refuse(PendingRecord record, MillraceException reason) {
       budget.release(record.reservedBytes);
       Ends.fail(record, reason);
+      if (reason.error() == ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
+        cluster.refresh(); // the permission may have been granted since
+      }
     }
   }
 }

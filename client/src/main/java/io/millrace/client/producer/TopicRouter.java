@@ -33,6 +33,7 @@ final class TopicRouter {
   private final long maxWaitNanos;
   private final Deque<PendingRecord> waiting = new ArrayDeque<>();
   private int sticky = NONE;
+  private long lastUsedNanos;
 
   /** Takes records that were routed, and those that cannot be. */
   interface Target {
@@ -67,8 +68,13 @@ final class TopicRouter {
     return first == null ? Long.MAX_VALUE : first.handedOverNanos + maxWaitNanos;
   }
 
+  long lastUsedNanos() {
+    return lastUsedNanos;
+  }
+
   /** Routes a record, or lets it wait. */
   void route(PendingRecord record, ClusterView view, Target target, long nowNanos) {
+    lastUsedNanos = nowNanos;
     if (!waiting.isEmpty() || !tryRoute(record, view, target, nowNanos)) {
       waiting.add(record);
     }

@@ -9,6 +9,7 @@ import io.millrace.client.Serializer;
 import io.millrace.client.Transaction;
 import io.millrace.client.TransactionAbortedException;
 import io.millrace.client.TransactionBody;
+import io.millrace.concurrent.Timeouts;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -127,7 +128,7 @@ public final class TransactionalProducer<K, V> implements Producer<K, V> {
     OpenTransaction<K, V> current = open.get();
     if (current != null && !producer.isOnLoop()) {
       try {
-        current.abortOrAwait(timeout.toNanos());
+        current.abortOrAwait(Timeouts.nanos(timeout));
       } catch (RuntimeException notAborted) {
         LOG.warn(
             "transaction not aborted; brokers abort it after transaction.timeout.ms={} reason={}",

@@ -49,10 +49,10 @@ class RecordSenderTest {
         FakeBrokers.TOPIC, 0, 0, null, new byte[1], List.of(), 0, handedOverNanos, null);
   }
 
-  @Test
-  void recordWhoseLingerEndsBeforeTheTimerIsSet_isSent() {
-    // given
-    FakeBrokers brokers = new FakeBrokers(loop, 1);
+  private final FakeBrokers brokers = new FakeBrokers(loop, 1);
+
+  /** A sender whose produce requests are counted and never answered. */
+  private RecordSender start() {
     brokers.fault =
         (port, request) -> {
           if (!(request instanceof ProduceRequest)) {
@@ -69,11 +69,47 @@ class RecordSenderTest {
             .bootstrapServers("localhost:" + FakeBrokers.FIRST_PORT)
             .idempotence(false)
             .linger(Duration.ofMillis(5))
+            .maxBlock(Duration.ofMillis(Long.MAX_VALUE))
             .config();
     RecordSender sender =
         new RecordSender(
             config, cluster, new MemoryBudget(1 << 20, () -> {}), new SplittableRandom(1));
     sender.start();
+    return sender;
+  }
+
+  @Test
+  void recordForAMissingPartition_doesNotHoldUpTheOthersForLong() {
+    RecordSender sender = start();
+    sender.accept(record(clock.monotonicNanos()));
+    loop.advanceMillis(1_000);
+
+    PendingRecord stray = record(clock.monotonicNanos());
+    stray.partition = 9;
+    sender.accept(stray);
+    sender.accept(record(clock.monotonicNanos()));
+    sender.pump();
+    loop.advanceMillis(5_000);
+
+    assertThat(stray).isCompletedExceptionally();
+    assertThat(requests).hasValue(2);
+  }
+
+  @Test
+  void unusedTopic_isForgotten() {
+    start().accept(record(clock.monotonicNanos()));
+    loop.advanceMillis(15 * 60_000);
+    brokers.seen.clear();
+
+    loop.advanceMillis(15 * 60_000);
+
+    assertThat(brokers.seen.toString()).doesNotContain(FakeBrokers.TOPIC);
+  }
+
+  @Test
+  void recordWhoseLingerEndsBeforeTheTimerIsSet_isSent() {
+    // given
+    RecordSender sender = start();
     sender.accept(record(clock.monotonicNanos()));
     loop.advanceMillis(50);
     assertThat(requests).hasValue(1);
