@@ -26,7 +26,7 @@ import java.util.Properties;
  * @param pid the process
  * @param startedMillis when the process started, which distinguishes it from a later one that was
  *     given the same pid
- * @param origin the same on Linux, but independent of the wall clock; otherwise empty
+ * @param origin identifies the process on Linux without the wall clock; empty elsewhere
  * @param phase the node's lifecycle phase
  * @param message a human-readable status
  */
@@ -126,7 +126,7 @@ public record NodeState(long pid, long startedMillis, String origin, Phase phase
     return statusOf(pid).indexOf("Z") == 0;
   }
 
-  /** The id of the boot, and the clock ticks from then until the process started. */
+  /** The boot id, and the clock ticks from then until the process started. */
   private static String originOf(long pid) {
     List<String> status = statusOf(pid);
     return status.size() > START_TIME_FIELD

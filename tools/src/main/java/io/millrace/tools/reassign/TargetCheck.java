@@ -8,10 +8,9 @@ import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.output.ByteCount;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Checks the brokers that will receive partitions. */
@@ -69,10 +68,14 @@ final class TargetCheck {
   /** Free bytes of all file systems; -1 if unknown. */
   private static long free(List<LogDirectory> directories) {
     record FileSystem(long totalBytes, long usableBytes) {}
-    Set<FileSystem> fileSystems = new HashSet<>(); // several directories can share one
+    List<FileSystem> fileSystems = new ArrayList<>();
     for (LogDirectory directory : directories) {
-      if (!directory.failed()) {
-        fileSystems.add(new FileSystem(directory.totalBytes(), directory.usableBytes()));
+      FileSystem one = new FileSystem(directory.totalBytes(), directory.usableBytes());
+      // Directories with identical sizes share a file system, unless they are on identical new
+      // disks.
+      boolean mayBeNew = one.usableBytes > one.totalBytes / 10 * 9;
+      if (!directory.failed() && (mayBeNew || !fileSystems.contains(one))) {
+        fileSystems.add(one);
       }
     }
     return fileSystems.isEmpty() || fileSystems.stream().anyMatch(one -> one.usableBytes < 0)

@@ -33,6 +33,12 @@ class TargetCheckTest {
   }
 
   @Test
+  void newDisksOfTheSameSize_countSeparately() {
+    assertThatCode(() -> check(15 * GIB, disk("a", 10 * GIB), disk("b", 10 * GIB)))
+        .doesNotThrowAnyException();
+  }
+
+  @Test
   void failedDirectory_doesNotCount() {
     LogDirectory failed = new LogDirectory("b", true, 10 * GIB, 5 * GIB, -1, Map.of());
 
