@@ -28,7 +28,8 @@ class BrokerLoginTest {
   void followers_logInAsAUserThatOneNodeCreated(@TempDir Path directory) throws Exception {
     List<Properties> files = TestNodes.cluster(directory, 2);
     for (Properties file : files) {
-      file.setProperty("listener.security.protocol.map", "PLAINTEXT:SASL_PLAINTEXT");
+      file.setProperty(
+          "listener.security.protocol.map", "PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT");
       file.setProperty("sasl.mechanism.inter.broker.protocol", "SCRAM-SHA-256");
       file.setProperty("listener.name.plaintext.scram-sha-256.sasl.jaas.config", JAAS);
       file.setProperty("super.users", "User:broker");

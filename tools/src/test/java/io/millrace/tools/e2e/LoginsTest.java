@@ -99,7 +99,9 @@ class LoginsTest {
         "PLAINTEXT://localhost:0,LOGIN://%s,SHORT://%s,CONTROLLER://localhost:%d"
             .formatted(address, addressWithShortSessions, ports.get(2)));
     settings.put("controller.quorum.voters", "1@localhost:" + ports.get(2));
-    settings.put("listener.security.protocol.map", "LOGIN:SASL_PLAINTEXT,SHORT:SASL_PLAINTEXT");
+    settings.put(
+        "listener.security.protocol.map",
+        "LOGIN:SASL_PLAINTEXT,SHORT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT");
     settings.put("listener.name.login.sasl.enabled.mechanisms", SaslMechanism.names());
     settings.put(
         "listener.name.login.plain.sasl.jaas.config", "M required user_fixed=\"hunter2-fixed\";");
