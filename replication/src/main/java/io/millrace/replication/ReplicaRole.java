@@ -46,8 +46,8 @@ final class ReplicaRole {
   /** Called with each new role. Set with each state. */
   private Consumer<@Nullable FetchTarget> onRole = target -> {};
 
-  /** The leader that this replica last followed, or {@link PartitionImage#NO_LEADER}. */
-  private int lastFollowed = PartitionImage.NO_LEADER;
+  /** The leader that is filling this new or wiped replica, or {@link PartitionImage#NO_LEADER}. */
+  private int filledBy = PartitionImage.NO_LEADER;
 
   private int partitionEpoch = -1;
   private boolean stopped;
@@ -158,6 +158,13 @@ final class ReplicaRole {
     } else if (now instanceof FollowerPartition follower) {
       follower.onState(state);
     }
+    if (!isBeingFilled(state)) {
+      filledBy = PartitionImage.NO_LEADER;
+    }
+  }
+
+  private boolean isBeingFilled(PartitionImage state) {
+    return state.isBeingAdded(context.nodeId()) || state.wiped().contains(context.nodeId());
   }
 
   /** The newest partition epoch that is known; -1 while a proposal of this leader is in flight. */
@@ -200,7 +207,7 @@ final class ReplicaRole {
         log.truncateFullyAndStartAt(0);
         logEnd = 0;
       }
-      lastFollowed = state.leader();
+      filledBy = state.leader();
       next =
           follower =
               new FollowerPartition(
@@ -258,9 +265,8 @@ final class ReplicaRole {
     boolean isUnverifiable = log.logStartOffset() == logEnd && log.latestEpoch() < 0;
     // The new leader may have removed the tombstones and markers for records that were copied.
     boolean mayMissDeletions =
-        (state.isBeingAdded(self) || state.wiped().contains(self))
-            && lastFollowed != PartitionImage.NO_LEADER
-            && lastFollowed != state.leader()
+        isBeingFilled(state)
+            && filledBy != state.leader()
             && context.topicConfigs().logConfig(log.id().topic()).compaction().enabled();
     return isUnverifiable || mayMissDeletions;
   }

@@ -142,6 +142,17 @@ class FollowerPartitionTest {
   }
 
   @Test
+  void compactedLog_thatWasMovedAwayAndBackUnnoticed_isCopiedAgain() {
+    node.logConfig = new TopicValues(Map.of("cleanup.policy", "compact"), Map.of()).log();
+    follow(2, 3, 0).take(data(batch(0, 3, "a", "b"), 2), listener);
+    node.runAll();
+
+    copy(2, 5);
+
+    assertThat(last().fetchOffset()).isZero();
+  }
+
+  @Test
   void emptyLogWithoutAnEpoch_doesNotSkipTheRecordsOfAnUncleanLeader() {
     follow(2, 3, 0, 2)
         .take(new FetchedData(last(), MemoryRecords.EMPTY, 50, 50, null, true), listener);
