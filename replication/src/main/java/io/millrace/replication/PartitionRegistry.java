@@ -204,17 +204,22 @@ public final class PartitionRegistry implements ImageListener {
               if (!closed && started) {
                 partitions.values().forEach(this::takeOutOfServiceIfDamaged);
                 logs.damagedLogs().forEach(this::repair);
-                List.copyOf(lackDescriptors).forEach(this::openAgain);
+                openWaitingLogs();
                 deleteMovedLogs();
               }
             });
   }
 
-  private void openAgain(TopicPartitionId id) {
-    lackDescriptors.remove(id);
-    PartitionImage state = applied.topics().partition(id.topicId(), id.partition());
-    if (state != null && broken.contains(keyOf(id))) {
-      applyState(id, state, false);
+  private void openWaitingLogs() {
+    for (TopicPartitionId id : List.copyOf(lackDescriptors)) {
+      lackDescriptors.remove(id);
+      PartitionImage state = applied.topics().partition(id.topicId(), id.partition());
+      if (state != null && broken.contains(keyOf(id))) {
+        applyState(id, state, false);
+      }
+      if (lackDescriptors.contains(id)) {
+        return; // there are still too few
+      }
     }
   }
 
@@ -527,7 +532,7 @@ public final class PartitionRegistry implements ImageListener {
             "cannot open the log, partition is offline here partition={} reason={}",
             id,
             e.getMessage(),
-            e.getCause());
+            e.isTemporary() ? null : e.getCause());
       }
       return null;
     }

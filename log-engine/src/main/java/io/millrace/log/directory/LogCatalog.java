@@ -133,6 +133,9 @@ final class LogCatalog {
   SegmentedLog create(TopicPartitionId id, LogConfig logConfig) {
     SegmentedLog log = make(id, logConfig, false);
     logs.put(id.directoryName(), log);
+    if (deletions.containsKey(id.directoryName())) { // the checkpoint may describe the deleted log
+      appendLoop.execute(() -> host.checkpointSoon(() -> {}));
+    }
     return log;
   }
 
@@ -169,6 +172,11 @@ final class LogCatalog {
 
   private SegmentedLog make(TopicPartitionId id, LogConfig logConfig, boolean isCopy) {
     String name = id.directoryName();
+    try {
+      storage.requireSpareDescriptor(name);
+    } catch (TooManyOpenFilesException e) {
+      throw new LogStorageException(String.valueOf(e.getMessage()), e);
+    }
     Occupant occupant = occupantOf(id);
     releaseJournal(name);
     if (occupant == Occupant.UNMARKED) {

@@ -3,6 +3,7 @@ package io.millrace.log.storage;
 import io.millrace.storage.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -122,6 +124,11 @@ public final class FileLogStorage implements LogStorage {
   }
 
   @Override
+  public void requireSpareDescriptor(String path) throws TooManyOpenFilesException {
+    SpareDescriptors.OF_PROCESS.take(resolve(path).toString());
+  }
+
+  @Override
   public long modifiedMs(String path) throws IOException {
     return Files.getLastModifiedTime(resolve(path)).toMillis();
   }
@@ -205,6 +212,10 @@ public final class FileLogStorage implements LogStorage {
       }
     } catch (NoSuchFileException e) {
       // Deleted already, by an earlier attempt.
+    } catch (IOException e) {
+      throw TooManyOpenFilesException.of(target.toString(), e);
+    } catch (UncheckedIOException e) {
+      throw TooManyOpenFilesException.of(target.toString(), Objects.requireNonNull(e.getCause()));
     }
   }
 

@@ -47,6 +47,9 @@ public interface LogStorage {
    */
   boolean exists(String path) throws IOException;
 
+  /** Fails if a new log at this path would leave too few file descriptors for other work. */
+  default void requireSpareDescriptor(String path) throws TooManyOpenFilesException {}
+
   /** When a file was last written, in milliseconds since the epoch. */
   long modifiedMs(String path) throws IOException;
 

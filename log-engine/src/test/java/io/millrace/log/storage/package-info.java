@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.log.storage;
+
+import org.jspecify.annotations.NullMarked;
