@@ -113,7 +113,7 @@ public final class ClusterOptions {
     Properties properties = new Properties();
     properties.putAll(fromFile());
     properties.setProperty("bootstrap.servers", bootstrapServers());
-    properties.setProperty("client.id", "millrace-cli");
+    properties.putIfAbsent("client.id", "millrace-cli");
     properties.setProperty("default.api.timeout.ms", Integer.toString(timeoutMs));
     properties.setProperty("request.timeout.ms", Integer.toString(Math.min(timeoutMs, 30_000)));
     // One unresponsive broker must not use up the time for the others.

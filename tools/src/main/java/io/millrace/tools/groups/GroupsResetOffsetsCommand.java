@@ -3,6 +3,7 @@ package io.millrace.tools.groups;
 import io.millrace.client.Admin;
 import io.millrace.client.GroupDescription;
 import io.millrace.client.GroupState;
+import io.millrace.client.MillraceException;
 import io.millrace.client.OffsetAndMetadata;
 import io.millrace.client.TopicPartition;
 import io.millrace.tools.cli.ClusterOptions;
@@ -99,26 +100,34 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
       boolean isDone = choice.isComplete();
       boolean isInUse = false;
       for (String name : names) {
-        GroupDescription group = GroupChoice.find(descriptions, name, cluster).orElse(null);
-        if (group != null && !isIdle(group)) {
-          if (execute) {
-            refuse(group);
-            isDone = false;
-            continue;
+        try {
+          GroupDescription group = GroupChoice.find(descriptions, name, cluster).orElse(null);
+          if (group != null && !isIdle(group)) {
+            if (execute) {
+              refuse(group);
+              isDone = false;
+              continue;
+            }
+            isInUse = true;
           }
-          isInUse = true;
+          CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> answer =
+              ShareGroups.is(group) ? ShareGroups.offsets(admin, name) : committed.get(name);
+          isDone &=
+              reset(
+                  admin,
+                  name,
+                  group,
+                  scopes,
+                  cluster.await(answer),
+                  file.getOrDefault(name, Map.of()),
+                  choice.all() || names.size() > 1);
+        } catch (MillraceException | CommandFailure e) {
+          if (names.size() == 1) {
+            throw e;
+          }
+          console.err().println("millrace: group '" + name + "' was not reset: " + e.getMessage());
+          isDone = false;
         }
-        CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> answer =
-            ShareGroups.is(group) ? ShareGroups.offsets(admin, name) : committed.get(name);
-        isDone &=
-            reset(
-                admin,
-                name,
-                group,
-                scopes,
-                cluster.await(answer),
-                file.getOrDefault(name, Map.of()),
-                choice.all() || names.size() > 1);
       }
       if (!execute && isDone) {
         String reminder =
