@@ -39,6 +39,7 @@ public record ClientConfig(
     SecuritySettings security) {
 
   public ClientConfig {
+    requestTimeout = Timeouts.capped(requestTimeout);
     apiTimeout = Timeouts.capped(apiTimeout);
     metadataMaxAge = Timeouts.capped(metadataMaxAge);
     bootstrapServers = List.copyOf(bootstrapServers);

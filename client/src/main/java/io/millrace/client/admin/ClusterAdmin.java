@@ -41,6 +41,7 @@ import io.millrace.client.cluster.ClusterClient;
 import io.millrace.client.cluster.OffsetLookup;
 import io.millrace.client.cluster.TopicDescriber;
 import io.millrace.client.network.Failures;
+import io.millrace.concurrent.Timeouts;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.acl.Acl;
@@ -565,7 +566,7 @@ public final class ClusterAdmin implements Admin {
     CompletableFuture<Void> quiet = new CompletableFuture<>();
     boolean isFirst = idle.compareAndSet(null, quiet);
     if (isFirst && underWay.get() > 0 && !timeout.isZero() && !runtime.loop().inEventLoop()) {
-      quiet.completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS).join();
+      quiet.completeOnTimeout(null, Timeouts.nanos(timeout), TimeUnit.NANOSECONDS).join();
     }
     cluster.runOnLoop(
         () -> {
