@@ -169,6 +169,6 @@ final class AddedPartitions {
 
   private boolean isEnabled(MetadataImage image, String topic) {
     String own = image.configs().get(ConfigResource.topic(topic), CONFIG);
-    return own == null ? enabled : Boolean.parseBoolean(own);
+    return own == null ? enabled : Boolean.parseBoolean(own.trim());
   }
 }
