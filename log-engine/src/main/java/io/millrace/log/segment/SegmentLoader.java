@@ -3,6 +3,7 @@ package io.millrace.log.segment;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
+import io.millrace.protocol.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -170,7 +171,7 @@ public final class SegmentLoader {
               baseOffset + stored.relativeEnd(),
               stored.maxTimestamp(),
               stored.index(),
-              stored.relativeEnd() == 0 ? -1 : nowMs);
+              stored.relativeEnd() == 0 ? -1 : beginMs(file, nowMs));
       segment.continueAfterStop();
       if (hasAborted) {
         segment.aborted().mayExist(true);
@@ -178,6 +179,17 @@ public final class SegmentLoader {
       }
       return segment;
     }
+  }
+
+  /** When a segment got its first batch, as far as that tells. A restart must not delay a roll. */
+  private static long beginMs(LogFile file, long nowMs) {
+    ByteBuffer timestamp = ByteBuffer.allocate(Long.BYTES);
+    try {
+      file.read(timestamp, RecordBatch.MAX_TIMESTAMP);
+    } catch (IOException damaged) {
+      return nowMs; // a read of the batch reports it
+    }
+    return timestamp.getLong(0) > 0 ? Math.min(nowMs, timestamp.getLong(0)) : nowMs;
   }
 
   /**

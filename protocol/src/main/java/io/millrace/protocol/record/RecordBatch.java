@@ -55,7 +55,10 @@ public final class RecordBatch {
   static final int ATTRIBUTES = 21;
   static final int LAST_OFFSET_DELTA = 23;
   static final int BASE_TIMESTAMP = 27;
-  static final int MAX_TIMESTAMP = 35;
+
+  /** The position of the largest timestamp in a batch. */
+  public static final int MAX_TIMESTAMP = 35;
+
   static final int PRODUCER_ID = 43;
   static final int PRODUCER_EPOCH = 51;
   static final int BASE_SEQUENCE = 53;
