@@ -190,6 +190,35 @@ final class LogTrimTest {
   }
 
   @Test
+  void logThatWaitsForTheSettingsOfItsTopic_keepsItsRecords() {
+    LogFixture fixture = withTen("retention.ms", "1000"); // the node's default
+    fixture.log.setHighWatermark(10);
+    fixture.manager.shutdown();
+    fixture.run();
+    fixture.reopenDirectory();
+
+    fixture.clock.advanceMillis(2000);
+    retainTwice(fixture);
+
+    LogConfig ofTopic = fixture.configWith("retention.ms", "-1");
+    assertThat(fixture.manager.getOrCreate(LogFixture.ID, ofTopic).logStartOffset()).isZero();
+  }
+
+  @Test
+  void restart_doesNotPostponeTheRollOfAnOldSegment() {
+    LogFixture fixture = new LogFixture("segment.ms", "1000", "retention.ms", "1000");
+    fixture.append("old");
+    fixture.clock.advanceMillis(1500);
+    fixture.stopAndReopen();
+
+    fixture.append("new");
+    fixture.log.setHighWatermark(2);
+    retainTwice(fixture);
+
+    assertThat(fixture.log.logStartOffset()).isOne();
+  }
+
+  @Test
   void recordsWithoutTimestamps_expireByTheAgeOfTheirFile() {
     LogFixture fixture = new LogFixture("retention.ms", "1000");
     fixture.append(Batches.of(-1, "a"));

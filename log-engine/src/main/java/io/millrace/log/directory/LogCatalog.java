@@ -115,7 +115,9 @@ final class LogCatalog {
   /** Takes a log that was found at start into service. */
   void adopt(TopicPartitionId id, LogConfig logConfig, LogRecovery.RecoveredLog recovered) {
     LogState state = stateOf(id, logConfig, recovered);
-    logs.put(id.directoryName(), new SegmentedLog(state, appendLoop, host));
+    SegmentedLog log = new SegmentedLog(state, appendLoop, host);
+    log.awaitConfig();
+    logs.put(id.directoryName(), log);
   }
 
   private LogState stateOf(

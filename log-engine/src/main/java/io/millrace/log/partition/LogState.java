@@ -35,6 +35,13 @@ public final class LogState {
   final RecentRecords recent;
   final ProducerStateTable producers;
   volatile LogConfig config;
+
+  /**
+   * False for a log that was found at start, until the metadata give it the settings of its topic.
+   * Nothing may expire or be compacted before that.
+   */
+  volatile boolean isConfigured = true;
+
   volatile LeaderEpochs epochs;
   volatile String offlineReason = "";
   volatile boolean deleted;
@@ -114,11 +121,7 @@ public final class LogState {
     this.recent = new RecentRecords(clock, recovered.logEnd());
     this.refused = new RefusedBatches(clock.monotonicNanos());
     this.cleaning = new CleaningState(recovered.cleanedTo());
-    if (recovered.cleanedTo() > 0) { // the horizons are not stored, but this is an upper bound
-      long now = clock.wallMillis();
-      cleaning.nextHorizonMs =
-          now + Math.min(config.compaction().deleteRetentionMs(), Long.MAX_VALUE - now);
-    }
+    estimateHorizon();
     this.unit = new FlushUnit(directory);
     this.handedOver = unit;
     publishLastStable();
@@ -165,6 +168,15 @@ public final class LogState {
   boolean isInMemory(long offset, int bytes) throws IOException {
     return trustsRecent()
         && recent.isInMemory(segments.floor(offset), offset, atLeastOneBatch(bytes));
+  }
+
+  /** The horizons of tombstones are not stored, but this is an upper bound. */
+  void estimateHorizon() {
+    if (cleaning.cleanedTo > 0) {
+      long now = clock.wallMillis();
+      cleaning.nextHorizonMs =
+          now + Math.min(config.compaction().deleteRetentionMs(), Long.MAX_VALUE - now);
+    }
   }
 
   /** The cleaner reads segments without asking whether they are in memory. */

@@ -411,6 +411,9 @@ public final class SegmentedLog implements PartitionLog {
 
   /** What could be cleaned; null when nothing, or not now. */
   public @Nullable CleaningInput cleaningInput(long nowMs) {
+    if (!state.isConfigured) {
+      return null;
+    }
     LogConfig config = state.config;
     if (!config.compaction().enabled() || !isServing() || !state.cleaning.mayTry(nowMs)) {
       return null;
@@ -556,11 +559,21 @@ public final class SegmentedLog implements PartitionLog {
     return state.storage;
   }
 
+  /** Keeps all records and producers until {@link #configure} is called. */
+  public void awaitConfig() {
+    state.isConfigured = false;
+  }
+
   public void expireProducers(long nowMs, long expirationMs) {
-    state.producers.expire(nowMs, expirationMs);
+    if (state.isConfigured) {
+      state.producers.expire(nowMs, expirationMs);
+    }
   }
 
   public void retain(long nowMs) throws IOException {
+    if (!state.isConfigured) {
+      return;
+    }
     writeStaged();
     trimmer.retain(nowMs);
     if (waitsForFlush()) {
@@ -728,6 +741,10 @@ public final class SegmentedLog implements PartitionLog {
    */
   public void configure(LogConfig config) {
     state.config = config;
+    if (!state.isConfigured) {
+      state.estimateHorizon();
+      state.isConfigured = true;
+    }
     long gap = state.gapBeforeEnd;
     state.gapBeforeEnd = -1;
     if (gap >= 0 && !config.compaction().enabled()) {
