@@ -242,6 +242,12 @@ final class LogCatalog {
     String name = id.directoryName();
     try {
       Occupant occupant = Occupant.of(storage, name);
+      if (occupant != Occupant.NOBODY && !storage.list("").contains(name)) {
+        throw new LogStorageException(
+            "cannot create log "
+                + path(name)
+                + ": the file system ignores case, and another topic has a similar name");
+      }
       if (occupant == Occupant.LOG && id.equals(PartitionMetadata.read(storage, name))) {
         throw new LogStorageException(
             "log " + path(name) + " was not opened at start; start the node again");
