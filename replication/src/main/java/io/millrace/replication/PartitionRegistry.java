@@ -128,7 +128,7 @@ public final class PartitionRegistry implements ImageListener {
 
               @Override
               public void resume(ReplicatedPartition stopped, PartitionLog log) {
-                continueOn(stopped.id(), log);
+                continueOn(stopped, log);
               }
             });
   }
@@ -505,10 +505,14 @@ public final class PartitionRegistry implements ImageListener {
   }
 
   /** Gives a replica the role that it had, on a log with the same records. */
-  private void continueOn(TopicPartitionId id, PartitionLog log) {
+  private void continueOn(ReplicatedPartition stopped, PartitionLog log) {
+    TopicPartitionId id = stopped.id();
     PartitionImage state = applied.topics().partition(id.topicId(), id.partition());
     if (state != null) {
-      enter(keyOf(id), attached(keyOf(id), log, -1), state);
+      ReplicatedPartition replica = attached(keyOf(id), log, -1);
+      replica.continueFrom(stopped);
+      replica.reconfigure(); // the stopped replica ignored changes
+      enter(keyOf(id), replica, state);
     }
   }
 

@@ -46,8 +46,8 @@ final class ReplicaRole {
   /** Called with each new role. Set with each state. */
   private Consumer<@Nullable FetchTarget> onRole = target -> {};
 
-  /** The leader that is filling this new or wiped replica, or {@link PartitionImage#NO_LEADER}. */
-  private int filledBy = PartitionImage.NO_LEADER;
+  /** The newest applied state that has a leader; null before the first. */
+  private volatile @Nullable PartitionImage lastWithLeader;
 
   private int partitionEpoch = -1;
   private boolean stopped;
@@ -74,6 +74,11 @@ final class ReplicaRole {
 
   PartitionRole now() {
     return role;
+  }
+
+  /** Takes over from a stopped replica with the same records. Call before the first state. */
+  void continueFrom(ReplicaRole stoppedRole) {
+    lastWithLeader = stoppedRole.lastWithLeader;
   }
 
   int lastLedEpoch() {
@@ -158,13 +163,9 @@ final class ReplicaRole {
     } else if (now instanceof FollowerPartition follower) {
       follower.onState(state);
     }
-    if (!isBeingFilled(state)) {
-      filledBy = PartitionImage.NO_LEADER;
+    if (state.hasLeader()) {
+      lastWithLeader = state;
     }
-  }
-
-  private boolean isBeingFilled(PartitionImage state) {
-    return state.isBeingAdded(context.nodeId()) || state.wiped().contains(context.nodeId());
   }
 
   /** The newest partition epoch that is known; -1 while a proposal of this leader is in flight. */
@@ -207,7 +208,6 @@ final class ReplicaRole {
         log.truncateFullyAndStartAt(0);
         logEnd = 0;
       }
-      filledBy = state.leader();
       next =
           follower =
               new FollowerPartition(
@@ -257,18 +257,31 @@ final class ReplicaRole {
    * This is decided before the role's first fetch, so the replica cannot be about to join the ISR.
    */
   private boolean mustCopyAgain(PartitionImage state, long logEnd) {
+    PartitionImage before = lastWithLeader;
+    if (before != null && before.leaderEpoch() == state.leaderEpoch()) {
+      return false; // the role continues in another log directory, and has fetched already
+    }
     int self = context.nodeId();
     if (logEnd == 0 || state.isr().contains(self) || state.eligible().contains(self)) {
       return false;
     }
     // Without an epoch, we cannot tell whether an uncleanly elected leader has other records.
     boolean isUnverifiable = log.logStartOffset() == logEnd && log.latestEpoch() < 0;
-    // The new leader may have removed the tombstones and markers for records that were copied.
+    boolean hasNewSource =
+        before == null
+            || before.leader() != state.leader()
+            || (state.isBeingAdded(self) && mayHaveLeft(before, state));
+    // The new source may have removed the tombstones and markers for records that were copied.
     boolean mayMissDeletions =
-        isBeingFilled(state)
-            && filledBy != state.leader()
+        (state.isBeingAdded(self) || state.wiped().contains(self))
+            && hasNewSource
             && context.topicConfigs().logConfig(log.id().topic()).compaction().enabled();
     return isUnverifiable || mayMissDeletions;
+  }
+
+  /** Whether this replica may have been removed in a state that this broker has not seen. */
+  private static boolean mayHaveLeft(PartitionImage before, PartitionImage state) {
+    return state.partitionEpoch() > before.partitionEpoch() + 1;
   }
 
   /** Ends the current role permanently. */

@@ -65,6 +65,11 @@ public final class ReplicatedPartition {
         });
   }
 
+  /** Takes over from a stopped replica with the same records. Call before the first state. */
+  void continueFrom(ReplicatedPartition stopped) {
+    role.continueFrom(stopped.role);
+  }
+
   public TopicPartitionId id() {
     return id;
   }

@@ -44,6 +44,7 @@ final class Fixture {
   final ManualLoop flush = new ManualLoop("flush", clock);
   final SimulatedStorage disk = new SimulatedStorage("disk");
   final List<Proposed> proposals = new ArrayList<>();
+  final ReplicaContext context;
   final PartitionLog log;
   final ReplicatedPartition partition;
   BrokerStanding standing = BrokerStanding.CONFIRMED;
@@ -85,7 +86,7 @@ final class Fixture {
             return logConfig;
           }
         };
-    ReplicaContext context =
+    context =
         new ReplicaContext(
             1,
             clock,

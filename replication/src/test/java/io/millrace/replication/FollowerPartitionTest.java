@@ -117,11 +117,20 @@ class FollowerPartitionTest {
 
   /** Follows as the replica that a move from brokers 2 and 3 adds. */
   private FetchTarget copy(int leader, int epoch) {
+    return copy(node.partition, leader, epoch);
+  }
+
+  private FetchTarget copy(ReplicatedPartition replica, int leader, int epoch) {
     List<Integer> all = List.of(1, 2, 3);
     Reassignment move = new Reassignment(List.of(2, 3), all, "");
-    node.partition.apply(
-        new PartitionImage(0, all, List.of(2, 3), leader, epoch, epoch, move, List.of(), List.of()),
-        target -> node.following = target);
+    return follow(
+        replica,
+        new PartitionImage(
+            0, all, List.of(2, 3), leader, epoch, epoch, move, List.of(), List.of()));
+  }
+
+  private FetchTarget follow(ReplicatedPartition replica, PartitionImage state) {
+    replica.apply(state, target -> node.following = target);
     node.runAll();
     FetchTarget target = Objects.requireNonNull(node.following);
     target.start(listener);
@@ -150,6 +159,46 @@ class FollowerPartitionTest {
     copy(2, 5);
 
     assertThat(last().fetchOffset()).isZero();
+  }
+
+  @Test
+  void copyOfACompactedLog_startsAgainIfTheMoveMayHaveBeenCancelledUnnoticed() {
+    node.logConfig = new TopicValues(Map.of("cleanup.policy", "compact"), Map.of()).log();
+    copy(2, 3).take(data(batch(0, 3, "a", "b"), 100), listener);
+    node.runAll();
+
+    copy(2, 5);
+
+    assertThat(last().fetchOffset()).isZero();
+  }
+
+  @Test
+  void copyOfACompactedLog_continuesInAnotherLogDirectory() {
+    node.logConfig = new TopicValues(Map.of("cleanup.policy", "compact"), Map.of()).log();
+    copy(2, 3).take(data(batch(0, 3, "a", "b"), 2), listener);
+    node.runAll();
+    node.partition.stop("it moves to another directory");
+    node.runAll();
+    ReplicatedPartition moved = new ReplicatedPartition(node.log, node.context);
+    moved.attach(LeadershipListener.NONE);
+    moved.continueFrom(node.partition);
+
+    copy(moved, 2, 3);
+
+    assertThat(last().fetchOffset()).isEqualTo(2);
+  }
+
+  @Test
+  void compactedLog_isKeptWhenItsDiskIsBack() {
+    node.logConfig = new TopicValues(Map.of("cleanup.policy", "compact"), Map.of()).log();
+    follow(2, 3, 0, 2, 3).take(data(batch(0, 3, "a", "b"), 2), listener);
+    node.runAll();
+
+    follow(
+        node.partition,
+        new PartitionImage(0, List.of(1, 2, 3), List.of(2, 3), 2, 4, 1).withWiped(1));
+
+    assertThat(last().fetchOffset()).isEqualTo(2);
   }
 
   @Test
