@@ -196,7 +196,8 @@ final class DirectoryMoves {
     if (active == null && !moves.isEmpty()) {
       Move move = moves.values().iterator().next();
       active = move;
-      run(move, () -> start(move));
+      // Not at once: thousands of moves may fail in a row, and each starts the next.
+      loop.schedule(() -> run(move, () -> start(move)), 0);
     }
   }
 
@@ -350,28 +351,26 @@ final class DirectoryMoves {
       } finally {
         read.asRecords().release();
       }
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) { // direct memory
       answer.completeExceptionally(e);
     }
   }
 
   /** Completes when the records are on the disk. */
   private static CompletableFuture<Void> append(Move move, MemoryRecords records) {
-    CompletableFuture<Void> durable = new CompletableFuture<>();
-    move.to
-        .appendLoop()
-        .execute(
+    return CompletableFuture.supplyAsync(
             () -> {
               AppendResult result = move.to.appendAsFollower(records);
-              if (result instanceof AppendResult.Appended appended) {
-                move.appendedEnd = appended.lastOffset() + 1;
-                move.durable = durable;
-                onDurable(move, move.to.durableEndOffset());
-              } else {
-                durable.completeExceptionally(new LogStorageException(result.toString()));
+              if (!(result instanceof AppendResult.Appended appended)) {
+                throw new LogStorageException(result.toString());
               }
-            });
-    return durable;
+              move.appendedEnd = appended.lastOffset() + 1;
+              move.durable = new CompletableFuture<>();
+              onDurable(move, move.to.durableEndOffset());
+              return move.durable;
+            },
+            move.to.appendLoop())
+        .thenCompose(durable -> durable);
   }
 
   /**
@@ -437,11 +436,12 @@ final class DirectoryMoves {
 
   /** On the append loop of the copy. */
   private void prepareForUse(Move move) {
+    // First, because a new log start applies the retention.
+    move.to.reconfigure(context.topicConfigs().logConfig(move.to.id().topic()));
     move.to.setHighWatermark(move.from.highWatermark());
     if (move.from.logStartOffset() > move.to.logStartOffset()) {
       move.to.advanceLogStart(move.from.logStartOffset());
     }
-    move.to.reconfigure(context.topicConfigs().logConfig(move.to.id().topic()));
     // Otherwise a crash could bring back records that DeleteRecords has removed.
     move.to.storeLogStart(() -> move.logStartStored.complete(null));
   }
