@@ -49,6 +49,8 @@ public final class PartitionRegistry implements ImageListener {
 
   private static final Logger LOG = LoggerFactory.getLogger(PartitionRegistry.class);
 
+  private static final int STRAY_LOG_DAYS = 7;
+
   private record Key(Uuid topicId, int partition) {}
 
   /**
@@ -351,9 +353,23 @@ public final class PartitionRegistry implements ImageListener {
         LOG.info("replica was moved to other brokers while this one was down, partition={}", id);
         moved.put(keyOf(id), new MovedLog(id, CompletableFuture.completedFuture(null)));
       } else if (!expected.contains(id)) {
-        // Not deleted: the metadata may be wrong, and these may be the only bytes left.
-        LOG.warn("ignoring a log that belongs to no partition of this broker log={}", log.id());
+        // Not deleted yet: the metadata may be wrong, and these may be the only bytes left.
+        LOG.warn(
+            "a log belongs to no partition, its topic was probably deleted; the log will be deleted"
+                + " if this node runs for {} days log={}",
+            STRAY_LOG_DAYS,
+            id);
+        loop.schedule(() -> deleteStrayLog(id), TimeUnit.DAYS.toNanos(STRAY_LOG_DAYS));
       }
+    }
+  }
+
+  private void deleteStrayLog(TopicPartitionId id) {
+    if (!closed
+        && logs.log(id) != null
+        && applied.topics().partition(id.topicId(), id.partition()) == null) {
+      LOG.info("deleting a log that belongs to no partition log={}", id);
+      delete(id);
     }
   }
 

@@ -30,6 +30,7 @@ import io.millrace.metadata.image.TopicsImage;
 import io.millrace.protocol.Uuid;
 import io.millrace.replication.follower.LeaderEndpoint;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -151,6 +152,21 @@ class PartitionRegistryTest {
 
     clock.advanceMillis(ReplicationConfig.DEFAULT.replicaLagTimeMaxMs() + 1);
     assertThat(endAfterRepair(registry)).isEqualTo(1);
+  }
+
+  @Test
+  void logOfATopicThatWasDeletedDuringARestart_isKeptForAWeek() {
+    LogManager logs = logs();
+    startWithFormerLog(
+        new MetadataImage(1, 1, image().cluster(), TopicsImage.EMPTY, ConfigsImage.EMPTY, 0), logs);
+
+    clock.advanceMillis(Duration.ofDays(6).toMillis());
+    ManualLoop.runAll(loop, append, flush);
+    assertThat(logs.log(ID)).isNotNull();
+
+    clock.advanceMillis(Duration.ofDays(1).toMillis());
+    ManualLoop.runAll(loop, append, flush);
+    assertThat(logs.log(ID)).isNull();
   }
 
   /** Leaders that are never asked, because the fetcher does not run. */
