@@ -74,8 +74,11 @@ public final class PartitionRegistry implements ImageListener {
   /** Replicas whose log could not be opened; answered as failed disks. */
   private final Set<Key> broken = ConcurrentHashMap.newKeySet();
 
-  /** Broken replicas that are tried again, because the process had too many open files. */
-  private final Set<TopicPartitionId> lackDescriptors = new HashSet<>();
+  /**
+   * Broken replicas that are tried again because the process had too many open files, each with
+   * whether it is new here.
+   */
+  private final Map<TopicPartitionId, Boolean> lackDescriptors = new HashMap<>();
 
   /**
    * Damaged replicas that are the last in-sync one and cannot be opened. They stay offline until
@@ -213,13 +216,13 @@ public final class PartitionRegistry implements ImageListener {
   }
 
   private void openWaitingLogs() {
-    for (TopicPartitionId id : List.copyOf(lackDescriptors)) {
-      lackDescriptors.remove(id);
+    for (TopicPartitionId id : List.copyOf(lackDescriptors.keySet())) {
+      boolean isNew = lackDescriptors.remove(id);
       PartitionImage state = applied.topics().partition(id.topicId(), id.partition());
       if (state != null && broken.contains(keyOf(id))) {
-        applyState(id, state, false);
+        applyState(id, state, isNew);
       }
-      if (lackDescriptors.contains(id)) {
+      if (lackDescriptors.containsKey(id)) {
         return; // there are still too few
       }
     }
@@ -541,11 +544,14 @@ public final class PartitionRegistry implements ImageListener {
   private @Nullable ReplicatedPartition open(
       TopicPartitionId id, Key key, boolean isNew, int endedEpoch) {
     try {
-      PartitionLog log = logs.getOrCreate(id, context.topicConfigs().logConfig(id.topic()), isNew);
+      LogConfig config = context.topicConfigs().logConfig(id.topic());
+      PartitionLog log =
+          logs.getOrCreate(id, config, isNew || lackDescriptors.getOrDefault(id, false));
+      lackDescriptors.remove(id);
       return attached(key, log, endedEpoch);
     } catch (LogStorageException e) {
       if (e.isTemporary()) {
-        lackDescriptors.add(id);
+        lackDescriptors.merge(id, isNew, Boolean::logicalOr);
       }
       if (!partitions.containsKey(key) && broken.add(key)) {
         LOG.error(

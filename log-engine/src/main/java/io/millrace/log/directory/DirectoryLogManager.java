@@ -265,14 +265,16 @@ public final class DirectoryLogManager implements LogManager {
   }
 
   private PartitionLog create(TopicPartitionId id, LogConfig config) {
+    PartitionLog log =
+        directories.stream()
+            .map(Served::runtime)
+            .filter(DirectoryRuntime::isOnline)
+            .min(Comparator.comparingInt(runtime -> runtime.logs().size()))
+            .orElseThrow(() -> new LogStorageException("no log directory is online for " + id))
+            .catalog()
+            .create(id, config);
     lost.remove(id);
-    return directories.stream()
-        .map(Served::runtime)
-        .filter(DirectoryRuntime::isOnline)
-        .min(Comparator.comparingInt(runtime -> runtime.logs().size()))
-        .orElseThrow(() -> new LogStorageException("no log directory is online for " + id))
-        .catalog()
-        .create(id, config);
+    return log;
   }
 
   /**
