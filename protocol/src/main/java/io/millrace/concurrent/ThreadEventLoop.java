@@ -209,7 +209,9 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
     if (delayNanos < 0) {
       throw new IllegalArgumentException("delay " + delayNanos + " is negative, loop=" + name);
     }
-    LoopTimer timer = new LoopTimer(clock.monotonicNanos() + delayNanos, task);
+    // Deadlines are compared by their difference, which must not overflow.
+    long delay = Math.min(delayNanos, Long.MAX_VALUE / 2);
+    LoopTimer timer = new LoopTimer(clock.monotonicNanos() + delay, task);
     if (inEventLoop()) {
       timers.add(timer);
     } else {

@@ -130,6 +130,19 @@ class ThreadEventLoopTest {
   }
 
   @Test
+  void endlessDelay_doesNotHoldUpATimerThatIsDue() throws Exception {
+    CountDownLatch ran = new CountDownLatch(1);
+
+    loop.execute(
+        () -> {
+          loop.schedule(ran::countDown, 0);
+          loop.schedule(() -> {}, Long.MAX_VALUE);
+        });
+
+    assertThat(ran.await(10, TimeUnit.SECONDS)).isTrue();
+  }
+
+  @Test
   void cancelledTimer_doesNotRun() throws Exception {
     // given
     AtomicBoolean ran = new AtomicBoolean();
