@@ -236,4 +236,12 @@ final class PartitionLogTest {
     data.records().release();
     return offsets;
   }
+
+  @Test
+  void transactionMarker_isNotLimitedByMaxMessageBytes() {
+    LogFixture frozen = new LogFixture("max.message.bytes", "0");
+
+    assertThat(frozen.log.appendMarker(new TransactionMarker(7, (short) 1, true, 0, true), 5))
+        .isInstanceOf(AppendResult.Appended.class);
+  }
 }

@@ -78,7 +78,9 @@ final class LogAppender {
       count++;
       anyProducer |= batch.hasProducerId();
       LogConfig config = state.config;
-      if (batch.sizeInBytes() > config.maxMessageBytes()) {
+      int limited =
+          batch.isControl() ? 0 : batch.sizeInBytes(); // a transaction must be able to end
+      if (limited > config.maxMessageBytes()) {
         return new AppendResult.Rejected(
             ErrorCode.MESSAGE_TOO_LARGE,
             "batch has "
@@ -86,7 +88,7 @@ final class LogAppender {
                 + " bytes, max.message.bytes is "
                 + config.maxMessageBytes());
       }
-      if (batch.sizeInBytes() > config.segmentBytes()) {
+      if (limited > config.segmentBytes()) {
         return new AppendResult.Rejected(
             ErrorCode.RECORD_LIST_TOO_LARGE,
             "batch has "
