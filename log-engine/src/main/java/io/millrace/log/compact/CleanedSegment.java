@@ -34,6 +34,9 @@ final class CleanedSegment {
           "batch at offset " + batch.baseOffset() + " follows offset " + nextOffset);
     }
     int size = batch.sizeInBytes();
+    if (bytes + size > Integer.MAX_VALUE) { // delete horizons make batches a little larger
+      throw new IllegalStateException("a cleaned segment would exceed 2 GiB; lower segment.bytes");
+    }
     if (size > out.remaining()) {
       flushBuffer();
     }
