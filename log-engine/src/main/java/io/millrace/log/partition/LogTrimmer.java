@@ -338,9 +338,10 @@ final class LogTrimmer {
     if (!isCommitted(oldest)) {
       return;
     }
+    List<Long> snapshots;
     try {
       oldest.file();
-      state.producerSnapshots();
+      snapshots = state.producerSnapshots();
     } catch (TooManyOpenFilesException e) {
       LOG.warn("{}; old segments are removed later, partition={}", e.getMessage(), state.id);
       return;
@@ -355,7 +356,7 @@ final class LogTrimmer {
     state.segments.replace(kept);
     remove(oldest);
     lastRemoved = oldest;
-    removeSnapshots(0, kept.get(0).baseOffset() - 1);
+    removeSnapshots(snapshots, 0, kept.get(0).baseOffset() - 1);
     forgetDamage(0, start);
     removal = state.unit;
     removal.namesChanged();
@@ -387,8 +388,12 @@ final class LogTrimmer {
    * @return whether there were any
    */
   private boolean removeSnapshots(long from, long to) throws IOException {
+    return removeSnapshots(state.producerSnapshots(), from, to);
+  }
+
+  private boolean removeSnapshots(List<Long> snapshots, long from, long to) throws IOException {
     boolean any = false;
-    for (long offset : state.producerSnapshots()) {
+    for (long offset : snapshots) {
       if (offset >= from && offset <= to) {
         any = true;
         state.storage.delete(
