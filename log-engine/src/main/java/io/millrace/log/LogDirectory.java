@@ -37,6 +37,9 @@ public record LogDirectory(
   /** How many flush loops a production directory should have. */
   public static final int RECOMMENDED_FLUSH_LOOPS = 6;
 
+  /** A file that every directory has once its logs have been opened. */
+  public static final String CHECKPOINT_FILE = "offsets-checkpoint";
+
   public LogDirectory {
     flushLoops = List.copyOf(flushLoops);
     cleanerLoops = List.copyOf(cleanerLoops);

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.log.LogDirectory;
 import io.millrace.protocol.Uuid;
 import io.millrace.storage.DurableFiles;
 import java.io.Closeable;
@@ -249,6 +250,15 @@ final class DataDirectories {
       if (KAFKAS_FILES.stream().anyMatch(name -> Files.exists(path.resolve(name)))) {
         throw kafkas(path);
       }
+      if (hasHadLogs(path)) {
+        throw new NodeStartException(
+            "data directory "
+                + path
+                + " has been used, but has no "
+                + FILE
+                + ", so it may belong to another node or cluster. Restore that file, or use an empty"
+                + " directory. Nothing was changed.");
+      }
       return null;
     }
     Identity identity = read(path);
@@ -262,6 +272,11 @@ final class DataDirectories {
               + nodeId);
     }
     return identity;
+  }
+
+  /** A broker writes a checkpoint when it opens a directory, before it stores the cluster id. */
+  private static boolean hasHadLogs(Path path) {
+    return Files.exists(path.resolve(LogDirectory.CHECKPOINT_FILE));
   }
 
   private static NodeStartException kafkas(Path path) {
@@ -328,6 +343,25 @@ final class DataDirectories {
   }
 
   /**
+   * Treats a directory that has kept only its {@value #FILE} as a missing one. Otherwise its
+   * replicas would start empty and count as complete. Call it before the logs are opened.
+   */
+  void noticeEmptied(SplittableRandom random) {
+    String cluster = clusterId();
+    for (Directory directory : List.copyOf(usable)) {
+      if (cluster != null
+          && directory.identity().clusterId() != null
+          && !hasHadLogs(directory.path())) {
+        LOG.warn(
+            "data directory has lost its files, its replicas must be rebuilt, path={}",
+            directory.path());
+        missing.add(Uuid.random(random)); // stands for the former content
+        store(cluster);
+      }
+    }
+  }
+
+  /**
    * Forgets the missing directories. Call it when every replica of this node has a log. Does
    * nothing while there are unusable directories, because they may have the missing ids.
    */
@@ -378,7 +412,9 @@ final class DataDirectories {
                 + " belongs to cluster "
                 + known
                 + ", but the voters belong to cluster "
-                + clusterId);
+                + clusterId
+                + ". Check log.dirs, metadata.log.dir and the addresses of the voters, and that all"
+                + " disks are mounted.");
       }
     }
     store(clusterId);

@@ -159,6 +159,7 @@ final class NodeStart {
     }
     // The logs are recovered while the quorum elects its leader.
     step("opening logs");
+    directories.noticeEmptied(random);
     BrokerSettings settings =
         new BrokerSettings(config.quorum().nodeId(), metadata.client()::image, config.settings());
     BrokerRuntime broker =

@@ -127,6 +127,32 @@ class FailedDirectoryTest {
     }
   }
 
+  @Test
+  void directoryThatKeptOnlyItsIdentity_doesNotStartItsReplicasEmpty() throws Exception {
+    Path logs = directory.resolve("logs");
+    Properties properties = TestNodes.single(logs);
+    properties.setProperty("metadata.log.dir", directory.resolve("metadata").toString());
+    try (Node node = TestNodes.start(properties);
+        Admin admin = admin(node)) {
+      admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 1))).all().get();
+      produceToAll(node);
+    }
+    Path former = Files.move(logs, directory.resolve("former"));
+    Files.createDirectory(logs);
+    Files.move(former.resolve(DataDirectories.FILE), logs.resolve(DataDirectories.FILE));
+
+    for (int start = 0; start < 2; start++) {
+      try (Node node = TestNodes.start(properties);
+          Admin admin = admin(node)) {
+        TestNodes.awaitTrue(() -> partitions(admin).stream().allMatch(one -> one.leader() == null));
+      }
+    }
+
+    properties.setProperty("log.dirs", former.toString());
+    assertThatThrownBy(() -> TestNodes.start(properties))
+        .hasMessageContaining("has been used, but has no meta.properties");
+  }
+
   private static List<Long> ends(Admin admin) throws Exception {
     List<Long> ends = new ArrayList<>();
     for (int i = 0; i < PARTITIONS; i++) {

@@ -145,7 +145,7 @@ final class DirectoryOpener {
         .forEach(unreadable::add);
     findMissing(runtime, names, checkpoint.values());
     storage.syncDirectory("");
-    if (!clean) {
+    if (!clean || isNew) {
       // After an interrupted truncation, a log may end below its checkpointed recovery point. New
       // appends must not count as flushed.
       runtime.checkpointNow();

@@ -1,5 +1,6 @@
 package io.millrace.log.partition;
 
+import io.millrace.log.LogDirectory;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogStorage;
@@ -27,7 +28,7 @@ public final class OffsetsCheckpoint {
 
   private static final Logger LOG = LoggerFactory.getLogger(OffsetsCheckpoint.class);
 
-  public static final String FILE = "offsets-checkpoint";
+  public static final String FILE = LogDirectory.CHECKPOINT_FILE;
 
   private static final String HEADER = "millrace-offsets 3";
 
