@@ -65,6 +65,7 @@ final class BrokerRuntime {
   private final Clock clock;
   private final LongSupplier waitingReads;
 
+  private final BrokerDialer brokers;
   private final PartitionRegistry registry;
   private final GroupService groups;
   private final TransactionService transactions;
@@ -94,7 +95,7 @@ final class BrokerRuntime {
     this.waitingReads = loops::waitingReads;
     int nodeId = config.quorum().nodeId();
 
-    BrokerDialer brokers =
+    this.brokers =
         new BrokerDialer(
             nodeId, config.listeners().interBroker(), metadata::image, network, security);
     BrokerFetchers fetchers =
@@ -202,6 +203,11 @@ final class BrokerRuntime {
     LogManager logs = openLogs(config, directories, settings, changeable, loops, clock);
     return new BrokerRuntime(
         config, network, security, metadata, settings, logs, loops, clock, random);
+  }
+
+  /** Fails if this broker's file lacks important settings that the others have. */
+  CompletableFuture<Void> checkFileSettings() {
+    return new FileSettingsCheck(brokers, config.settings()).run();
   }
 
   private static LogManager openLogs(

@@ -48,6 +48,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -178,6 +179,9 @@ final class NodeStart {
     awaitQuorum(metadata);
     String cluster = joinCluster(metadata, directories, ofMetadata);
     step("registering");
+    if (isJoining(metadata.client(), directories.directoryId())) {
+      await(broker.checkFileSettings(), "the settings of the other brokers");
+    }
     broker.follow();
     processor.set(broker.dispatcher());
     register(metadata, directories.directoryId(), settings);
@@ -415,6 +419,23 @@ final class NodeStart {
             ImageWait.until(metadata.client(), seen -> seen.cluster().clusterId() != null),
             "a majority of the voters");
     return Objects.requireNonNull(image.cluster().clusterId());
+  }
+
+  /** Whether this node joins as a broker with new data directories. */
+  private boolean isJoining(MetadataClient metadata, Uuid directoryId) throws InterruptedException {
+    int id = config.quorum().nodeId();
+    BooleanSupplier isKnown =
+        () -> {
+          BrokerImage self = metadata.image().cluster().broker(id);
+          return self != null && self.directory().equals(directoryId);
+        };
+    if (isKnown.getAsBoolean()
+        || config.quorum().voters().stream().anyMatch(voter -> voter.nodeId() == id)) {
+      return false;
+    }
+    // The image may be old. Any call to the controller waits for its revision.
+    await(metadata.describeQuorum().handle((status, failure) -> true), "the controller");
+    return !isKnown.getAsBoolean();
   }
 
   private void register(MetadataNode metadata, Uuid directoryId, BrokerSettings settings)

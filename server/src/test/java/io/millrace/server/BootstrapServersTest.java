@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.QuorumConfig;
@@ -57,6 +58,27 @@ class BootstrapServersTest {
       assertThat(other.config().quorum().voters())
           .extracting(QuorumConfig.Voter::nodeId)
           .containsExactly(1);
+    }
+  }
+
+  @Test
+  void newBroker_isRefusedUntilItKeepsRecordsAsLongAsTheOthers() {
+    List<Properties> two = TestNodes.cluster(directory, 2);
+    two.forEach(BootstrapServersTest::withoutVoters);
+    String first = two.get(0).getProperty("controller.quorum.bootstrap.servers").split(",")[0];
+    two.forEach(one -> one.setProperty("controller.quorum.bootstrap.servers", first));
+    two.get(0).setProperty("log.retention.hours", "-1");
+    two.get(0).setProperty("log.cleanup.policy", "delete"); // the default
+
+    try (Node one = TestNodes.start(two.get(0))) {
+      for (int start = 0; start < 2; start++) {
+        assertThatThrownBy(() -> TestNodes.start(two.get(1)))
+            .hasMessageEndingWith("Add them to this node's file: log.retention.ms=-1");
+      }
+      assertThat(one.image().cluster().broker(2)).isNull();
+
+      two.get(1).setProperty("log.retention.ms", "-1");
+      TestNodes.start(two.get(1)).close();
     }
   }
 

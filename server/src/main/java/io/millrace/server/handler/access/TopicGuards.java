@@ -15,6 +15,7 @@ import io.millrace.metadata.request.ReadMetadata;
 import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.message.AlterConfigsRequest;
 import io.millrace.protocol.message.AlterConfigsResponse;
 import io.millrace.protocol.message.CreatePartitionsRequest;
@@ -186,7 +187,12 @@ final class TopicGuards {
         Split.of(
             request.resources(),
             resource ->
-                configs(call, DESCRIBE_CONFIGS, resource.resourceType(), resource.resourceName()),
+                // A new broker compares its settings with those of the others.
+                resource.resourceType() == ConfigResource.Type.BROKER.code()
+                        && call.permissions().allows(AclOperation.CLUSTER_ACTION, Resource.CLUSTER)
+                    ? null
+                    : configs(
+                        call, DESCRIBE_CONFIGS, resource.resourceType(), resource.resourceName()),
             (resource, why) ->
                 DescribeConfigsResult.builder()
                     .errorCode(why.code())

@@ -1,0 +1,179 @@
+package io.millrace.server;
+
+import io.millrace.config.ConfigKey;
+import io.millrace.config.TopicConfigs;
+import io.millrace.metadata.image.BrokerImage;
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.message.DescribeConfigsRequest;
+import io.millrace.protocol.message.DescribeConfigsRequest.DescribeConfigsResource;
+import io.millrace.protocol.message.DescribeConfigsResponse;
+import io.millrace.protocol.message.DescribeConfigsResponse.DescribeConfigsResourceResult;
+import io.millrace.protocol.message.DescribeConfigsResponse.DescribeConfigsResult;
+import io.millrace.protocol.message.DescribeConfigsResponse.DescribeConfigsSynonym;
+import io.millrace.protocol.network.ConnectionConfig;
+import io.millrace.replication.TopicSettings;
+import io.millrace.server.config.NodeConfig;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Refuses a new broker whose file lacks a setting that protects data in the files of the others.
+ * The broker would get partitions at once and apply the default to them. For example, it would
+ * delete records after seven days although the others keep them forever (decision 174).
+ */
+final class FileSettingsCheck {
+
+  private static final Logger LOG = LoggerFactory.getLogger(FileSettingsCheck.class);
+
+  private static final String MIN_IN_SYNC = "min.insync.replicas";
+
+  private static final List<String> KEYS =
+      List.of(
+          "log.cleanup.policy",
+          "log.retention.ms",
+          "log.retention.bytes",
+          MIN_IN_SYNC,
+          "message.max.bytes",
+          "offsets.retention.minutes",
+          "delete.topic.enable");
+
+  private static final int BROKERS_ASKED = 3;
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  // Kafka's numbers for the source of a value
+  private static final byte CLUSTER_DEFAULT = 3;
+  private static final byte FILE = 4;
+  private static final byte BUILT_IN = 5;
+
+  private final BrokerDialer brokers;
+  private final Map<String, String> file;
+
+  /**
+   * @param file the settings of this node's file
+   */
+  FileSettingsCheck(BrokerDialer brokers, Map<String, String> file) {
+    this.brokers = brokers;
+    this.file = file;
+  }
+
+  /**
+   * Asks the active brokers with the lowest ids. Those that do not answer are skipped.
+   *
+   * @return fails with a {@link NodeStartException} that has the lines to add
+   */
+  CompletableFuture<Void> run() {
+    List<Integer> ids = new ArrayList<>();
+    for (var entry : brokers.image().get().cluster().brokers()) {
+      BrokerImage broker = entry.getValue();
+      if (broker.isActive() && broker.id() != brokers.nodeId()) {
+        ids.add(broker.id());
+      }
+    }
+    CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
+    for (int id : ids.stream().sorted().limit(BROKERS_ASKED).toList()) {
+      CompletableFuture<Map<String, String>> answer = ask(id);
+      all = all.thenCompose(before -> answer).thenAccept(missing -> refuseIfAny(id, missing));
+    }
+    return all;
+  }
+
+  private CompletableFuture<Map<String, String>> ask(int id) {
+    DescribeConfigsRequest request =
+        DescribeConfigsRequest.builder()
+            .includeSynonyms(true)
+            .resources(
+                List.of(
+                    DescribeConfigsResource.builder()
+                        .resourceType((byte) ConfigResource.Type.BROKER.code())
+                        .resourceName(Integer.toString(id))
+                        .configurationKeys(KEYS)
+                        .build()))
+            .build();
+    ConnectionConfig config =
+        ConnectionConfig.withClientId("broker-" + brokers.nodeId() + "-join")
+            .withConnectTimeout(TIMEOUT);
+    return brokers
+        .connect(id, config)
+        .thenCompose(
+            connection ->
+                connection
+                    .send(request, TIMEOUT)
+                    .whenComplete((response, failure) -> connection.close()))
+        .thenApply(response -> missing(((DescribeConfigsResponse) response).results().get(0)))
+        .exceptionally(
+            failure -> {
+              LOG.warn(
+                  "cannot compare this node's settings with those of broker={} reason={}",
+                  id,
+                  failure.toString());
+              return Map.of();
+            });
+  }
+
+  /** The settings of the other file that would have another value here. */
+  private Map<String, String> missing(DescribeConfigsResult other) {
+    if (other.errorCode() != ErrorCode.NONE.code()) {
+      throw new IllegalStateException(ErrorCode.forCode(other.errorCode()).name());
+    }
+    Map<String, String> missing = new TreeMap<>();
+    for (DescribeConfigsResourceResult config : other.configs()) {
+      ConfigKey<?> key = ConfigKey.find(NodeConfig.keys(), config.name());
+      String inFile = value(config, FILE);
+      String builtIn =
+          config.name().equals(MIN_IN_SYNC) && hasTopicWithTwoReplicas()
+              ? Integer.toString(TopicConfigs.defaultMinInSync(2))
+              : value(config, BUILT_IN);
+      if (key != null
+          && inFile != null
+          && builtIn != null
+          && !file.containsKey(key.name())
+          && value(config, CLUSTER_DEFAULT) == null
+          && !key.parse(inFile).equals(key.parse(builtIn))) {
+        missing.put(key.name(), inFile);
+      }
+    }
+    return missing;
+  }
+
+  /** The default of {@code min.insync.replicas} is lower for those. */
+  private boolean hasTopicWithTwoReplicas() {
+    for (TopicImage topic : brokers.image().get().topics().byName()) {
+      if (TopicSettings.replicationFactor(topic) == 2) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static @Nullable String value(DescribeConfigsResourceResult config, byte source) {
+    for (DescribeConfigsSynonym synonym : config.synonyms()) {
+      if (synonym.source() == source) {
+        return synonym.value();
+      }
+    }
+    return null;
+  }
+
+  private static void refuseIfAny(int broker, Map<String, String> missing) {
+    if (!missing.isEmpty()) {
+      throw new NodeStartException(
+          "the properties file of broker "
+              + broker
+              + " has settings that this node would not apply to its partitions, so data could be"
+              + " lost. Add them to this node's file: "
+              + missing.entrySet().stream()
+                  .map(setting -> setting.getKey() + "=" + setting.getValue())
+                  .collect(Collectors.joining(" ")));
+    }
+  }
+}
