@@ -86,6 +86,11 @@ public record LogConfig(
     }
   }
 
+  /** The largest batch that a leader accepts. It must also fit into a segment. */
+  public int maxBatchBytes() {
+    return Math.min(maxMessageBytes, segmentBytes);
+  }
+
   /** The age at which the active segment is rolled, so that its records can be cleaned in time. */
   public long effectiveSegmentMs() {
     return compaction.enabled() ? Math.min(segmentMs, compaction.maxLagMs()) : segmentMs;

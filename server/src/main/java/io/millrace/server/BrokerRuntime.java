@@ -122,7 +122,7 @@ final class BrokerRuntime {
             coordinatorLoops,
             timers,
             clock,
-            () -> settings.logConfig(GroupCoordinator.TOPIC).maxMessageBytes(),
+            () -> settings.logConfig(GroupCoordinator.TOPIC).maxBatchBytes(),
             random.nextLong());
     ProducerIds producerIds = new ProducerIds(metadata);
     this.transactions =
@@ -133,7 +133,7 @@ final class BrokerRuntime {
             new MarkerRequests(brokers),
             coordinatorLoops,
             clock,
-            () -> settings.logConfig(TransactionCoordinator.TOPIC).maxMessageBytes());
+            () -> settings.logConfig(TransactionCoordinator.TOPIC).maxBatchBytes());
     this.shares =
         new ShareService(config, metadata, registry, settings, brokers, coordinatorLoops, clock);
     registry.onLeadership(

@@ -67,7 +67,7 @@ final class ShareService implements ImageListener {
         new ReplicatedCoordinatorLog.Setup(
             loops.reader(),
             clock,
-            () -> settings.logConfig(ShareCoordinator.TOPIC).maxMessageBytes(),
+            () -> settings.logConfig(ShareCoordinator.TOPIC).maxBatchBytes(),
             config.groups().shareState().loadChunkBytes());
     this.roles =
         new CoordinatorRoles(

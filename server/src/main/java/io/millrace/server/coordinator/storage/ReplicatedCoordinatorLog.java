@@ -49,7 +49,7 @@ public final class ReplicatedCoordinatorLog implements CoordinatorLog {
    * What all logs of a coordinator have in common.
    *
    * @param reader reads the logs, and may wait for the disk
-   * @param maxMessageBytes the current {@code max.message.bytes} of the internal topic
+   * @param maxMessageBytes the size of the largest batch that the internal topic takes now
    * @param chunkBytes how much is read at a time
    */
   public record Setup(EventLoop reader, Clock clock, IntSupplier maxMessageBytes, int chunkBytes) {}
@@ -166,7 +166,12 @@ public final class ReplicatedCoordinatorLog implements CoordinatorLog {
   public CompletableFuture<Chunk> read(long fromOffset) {
     lastAppend.abandoned = true;
     CompletableFuture<Chunk> done = new CompletableFuture<>();
-    lastAppend.done.whenComplete((ok, failure) -> readOnLoop(fromOffset, done));
+    // A failed append may be in the log before the log shows it. The append loop publishes the new
+    // end before it runs a later task.
+    lastAppend
+        .done
+        .exceptionallyAsync(failure -> null, partition.log().appendLoop())
+        .whenComplete((ok, stopping) -> readOnLoop(fromOffset, done));
     return done;
   }
 
@@ -178,7 +183,7 @@ public final class ReplicatedCoordinatorLog implements CoordinatorLog {
               () -> {
                 try {
                   readNow(fromOffset, done);
-                } catch (RuntimeException e) {
+                } catch (RuntimeException | OutOfMemoryError e) { // direct memory
                   done.completeExceptionally(e);
                 }
               });

@@ -181,7 +181,7 @@ public final class RecordReader {
         throw new CoordinatorException(ErrorCode.NOT_LEADER_OR_FOLLOWER, "the leader has changed");
       }
       return () -> done.complete(result);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) { // direct memory
       return () -> done.completeExceptionally(e);
     }
   }
