@@ -5,12 +5,14 @@ import io.millrace.metadata.kv.MetadataLog;
 import io.millrace.metadata.kv.MetadataLogListener;
 import io.millrace.metadata.kv.QuorumStatus;
 import io.millrace.metadata.kv.proto.KvDelta;
+import io.millrace.metadata.kv.proto.KvEntry;
 import io.millrace.metadata.network.proto.Response;
 import io.millrace.metadata.network.proto.SnapshotChunk;
 import io.millrace.metadata.network.proto.Tick;
 import io.millrace.metadata.network.proto.WatchEvent;
 import io.millrace.metadata.quorum.proto.VoterIdentity;
 import io.millrace.metadata.record.History;
+import io.millrace.metadata.record.RecordKey;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +44,9 @@ final class WatchStream {
     this.id = id;
     this.sentRevision = afterRevision;
     this.ticker =
-        ctx.executor().scheduleAtFixedRate(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        ctx.executor()
+            .scheduleAtFixedRate(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    tick(); // before any metadata, because it names the cluster
     resume();
   }
 
@@ -83,6 +87,10 @@ final class WatchStream {
 
   private Tick.Builder quorum() {
     Tick.Builder tick = Tick.newBuilder().setLeaderId(QuorumStatus.NO_LEADER);
+    KvEntry cluster = log.view().get(new RecordKey.Cluster().text());
+    if (cluster != null) {
+      tick.setClusterIdBytes(cluster.getValue());
+    }
     try {
       QuorumStatus status = log.status();
       tick.setLeaderId(status.leaderId());

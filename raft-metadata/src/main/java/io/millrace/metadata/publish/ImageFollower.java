@@ -54,6 +54,9 @@ final class ImageFollower {
   private boolean heard;
   private @Nullable ImageReplay snapshot;
 
+  /** The last other cluster that was logged. */
+  private String foreignCluster = "";
+
   ImageFollower(VoterConnections connections, EventLoop loop, Clock clock) {
     this.connections = connections;
     this.loop = loop;
@@ -229,6 +232,9 @@ final class ImageFollower {
       case DELTA -> onDelta(event.getDelta());
       case SNAPSHOT -> onSnapshot(event.getSnapshot());
       case TICK -> {
+        if (leaveIfForeign(event.getTick().getClusterId())) {
+          return;
+        }
         leaderHint = event.getTick().getLeaderId();
         if (leaderHint >= 0 && watched != null) { // otherwise the voter may be cut off
           String source = watched.voter().host();
@@ -277,8 +283,30 @@ final class ImageFollower {
     chunk.getEntriesList().forEach(replay::put);
     if (chunk.getLast()) {
       snapshot = null;
-      publish(replay.finish(chunk.getRevision(), chunk.getTerm()));
+      ImageReplay.Step step = replay.finish(chunk.getRevision(), chunk.getTerm());
+      if (!leaveIfForeign(step.image().cluster().clusterId())) {
+        publish(step);
+      }
     }
+  }
+
+  /**
+   * The address of a voter may now belong to another cluster, in whose metadata all topics would
+   * seem to be deleted.
+   *
+   * @param cluster null or empty if unknown
+   */
+  private boolean leaveIfForeign(@Nullable String cluster) {
+    String own = image.cluster().clusterId();
+    if (own == null || cluster == null || cluster.isEmpty() || cluster.equals(own)) {
+      return false;
+    }
+    if (!cluster.equals(foreignCluster)) {
+      foreignCluster = cluster;
+      LOG.error("Ignoring a voter of another cluster, cluster={} own={}", cluster, own);
+    }
+    leave();
+    return true;
   }
 
   private void publish(ImageReplay.Step step) {

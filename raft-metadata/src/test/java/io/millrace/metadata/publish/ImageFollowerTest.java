@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ThreadEventLoop;
+import io.millrace.metadata.kv.proto.KvEntry;
 import io.millrace.metadata.network.ControllerNetwork;
 import io.millrace.metadata.network.proto.Request;
 import io.millrace.metadata.network.proto.Response;
+import io.millrace.metadata.network.proto.SnapshotChunk;
 import io.millrace.metadata.network.proto.Tick;
 import io.millrace.metadata.network.proto.WatchEvent;
 import io.millrace.metadata.quorum.VoterAddress;
+import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.simulation.SimulatedScheduler;
 import io.millrace.protocol.network.NetworkLoops;
 import java.io.DataInputStream;
@@ -27,6 +30,46 @@ class ImageFollowerTest {
 
   @Test
   void changeOfSource_keepsTheConnectionOpenForOtherRequests() throws Exception {
+    follow(
+        (follower, first, leader) -> {
+          first.tellLeader(leader);
+
+          assertThat(leader.nextRequest().getWatch().getEnd()).isFalse();
+          assertThat(first.nextRequest().getWatch().getEnd()).isTrue(); // not the end of the stream
+        });
+  }
+
+  @Test
+  void snapshotOfAnotherCluster_isIgnored() throws Exception {
+    follow(
+        (follower, first, second) -> {
+          first.sendSnapshot("ours", 1);
+          first.sendSnapshot("theirs", 2);
+
+          assertThat(first.nextRequest().getWatch().getEnd()).isTrue();
+          assertThat(follower.image().cluster().clusterId()).isEqualTo("ours");
+        });
+  }
+
+  @Test
+  void voterOfAnotherCluster_isLeft() throws Exception {
+    follow(
+        (follower, first, second) -> {
+          first.sendSnapshot("ours", 1);
+          first.send(
+              WatchEvent.newBuilder()
+                  .setTick(Tick.newBuilder().setLeaderId(-1).setClusterId("theirs")));
+
+          assertThat(first.nextRequest().getWatch().getEnd()).isTrue();
+        });
+  }
+
+  private interface Scenario {
+    void run(ImageFollower follower, Voter first, Voter second) throws Exception;
+  }
+
+  /** Runs a scenario when a follower has begun to watch the first of two voters. */
+  private static void follow(Scenario scenario) throws Exception {
     NetworkLoops network = new NetworkLoops("test-network", 1);
     try (ThreadEventLoop loop =
             new ThreadEventLoop(
@@ -45,11 +88,7 @@ class ImageFollowerTest {
       ImageFollower follower = new ImageFollower(connections, loop, standing);
       loop.execute(() -> follower.start(() -> {}));
       assertThat(first.nextRequest().getWatch().getEnd()).isFalse();
-
-      first.tellLeader(leader);
-
-      assertThat(leader.nextRequest().getWatch().getEnd()).isFalse();
-      assertThat(first.nextRequest().getWatch().getEnd()).isTrue(); // not the end of the stream
+      scenario.run(follower, first, leader);
       loop.execute(follower::close);
     } finally {
       network.shutdown().get(10, TimeUnit.SECONDS);
@@ -83,16 +122,27 @@ class ImageFollowerTest {
     }
 
     void tellLeader(Voter leader) throws IOException {
-      byte[] tick =
-          Response.newBuilder()
-              .setId(1)
-              .setWatch(
-                  WatchEvent.newBuilder().setTick(Tick.newBuilder().setLeaderId(leader.nodeId)))
-              .build()
-              .toByteArray();
+      send(WatchEvent.newBuilder().setTick(Tick.newBuilder().setLeaderId(leader.nodeId)));
+    }
+
+    void sendSnapshot(String clusterId, long revision) throws IOException {
+      MetadataRecord cluster = new MetadataRecord.ClusterRecord(clusterId);
+      KvEntry entry =
+          KvEntry.newBuilder().setKey(cluster.key().text()).setValue(cluster.value()).build();
+      send(
+          WatchEvent.newBuilder()
+              .setSnapshot(
+                  SnapshotChunk.newBuilder()
+                      .setRevision(revision)
+                      .addEntries(entry)
+                      .setLast(true)));
+    }
+
+    void send(WatchEvent.Builder event) throws IOException {
+      byte[] frame = Response.newBuilder().setId(1).setWatch(event).build().toByteArray();
       DataOutputStream out = new DataOutputStream(client.getOutputStream());
-      out.writeInt(tick.length);
-      out.write(tick);
+      out.writeInt(frame.length);
+      out.write(frame);
     }
 
     @Override
