@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
@@ -135,7 +136,10 @@ final class VoterConnections implements ControllerCalls.Voters {
   }
 
   private void onLoop(Runnable task) {
-    // Rejected only if the client is closed, or so overloaded that the next failure reveals it.
-    loop.tryExecute(task);
+    try {
+      loop.execute(task); // also under load, or a dead connection would be kept
+    } catch (RejectedExecutionException stopping) {
+      // The client is closed.
+    }
   }
 }
