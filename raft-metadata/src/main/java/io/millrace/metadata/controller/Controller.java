@@ -122,7 +122,8 @@ public final class Controller implements AutoCloseable {
             brokerId -> sessions.isAlive(brokerId, clock.monotonicNanos()),
             () -> image.revision(),
             log::status,
-            log::view);
+            log::view,
+            clock::wallMillis);
   }
 
   /** Starts to follow the log. Call once. */

@@ -35,8 +35,10 @@ public record CreateToken(DelegationToken token, long requesterRevision)
     List<MetadataChange> changes = new ArrayList<>();
     changes.add(MetadataChange.put(new TokenRecord(token)));
     int owned = 0;
+    // One clock that is ahead must not remove valid tokens.
+    long now = Math.min(token.issuedMs(), context.wallMillis().getAsLong());
     for (DelegationToken other : image.credentials().tokens().values()) {
-      if (!other.isExpired(token.issuedMs())) {
+      if (!other.isExpired(now)) {
         owned += other.owner().equals(token.owner()) ? 1 : 0;
       } else if (changes.size() <= MAX_REMOVALS) {
         changes.add(MetadataChange.delete(new RecordKey.Token(other.id())));

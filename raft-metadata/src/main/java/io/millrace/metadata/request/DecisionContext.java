@@ -18,6 +18,7 @@ import java.util.function.Supplier;
  *     earlier decisions that will be written together with it
  * @param quorum the state of the metadata quorum
  * @param store the entries behind the image
+ * @param wallMillis the time on the controller
  */
 public record DecisionContext(
     TopicLimits topics,
@@ -26,7 +27,8 @@ public record DecisionContext(
     IntPredicate sessionAlive,
     LongSupplier committedRevision,
     Supplier<QuorumStatus> quorum,
-    Supplier<KvView> store) {
+    Supplier<KvView> store,
+    LongSupplier wallMillis) {
 
   /**
    * @param defaultPartitions for topics created without a number of partitions

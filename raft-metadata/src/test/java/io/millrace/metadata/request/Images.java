@@ -25,6 +25,8 @@ final class Images {
     return context(seed, validator, Long.MAX_VALUE, sessionAlive);
   }
 
+  static final long NOW_MS = 1_800_000_000_000L;
+
   static DecisionContext context(
       long seed, ConfigValidator validator, long committedRevision, IntPredicate sessionAlive) {
     return new DecisionContext(
@@ -38,7 +40,8 @@ final class Images {
         },
         () -> {
           throw new AssertionError("this decision does not need the store");
-        });
+        },
+        () -> NOW_MS);
   }
 
   /** Active brokers of these ids; the epoch of each is its place in the list, from 1. */
