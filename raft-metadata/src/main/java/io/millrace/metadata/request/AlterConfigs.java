@@ -249,7 +249,9 @@ public record AlterConfigs(List<ResourceChange> resources, boolean validateOnly)
       return Result.OK;
     }
     try {
-      if (image.cluster().broker(Integer.parseInt(resource.name())) != null) {
+      int id = Integer.parseInt(resource.name());
+      // Configs are stored by name, so those of "01" would have no effect.
+      if (image.cluster().broker(id) != null && resource.equals(ConfigResource.broker(id))) {
         return Result.OK;
       }
     } catch (NumberFormatException notAnId) {
