@@ -17,6 +17,7 @@ import io.millrace.server.coordinator.CoordinatorRuntime;
 import io.millrace.server.coordinator.group.GroupAdministration.Expiring;
 import io.millrace.server.coordinator.group.GroupCoordinator;
 import io.millrace.server.coordinator.group.GroupShard;
+import io.millrace.server.coordinator.group.offsets.OffsetRetention.Retained;
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import io.millrace.server.coordinator.group.record.GroupRecordCodec;
 import io.millrace.server.coordinator.storage.CoordinatorRoles;
@@ -191,7 +192,7 @@ final class GroupService implements ImageListener {
             });
   }
 
-  private CompletableFuture<Map<Expiring, Long>> endsOf(Collection<Expiring> due) {
+  private CompletableFuture<Map<Expiring, Retained>> endsOf(Collection<Expiring> due) {
     Map<Expiring, PartitionEnds.Asked> asked = new HashMap<>();
     for (Expiring one : due) {
       TopicImage topic =
@@ -200,15 +201,17 @@ final class GroupService implements ImageListener {
         asked.put(one, new PartitionEnds.Asked(topic.name(), one.partition()));
       }
     }
-    return ends.of(asked.values())
-        .thenApply(
-            known -> {
-              Map<Expiring, Long> found = new HashMap<>();
+    return ends.of(asked.values(), PartitionEnds.EARLIEST)
+        .thenCombine(
+            ends.of(asked.values(), PartitionEnds.LATEST),
+            (earliest, latest) -> {
+              Map<Expiring, Retained> found = new HashMap<>();
               asked.forEach(
                   (one, partition) -> {
-                    Long end = known.get(partition);
-                    if (end != null) {
-                      found.put(one, end);
+                    Long start = earliest.get(partition);
+                    Long end = latest.get(partition);
+                    if (start != null && end != null) {
+                      found.put(one, new Retained(start, end));
                     }
                   });
               return found;

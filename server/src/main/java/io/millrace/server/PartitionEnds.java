@@ -25,12 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gets the end offsets of partitions from their leaders, including this broker. Partitions without
- * an answer are missing in the result. Any thread.
+ * Gets the start or end offsets of partitions from their leaders, including this broker. Partitions
+ * without an answer are missing in the result. Any thread.
  */
 final class PartitionEnds {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionEnds.class);
-  private static final long LATEST = -1;
+  static final long LATEST = -1;
+  static final long EARLIEST = -2;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
   /** A partition, with the name of its topic. */
@@ -49,8 +50,12 @@ final class PartitionEnds {
             .withMaxInFlight(1);
   }
 
-  /** Never fails. Sends one request to each leader, on a new connection. */
-  CompletableFuture<Map<Asked, Long>> of(Collection<Asked> wanted) {
+  /**
+   * Never fails. Sends one request to each leader, on a new connection.
+   *
+   * @param which {@link #EARLIEST} or {@link #LATEST}
+   */
+  CompletableFuture<Map<Asked, Long>> of(Collection<Asked> wanted, long which) {
     MetadataImage now = brokers.image().get();
     Map<Integer, Set<Asked>> byLeader = new HashMap<>();
     for (Asked one : wanted) {
@@ -62,24 +67,25 @@ final class PartitionEnds {
     }
     Map<Asked, Long> ends = new ConcurrentHashMap<>();
     List<CompletableFuture<Void>> asked = new ArrayList<>();
-    byLeader.forEach((leader, partitions) -> asked.add(ask(leader, partitions, ends)));
+    byLeader.forEach((leader, partitions) -> asked.add(ask(leader, partitions, which, ends)));
     return CompletableFuture.allOf(asked.toArray(new CompletableFuture<?>[0]))
         .thenApply(done -> ends);
   }
 
-  private CompletableFuture<Void> ask(int leader, Set<Asked> partitions, Map<Asked, Long> ends) {
+  private CompletableFuture<Void> ask(
+      int leader, Set<Asked> partitions, long which, Map<Asked, Long> ends) {
     return brokers
         .connect(leader, config)
         .thenCompose(
             connection ->
                 connection
-                    .send(request(partitions), timeout)
+                    .send(request(partitions, which), timeout)
                     .whenComplete((response, failure) -> connection.close()))
         .thenAccept(response -> take((ListOffsetsResponse) response, ends))
         .exceptionally(
             failure -> {
               LOG.info(
-                  "cannot get end offsets leader={} partitions={} reason={}",
+                  "cannot get offsets leader={} partitions={} reason={}",
                   leader,
                   partitions.size(),
                   failure.toString());
@@ -87,7 +93,7 @@ final class PartitionEnds {
             });
   }
 
-  private static ListOffsetsRequest request(Set<Asked> partitions) {
+  private static ListOffsetsRequest request(Set<Asked> partitions, long which) {
     Map<String, List<ListOffsetsPartition>> byTopic = new HashMap<>();
     for (Asked one : partitions) {
       byTopic
@@ -95,7 +101,7 @@ final class PartitionEnds {
           .add(
               ListOffsetsPartition.builder()
                   .partitionIndex(one.partition())
-                  .timestamp(LATEST)
+                  .timestamp(which)
                   .build());
     }
     List<ListOffsetsTopic> topics = new ArrayList<>();

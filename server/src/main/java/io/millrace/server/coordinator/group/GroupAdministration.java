@@ -22,6 +22,7 @@ import io.millrace.server.coordinator.group.membership.GroupConfig;
 import io.millrace.server.coordinator.group.offsets.CommittedOffsets;
 import io.millrace.server.coordinator.group.offsets.CommittedOffsets.Key;
 import io.millrace.server.coordinator.group.offsets.OffsetRetention;
+import io.millrace.server.coordinator.group.offsets.OffsetRetention.Retained;
 import io.millrace.server.coordinator.group.record.CommittedOffset;
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import java.util.ArrayList;
@@ -218,11 +219,11 @@ public final class GroupAdministration {
    * Deletes the offsets that are still due. If the group has unread records, only offsets of
    * deleted topics are deleted.
    *
-   * @param ends end offsets, where known
+   * @param ends the first and last offsets of partitions, where known
    * @return the number of deleted offsets
    */
   public int expire(
-      CoordinatorTurn<GroupRecord> turn, Map<Expiring, Long> ends, List<Expiring> due) {
+      CoordinatorTurn<GroupRecord> turn, Map<Expiring, Retained> ends, List<Expiring> due) {
     Map<Expiring, CommittedOffset> over = new LinkedHashMap<>();
     Set<String> unread = new HashSet<>();
     Set<Group> asked = new LinkedHashSet<>();

@@ -58,6 +58,7 @@ import io.millrace.server.coordinator.group.membership.RequestBounds;
 import io.millrace.server.coordinator.group.membership.StreamsHeartbeat;
 import io.millrace.server.coordinator.group.offsets.CommittedOffsets;
 import io.millrace.server.coordinator.group.offsets.OffsetFetchForms;
+import io.millrace.server.coordinator.group.offsets.OffsetRetention.Retained;
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import io.millrace.server.coordinator.group.share.OffsetsChange;
 import io.millrace.server.coordinator.group.share.ShareResponses;
@@ -529,7 +530,7 @@ public final class GroupCoordinator {
    * @return the number of deleted offsets
    */
   public CompletableFuture<Integer> expireOffsets(
-      Function<Collection<Expiring>, CompletableFuture<Map<Expiring, Long>>> endLookup) {
+      Function<Collection<Expiring>, CompletableFuture<Map<Expiring, Retained>>> endLookup) {
     Map<Integer, CompletableFuture<List<Expiring>>> due =
         runtime.submitToAll(
             (shard, turn, answer) -> turn.answer(answer, shard.administration().expiring(turn)));

@@ -16,6 +16,7 @@ import io.millrace.protocol.message.OffsetFetchRequest.OffsetFetchRequestGroup;
 import io.millrace.protocol.message.OffsetFetchRequest.OffsetFetchRequestTopics;
 import io.millrace.protocol.message.OffsetFetchResponse;
 import io.millrace.server.coordinator.group.GroupAdministration.Expiring;
+import io.millrace.server.coordinator.group.offsets.OffsetRetention.Retained;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -216,15 +217,19 @@ class OffsetsTest {
   // ---- retention
 
   private int expire(Map<Integer, Long> ends) {
+    return expire(0, ends);
+  }
+
+  private int expire(long start, Map<Integer, Long> ends) {
     return fixture.now(
         fixture.groups.expireOffsets(
             due -> {
-              Map<Expiring, Long> known = new HashMap<>();
+              Map<Expiring, Retained> known = new HashMap<>();
               due.forEach(
                   candidate -> {
                     Long end = ends.get(candidate.partition());
                     if (end != null) {
-                      known.put(candidate, end);
+                      known.put(candidate, new Retained(start, end));
                     }
                   });
               return CompletableFuture.completedFuture(known);
@@ -249,6 +254,15 @@ class OffsetsTest {
     assertThat(expire(allRead)).isEqualTo(3);
     assertThat(fixture.fetch(0)).isEqualTo(-1);
     assertThat(fixture.state()).isEqualTo("gone");
+  }
+
+  @Test
+  void abandonedGroup_expiresWhenRetentionOvertakesIt() {
+    commitAlone(0, 10);
+    fixture.loop.advanceMillis(RETENTION_MILLIS);
+
+    assertThat(expire(10, Map.of(0, 50L))).isZero();
+    assertThat(expire(11, Map.of(0, 50L))).isOne();
   }
 
   @Test

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 public final class OffsetRetention {
   private OffsetRetention() {}
 
+  /** The records that a partition has: from {@code start} to before {@code end}. */
+  public record Retained(long start, long end) {}
+
   /** Whether the retention time of the offset is over; there may still be unread records. */
   public static boolean isDue(
       Group group,
@@ -42,10 +45,14 @@ public final class OffsetRetention {
    * Whether there may be records after an offset. If so, all offsets of the group are kept: without
    * them, partitions that it has read to the end would be read again.
    *
-   * @param end the end offset of the partition; null if unknown
+   * <p>An offset before the log start does not count, because its consumer must reset it anyway. So
+   * an abandoned group expires when retention overtakes it.
+   *
+   * @param records null if unknown
    */
   public static boolean mayBeUnread(
-      boolean topicExists, CommittedOffset offset, @Nullable Long end) {
-    return topicExists && (end == null || end > offset.offset());
+      boolean topicExists, CommittedOffset offset, @Nullable Retained records) {
+    return topicExists
+        && (records == null || (records.start <= offset.offset() && offset.offset() < records.end));
   }
 }
