@@ -15,7 +15,10 @@ import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.server.coordinator.transaction.TransactionCoordinator;
 import io.millrace.server.handler.record.HangingTransactions;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -109,7 +112,7 @@ final class OpenTransactions implements HangingTransactions.Coordinators {
     }
   }
 
-  /** Transactional ids and their transactions, which the response has in the same order. */
+  /** Transactional ids and their transactions. The response has each id only once. */
   private static final class DescribeForm
       implements BrokerCalls.Form<String, DescribeTransactionsResponse.TransactionState> {
 
@@ -121,7 +124,11 @@ final class OpenTransactions implements HangingTransactions.Coordinators {
     @Override
     public List<DescribeTransactionsResponse.TransactionState> answers(
         List<String> transactionalIds, ResponseMessage response) {
-      return ((DescribeTransactionsResponse) response).transactionStates();
+      Map<String, DescribeTransactionsResponse.TransactionState> byId = new HashMap<>();
+      ((DescribeTransactionsResponse) response)
+          .transactionStates()
+          .forEach(state -> byId.put(state.transactionalId(), state));
+      return transactionalIds.stream().map(id -> Objects.requireNonNull(byId.get(id), id)).toList();
     }
   }
 }

@@ -17,6 +17,8 @@ import io.millrace.protocol.network.NetworkLoops;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -99,6 +101,12 @@ class OpenTransactionsTest {
       assertThat(TestNodes.await(open.know(id, new TopicPartitionId(topic, "orders", 0)))).isTrue();
       assertThat(TestNodes.await(open.know(id, new TopicPartitionId(topic, "orders", 1))))
           .isFalse();
+      // Questions that wait together share a request, in which an id may be repeated.
+      List<CompletableFuture<Boolean>> many =
+          IntStream.range(0, 200)
+              .mapToObj(i -> open.know(id, new TopicPartitionId(topic, "orders", 0)))
+              .toList();
+      assertThat(many).allMatch(TestNodes::await);
       assertThat(TestNodes.await(open.know(id + 1, new TopicPartitionId(topic, "orders", 0))))
           .isFalse();
     }

@@ -158,9 +158,13 @@ public final class HangingTransactions {
       List<ProducerState> producers,
       Set<Suspect> before,
       Set<Suspect> now) {
-    long oldest = clock.wallMillis() - maxTimeoutMs - CHECK_MILLIS;
+    long nowMs = clock.wallMillis();
+    long oldest = nowMs - maxTimeoutMs - CHECK_MILLIS;
     for (ProducerState producer : producers) {
-      if (producer.transactionStart() < 0 || producer.lastActiveMs() > oldest) {
+      // A time far in the future comes from a wrong clock, and says nothing about the age.
+      boolean isRecent =
+          producer.lastActiveMs() > oldest && producer.lastActiveMs() < nowMs + CHECK_MILLIS;
+      if (producer.transactionStart() < 0 || isRecent) {
         continue;
       }
       Suspect suspect = new Suspect(partition.id(), producer);
