@@ -58,7 +58,7 @@ final class NewInternalTopic {
           wanted);
       wanted = Math.max(1, active);
     }
-    return new NewTopic(config.name(), config.partitions(), wanted, Map.of(), topicConfigs());
+    return new NewTopic(config.name(), config.partitions(), wanted, Map.of(), topicConfigs(wanted));
   }
 
   private boolean isPatienceOver() {
@@ -70,7 +70,7 @@ final class NewInternalTopic {
   }
 
   /** Set on the topic itself, so that the node's defaults for topics do not apply. */
-  private Map<String, String> topicConfigs() {
+  private Map<String, String> topicConfigs(int replicas) {
     Map<String, String> configs = new HashMap<>();
     configs.put(TopicConfigs.CLEANUP_POLICY.name(), "compact");
     configs.put(TopicConfigs.SEGMENT_BYTES.name(), Integer.toString(config.segmentBytes()));
@@ -85,6 +85,10 @@ final class NewInternalTopic {
       // deliver an accepted record again.
       configs.put(TopicConfigs.UNCLEAN_ELECTION.name(), "false");
       configs.put(TopicConfigs.FLUSH_BEFORE_ACK.name(), "true");
+      int minInSync = TopicConfigs.defaultMinInSync(replicas);
+      if (minInSync > 1) { // otherwise it rises when the topic gets more replicas
+        configs.put(TopicConfigs.MIN_IN_SYNC.name(), Integer.toString(minInSync));
+      }
     }
     if (config.minInSync() > 0) {
       configs.put(TopicConfigs.MIN_IN_SYNC.name(), Integer.toString(config.minInSync()));
