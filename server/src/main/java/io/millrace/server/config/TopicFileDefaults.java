@@ -1,5 +1,6 @@
 package io.millrace.server.config;
 
+import io.millrace.config.ConfigException;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.TopicConfigKey;
 import io.millrace.config.TopicConfigs;
@@ -54,6 +55,12 @@ final class TopicFileDefaults {
       if (nodeKey != null && key.implemented() && values.isGiven(nodeKey)) {
         defaults.put(key.name(), values.given().getOrDefault(nodeKey.name(), ""));
       }
+    }
+    String retention = defaults.get(TopicConfigs.RETENTION_MS.name());
+    if (retention != null && TopicConfigs.RETENTION_MS.parse(retention) == 0) {
+      throw new ConfigException(
+          "log.retention.ms, .minutes or .hours is 0, which would delete all records. To keep them"
+              + " forever, use -1");
     }
     return defaults;
   }

@@ -40,6 +40,11 @@ class NodeConfigTest {
   }
 
   @Test
+  void retentionOfZero_isRefused() {
+    assertThatThrownBy(() -> config("log.retention.hours", "0")).hasMessageContaining("use -1");
+  }
+
+  @Test
   void filesOfBrokersWithZooKeeper_getAHintOnFormingOneCluster() {
     assertThat(config("zookeeper.connect", "zk:2181").warnings())
         .singleElement()
