@@ -129,8 +129,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
       while (!held.isEmpty() && (closed || hasRoom(ctx))) {
         short api = apiOf(held.getFirst());
         SaslSession login = peer.sasl();
-        boolean logsIn = api == ApiKey.SASL_HANDSHAKE.id() || api == ApiKey.SASL_AUTHENTICATE.id();
-        String objection = login == null || logsIn ? null : login.objectionToLogin();
+        String objection = login == null ? null : login.objectionToLogin(ApiKey.forId(api));
         if (objection != null) {
           refuse(ctx, objection + ", remote=" + peer.remote());
         } else if (closed && api != ApiKey.PRODUCE.id()) {

@@ -1,6 +1,7 @@
 package io.millrace.server.network;
 
 import io.millrace.protocol.TopicNames;
+import io.millrace.protocol.codec.FrameLimits;
 import io.millrace.protocol.codec.MalformedMessageException;
 
 /**
@@ -9,11 +10,11 @@ import io.millrace.protocol.codec.MalformedMessageException;
  */
 public final class RequestLimits {
   /**
-   * The most array elements in a request, and in an answer that can be much larger than its
-   * request. Each needs up to 300 bytes of heap.
+   * The maximum number of array elements in a request, and in an answer that can be much larger
+   * than its request. Each needs up to 300 bytes of heap.
    */
   public static final int MAX_ELEMENTS =
-      (int) Math.min(4_000_000, Runtime.getRuntime().maxMemory() / 1024);
+      (int) Math.min(FrameLimits.DEFAULT.maxElements(), Runtime.getRuntime().maxMemory() / 1024);
 
   private RequestLimits() {}
 

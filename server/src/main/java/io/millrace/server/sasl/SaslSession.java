@@ -111,10 +111,7 @@ public final class SaslSession {
    * @return null if it may be handled, otherwise why the connection must be closed
    */
   public @Nullable String objectionTo(@Nullable ApiKey api) {
-    if (api == ApiKey.SASL_HANDSHAKE || api == ApiKey.SASL_AUTHENTICATE) {
-      return null;
-    }
-    if (login == null) {
+    if (login == null && !logsIn(api)) {
       if (api == ApiKey.API_VERSIONS
           && state == State.IDLE
           && ++earlyApiVersions <= MAX_EARLY_API_VERSIONS) {
@@ -124,12 +121,16 @@ public final class SaslSession {
       fail(reason);
       return reason + " (the client needs a security.protocol with SASL)";
     }
-    return objectionToLogin();
+    return objectionToLogin(api);
   }
 
-  /** Why the connection must be closed although it has logged in; otherwise null. */
-  public @Nullable String objectionToLogin() {
-    if (login == null) {
+  private static boolean logsIn(@Nullable ApiKey api) {
+    return api == ApiKey.SASL_HANDSHAKE || api == ApiKey.SASL_AUTHENTICATE;
+  }
+
+  /** Why this request must close the connection although it has logged in; otherwise null. */
+  public @Nullable String objectionToLogin(@Nullable ApiKey api) {
+    if (login == null || logsIn(api)) {
       return null;
     }
     boolean expired =

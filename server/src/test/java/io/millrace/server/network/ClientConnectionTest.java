@@ -116,7 +116,7 @@ class ClientConnectionTest {
   }
 
   @Test
-  void requestsOfOneRead_waitWhileTooManyAreUnanswered() {
+  void pipelinedRequests_waitWhileTooManyAreUnanswered() {
     EmbeddedChannel client = connect();
     client.writeInbound(Stream.generate(ClientConnectionTest::produce).limit(150).toArray());
     assertThat(answers).hasSize(100);
