@@ -1,24 +1,30 @@
 package io.millrace.client;
 
+import io.millrace.concurrent.Timeouts;
 import java.time.Duration;
 
-/** Checks the ranges of settings. Pure. */
+/**
+ * Checks the ranges of settings. A valid duration is returned {@link Timeouts#capped capped}, so
+ * that "forever" cannot overflow a deadline. Pure.
+ */
 final class Checks {
 
   private Checks() {}
 
-  static void positive(String key, Duration value) {
+  static Duration positive(String key, Duration value) {
     if (value.isNegative() || value.isZero()) {
       throw new IllegalArgumentException(
           key + " is " + value.toMillis() + " ms, must be more than 0");
     }
+    return Timeouts.capped(value);
   }
 
-  static void notNegative(String key, Duration value) {
+  static Duration notNegative(String key, Duration value) {
     if (value.isNegative()) {
       throw new IllegalArgumentException(
           key + " is " + value.toMillis() + " ms, must be 0 or more");
     }
+    return Timeouts.capped(value);
   }
 
   static void ordered(String lowKey, Duration low, String highKey, Duration high) {

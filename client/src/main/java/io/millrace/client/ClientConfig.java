@@ -1,6 +1,5 @@
 package io.millrace.client;
 
-import io.millrace.concurrent.Timeouts;
 import io.millrace.protocol.security.SecuritySettings;
 import java.time.Duration;
 import java.util.List;
@@ -39,21 +38,20 @@ public record ClientConfig(
     SecuritySettings security) {
 
   public ClientConfig {
-    requestTimeout = Timeouts.capped(requestTimeout);
-    apiTimeout = Timeouts.capped(apiTimeout);
-    metadataMaxAge = Timeouts.capped(metadataMaxAge);
     bootstrapServers = List.copyOf(bootstrapServers);
     if (bootstrapServers.isEmpty()) {
       throw new IllegalArgumentException(
           "bootstrap.servers is not set, must have at least one host:port");
     }
     bootstrapServers.forEach(ClientConfig::portOf);
-    Checks.positive("request.timeout.ms", requestTimeout);
-    Checks.positive("default.api.timeout.ms", apiTimeout);
-    Checks.positive("metadata.max.age.ms", metadataMaxAge);
-    Checks.positive("socket.connection.setup.timeout.ms", connectTimeout);
-    Checks.notNegative("reconnect.backoff.ms", reconnectBackoff);
-    Checks.notNegative("retry.backoff.ms", retryBackoff);
+    requestTimeout = Checks.positive("request.timeout.ms", requestTimeout);
+    apiTimeout = Checks.positive("default.api.timeout.ms", apiTimeout);
+    metadataMaxAge = Checks.positive("metadata.max.age.ms", metadataMaxAge);
+    connectTimeout = Checks.positive("socket.connection.setup.timeout.ms", connectTimeout);
+    reconnectBackoffMax = Checks.notNegative("reconnect.backoff.max.ms", reconnectBackoffMax);
+    retryBackoffMax = Checks.notNegative("retry.backoff.max.ms", retryBackoffMax);
+    reconnectBackoff = Checks.notNegative("reconnect.backoff.ms", reconnectBackoff);
+    retryBackoff = Checks.notNegative("retry.backoff.ms", retryBackoff);
     Checks.ordered(
         "reconnect.backoff.ms", reconnectBackoff, "reconnect.backoff.max.ms", reconnectBackoffMax);
     Checks.ordered("retry.backoff.ms", retryBackoff, "retry.backoff.max.ms", retryBackoffMax);

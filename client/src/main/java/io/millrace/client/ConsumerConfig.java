@@ -38,7 +38,7 @@ public record ConsumerConfig(
 
   public ConsumerConfig {
     Checks.range("fetch.min.bytes", fetchMinBytes, 0, Integer.MAX_VALUE);
-    Checks.notNegative("fetch.max.wait.ms", fetchMaxWait);
+    fetchMaxWait = Checks.notNegative("fetch.max.wait.ms", fetchMaxWait);
     Checks.range("fetch.max.bytes", fetchMaxBytes, 1024, Integer.MAX_VALUE);
     Checks.range("max.partition.fetch.bytes", maxPartitionFetchBytes, 0, Integer.MAX_VALUE);
     Checks.range("max.poll.records", maxPollRecords, 1, Integer.MAX_VALUE);

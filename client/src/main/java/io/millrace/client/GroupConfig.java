@@ -1,6 +1,5 @@
 package io.millrace.client;
 
-import io.millrace.concurrent.Timeouts;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -29,17 +28,15 @@ public record GroupConfig(
     Duration autoCommitInterval) {
 
   public GroupConfig {
-    maxPollInterval = Timeouts.capped(maxPollInterval);
-    autoCommitInterval = Timeouts.capped(autoCommitInterval);
     if (groupId.isEmpty()) {
       throw new IllegalArgumentException("group.id is empty");
     }
     if (instanceId != null && instanceId.isEmpty()) {
       throw new IllegalArgumentException("group.instance.id is empty");
     }
-    Checks.positive("max.poll.interval.ms", maxPollInterval);
-    Checks.positive("rebalance.timeout.ms", rebalanceTimeout);
-    Checks.positive("auto.commit.interval.ms", autoCommitInterval);
+    maxPollInterval = Checks.positive("max.poll.interval.ms", maxPollInterval);
+    rebalanceTimeout = Checks.positive("rebalance.timeout.ms", rebalanceTimeout);
+    autoCommitInterval = Checks.positive("auto.commit.interval.ms", autoCommitInterval);
     Checks.ordered(
         "rebalance.timeout.ms", rebalanceTimeout, "2^31 ms", Duration.ofMillis(Integer.MAX_VALUE));
   }

@@ -1,6 +1,5 @@
 package io.millrace.client;
 
-import io.millrace.concurrent.Timeouts;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -41,10 +40,9 @@ public record ProducerConfig(
     Duration transactionTimeout) {
 
   public ProducerConfig {
-    maxBlock = Timeouts.capped(maxBlock);
-    deliveryTimeout = Timeouts.capped(deliveryTimeout);
-    Checks.notNegative("linger.ms", linger);
-    Checks.notNegative("max.block.ms", maxBlock);
+    deliveryTimeout = Checks.positive("delivery.timeout.ms", deliveryTimeout);
+    linger = Checks.notNegative("linger.ms", linger);
+    maxBlock = Checks.notNegative("max.block.ms", maxBlock);
     Checks.range("batch.size", batchSize, 0, 64 << 20);
     Checks.range("max.request.size", maxRequestSize, 1024, 1 << 30);
     Checks.range("buffer.memory", bufferMemory, maxRequestSize, Long.MAX_VALUE / 2);

@@ -22,6 +22,6 @@ public record QueueConfig(
     }
     Checks.range("concurrency", concurrency, 1, 1_000);
     Checks.range("prefetch", prefetch, 0, 10_000);
-    Checks.notNegative("maxRenewal", maxRenewal);
+    maxRenewal = Checks.notNegative("maxRenewal", maxRenewal);
   }
 }
