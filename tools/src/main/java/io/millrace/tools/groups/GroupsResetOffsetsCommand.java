@@ -122,8 +122,9 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
                   file.getOrDefault(name, Map.of()),
                   choice.all() || names.size() > 1);
         } catch (MillraceException | CommandFailure e) {
-          if (names.size() == 1) {
-            throw e;
+          if (names.size() == 1
+              || (e instanceof CommandFailure failure && failure.exitCode() != ExitCode.FAILED)) {
+            throw e; // the other groups would fail for the same reason
           }
           console.err().println("millrace: group '" + name + "' was not reset: " + e.getMessage());
           isDone = false;
