@@ -138,7 +138,9 @@ final class QueueSendCommand extends SendCommand {
     try {
       return cluster.await(admin.describeConfigs(List.of(resource)).get(resource)).stream()
           .noneMatch(
-              entry -> entry.name().equals(HEADERS_ENABLED) && Boolean.parseBoolean(entry.value()));
+              entry ->
+                  entry.name().equals(HEADERS_ENABLED)
+                      && Boolean.parseBoolean(String.valueOf(entry.value()).trim()));
     } catch (MillraceException e) {
       if (e.error() == ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
         return false; // sending needs no permission to read configs
