@@ -217,7 +217,7 @@ public final class PartitionRegistry implements ImageListener {
 
   private void openWaitingLogs() {
     for (TopicPartitionId id : List.copyOf(lackDescriptors.keySet())) {
-      boolean isNew = lackDescriptors.remove(id);
+      boolean isNew = Boolean.TRUE.equals(lackDescriptors.remove(id));
       PartitionImage state = applied.topics().partition(id.topicId(), id.partition());
       if (state != null && broken.contains(keyOf(id))) {
         applyState(id, state, isNew);
