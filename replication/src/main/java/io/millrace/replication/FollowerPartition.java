@@ -231,6 +231,14 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
       refuse("asked at " + data.position().fetchOffset() + " but the log ends at " + appendedEnd);
       return false;
     }
+    if (data.logStartOffset() == appendedEnd
+        && log.highWatermark() < appendedEnd
+        && !isInSync()
+        && !eligible) {
+      // The leader has deleted the epochs that would show a divergence. Where this log has other
+      // records, it may have had the marker of a transaction, which would then stay open here.
+      restartAt(appendedEnd);
+    }
     if (data.records().sizeInBytes() > 0 && !append(data.records())) {
       return false;
     }

@@ -265,8 +265,8 @@ final class ReplicaRole {
     if (logEnd == 0 || state.isr().contains(self) || state.eligible().contains(self)) {
       return false;
     }
-    // Without an epoch, we cannot tell whether an uncleanly elected leader has other records.
-    boolean isUnverifiable = log.logStartOffset() == logEnd && log.latestEpoch() < 0;
+    // Without a record, we cannot tell whether an uncleanly elected leader has other ones.
+    boolean isUnverifiable = log.logStartOffset() == logEnd;
     boolean hasNewSource =
         before == null
             || before.leader() != state.leader()

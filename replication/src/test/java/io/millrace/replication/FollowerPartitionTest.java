@@ -14,6 +14,7 @@ import io.millrace.metadata.image.Reassignment;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.CorruptRecordsException;
 import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.replication.follower.CopyProgress;
 import io.millrace.replication.follower.FetchPosition;
 import io.millrace.replication.follower.FetchTarget;
@@ -211,6 +212,36 @@ class FollowerPartitionTest {
     follow(3, 4, 1, 3);
 
     assertThat(last().fetchOffset()).isZero();
+  }
+
+  @Test
+  void logThatRetentionHasEmptied_doesNotSkipTheRecordsOfAnUncleanLeader() {
+    follow(2, 3, 0).take(data(batch(0, 3, "a", "b"), 2), listener);
+    node.runAll();
+    node.append.execute(() -> node.log.advanceLogStart(2));
+    node.runAll();
+
+    follow(3, 4, 1, 3);
+
+    assertThat(last().fetchOffset()).isZero();
+  }
+
+  @Test
+  void uncommittedRecords_areDropped_ifTheLeaderHasDeletedItsOwnAtThoseOffsets() {
+    MemoryRecords transactional =
+        new RecordBatchBuilder(1 << 10)
+            .partitionLeaderEpoch(3)
+            .producerState(7, (short) 0, 0)
+            .transactional(true)
+            .append(1_700_000_000_000L, null, new byte[1])
+            .build();
+    follow(2, 3, 0).take(data(transactional, 0), listener);
+    node.runAll();
+
+    follow(3, 4, 1, 3).take(new FetchedData(last(), batch(1, 4, "b"), 2, 1, null, false), listener);
+    node.runAll();
+
+    assertThat(node.log.lastStableOffset()).isEqualTo(2);
   }
 
   @Test
