@@ -282,8 +282,9 @@ final class LogCatalog {
       LogDamage damage,
       OffsetsCheckpoint.@Nullable Entry known) {
     String name = id.directoryName();
-    checkRoomToRebuild(name, logConfig.compaction().enabled() ? 0 : damage.offset());
     OffsetsCheckpoint.Entry former = known == null ? OffsetsCheckpoint.Entry.unknown(id) : known;
+    boolean compacted = logConfig.compaction().enabled() || former.cleanedTo() > 0;
+    checkRoomToRebuild(name, compacted ? 0 : damage.offset());
     checkpointer.remember(former);
     releaseJournal(name);
     SegmentedLog old = logs.remove(name);
@@ -294,7 +295,7 @@ final class LogCatalog {
       storage.createDirectory(name);
       PartitionMetadata.write(storage, id);
       LogRecovery.RecoveredLog kept =
-          logConfig.compaction().enabled() ? null : keepBefore(damage.offset(), logConfig, former);
+          compacted ? null : keepBefore(damage.offset(), logConfig, former);
       LogState state = stateOf(id, logConfig, kept == null ? keepNothing(id, logConfig) : kept);
       storage.syncDirectory("");
       SegmentedLog log = new SegmentedLog(state, appendLoop, host);
