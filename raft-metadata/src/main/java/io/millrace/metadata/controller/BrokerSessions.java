@@ -92,6 +92,12 @@ final class BrokerSessions {
     return session != null && (session.connection != NONE || !session.heard);
   }
 
+  /** Whether the session has not ended, and its connection is open. */
+  boolean isConnected(int brokerId, long now) {
+    Session session = byBroker.get(brokerId);
+    return session != null && session.connection != NONE && session.deadline - now > 0;
+  }
+
   /** Whether the session of this registration has not ended. */
   boolean isAlive(Owner owner, long now) {
     Session session = byBroker.get(owner.brokerId);

@@ -120,6 +120,7 @@ public final class Controller implements AutoCloseable {
             validator,
             random.split(),
             brokerId -> sessions.isAlive(brokerId, clock.monotonicNanos()),
+            brokerId -> sessions.isConnected(brokerId, clock.monotonicNanos()),
             () -> image.revision(),
             log::status,
             log::view,

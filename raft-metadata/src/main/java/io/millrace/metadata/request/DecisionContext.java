@@ -14,6 +14,7 @@ import java.util.function.Supplier;
  * @param configs checks dynamic configs
  * @param random for topic ids and replica placement
  * @param sessionAlive whether the session of a broker has not ended
+ * @param sessionConnected whether its connection is open too
  * @param committedRevision the newest committed revision; the image of a decision also contains
  *     earlier decisions that will be written together with it
  * @param quorum the state of the metadata quorum
@@ -25,6 +26,7 @@ public record DecisionContext(
     ConfigValidator configs,
     SplittableRandom random,
     IntPredicate sessionAlive,
+    IntPredicate sessionConnected,
     LongSupplier committedRevision,
     Supplier<QuorumStatus> quorum,
     Supplier<KvView> store,

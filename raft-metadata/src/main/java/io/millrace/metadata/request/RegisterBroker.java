@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param brokerId the node id
  * @param incarnation random, new with every start of the process
  * @param directory identifies the data directory; its lock proves that an earlier process on it has
- *     ended
+ *     ended, unless the directory was copied
  * @param rack the rack of the broker, or null
  * @param endpoints the addresses of its listeners
  */
@@ -58,20 +58,25 @@ public record RegisterBroker(
       if (old.incarnation().equals(incarnation)) {
         return ControlDecision.answer(new Response(Result.OK, old.epoch()));
       }
+      // The session of a registration that is not committed yet begins after its commit.
+      boolean justDecided = old.epoch() > context.committedRevision().getAsLong();
+      boolean isInUse =
+          old.directory().equals(directory)
+              // At another address, it is a copy of the directory.
+              ? !old.endpoints().equals(endpoints) && context.sessionConnected().test(brokerId)
+              : justDecided || context.sessionAlive().test(brokerId);
+      if (isInUse) {
+        return reject(
+            ErrorCode.DUPLICATE_BROKER_REGISTRATION,
+            "node.id="
+                + brokerId
+                + " is used by the broker at "
+                + old.endpoints().get(0).host()
+                + ":"
+                + old.endpoints().get(0).port()
+                + ". Choose another node.id.");
+      }
       if (!old.directory().equals(directory)) {
-        // The session of a registration that is not committed yet begins after its commit.
-        boolean justDecided = old.epoch() > context.committedRevision().getAsLong();
-        if (justDecided || context.sessionAlive().test(brokerId)) {
-          return reject(
-              ErrorCode.DUPLICATE_BROKER_REGISTRATION,
-              "node.id="
-                  + brokerId
-                  + " is used by the broker at "
-                  + old.endpoints().get(0).host()
-                  + ":"
-                  + old.endpoints().get(0).port()
-                  + ". Choose another node.id.");
-        }
         String onlyCopy = partitionWithoutOtherReplica(image, brokerId);
         if (onlyCopy != null) {
           return reject(

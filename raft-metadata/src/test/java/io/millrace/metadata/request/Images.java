@@ -34,6 +34,7 @@ final class Images {
         validator,
         new SplittableRandom(seed),
         sessionAlive,
+        broker -> false,
         () -> committedRevision,
         () -> {
           throw new AssertionError("this decision does not need the quorum");
