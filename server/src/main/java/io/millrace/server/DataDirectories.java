@@ -59,6 +59,7 @@ final class DataDirectories {
    * @param firstId the id of the node's first directory, with which the node is registered. It
    *     stays the same when other directories are added or replaced
    * @param known the ids of all directories that may have logs of the node; empty in a new one
+   * @param replaced the ids of former directories whose replicas were all rebuilt in others
    */
   private record Identity(
       String version,
@@ -66,6 +67,7 @@ final class DataDirectories {
       Uuid directoryId,
       @Nullable Uuid firstId,
       Set<Uuid> known,
+      Set<Uuid> replaced,
       @Nullable String clusterId) {}
 
   private record Directory(Path path, Identity identity) {}
@@ -74,6 +76,7 @@ final class DataDirectories {
   private final Map<String, String> unusable;
   private final Uuid registeredAs;
   private final Set<Uuid> missing;
+  private final Set<Uuid> replaced = new TreeSet<>();
 
   private DataDirectories(
       List<Directory> usable, Map<String, String> unusable, Uuid registeredAs, Set<Uuid> missing) {
@@ -81,6 +84,7 @@ final class DataDirectories {
     this.unusable = unusable;
     this.registeredAs = registeredAs;
     this.missing = missing;
+    usable.forEach(directory -> replaced.addAll(directory.identity().replaced()));
   }
 
   /**
@@ -145,7 +149,22 @@ final class DataDirectories {
           missing,
           empty(usable));
     }
-    return new DataDirectories(usable, problems, registeredAs(usable), missing);
+    DataDirectories all = new DataDirectories(usable, problems, registeredAs(usable), missing);
+    all.refuseReplaced();
+    return all;
+  }
+
+  /** Old compacted logs would bring back the keys that were deleted since. */
+  private void refuseReplaced() {
+    for (Directory directory : usable) {
+      if (replaced.contains(directory.identity().directoryId())) {
+        throw new NodeStartException(
+            "data directory "
+                + directory.path()
+                + " is out of date: its replicas were rebuilt while it was missing. Move its files away, or"
+                + " start without it.");
+      }
+    }
   }
 
   private static Uuid registeredAs(List<Directory> usable) {
@@ -235,7 +254,8 @@ final class DataDirectories {
     if (known != null) {
       return known;
     }
-    Identity identity = new Identity(VERSION, nodeId, Uuid.random(random), null, Set.of(), null);
+    Identity identity =
+        new Identity(VERSION, nodeId, Uuid.random(random), null, Set.of(), Set.of(), null);
     write(path, identity);
     return identity;
   }
@@ -307,22 +327,27 @@ final class DataDirectories {
     }
     try {
       String firstId = properties.getProperty("first.directory.id");
-      Set<Uuid> known = new TreeSet<>();
-      for (String id : properties.getProperty("known.directory.ids", "").split(",")) {
-        if (!id.isEmpty()) {
-          known.add(Uuid.parse(id));
-        }
-      }
       return new Identity(
           properties.getProperty("version", ""),
           Integer.parseInt(properties.getProperty("node.id", "")),
           Uuid.parse(properties.getProperty("directory.id", "")),
           firstId == null ? null : Uuid.parse(firstId),
-          known,
+          parseIds(properties.getProperty("known.directory.ids", "")),
+          parseIds(properties.getProperty("replaced.directory.ids", "")),
           properties.getProperty("cluster.id"));
     } catch (IllegalArgumentException e) {
       throw new NodeStartException(file + " is invalid: " + e.getMessage(), e);
     }
+  }
+
+  private static Set<Uuid> parseIds(String text) {
+    Set<Uuid> ids = new TreeSet<>();
+    for (String id : text.split(",")) {
+      if (!id.isEmpty()) {
+        ids.add(Uuid.parse(id));
+      }
+    }
+    return ids;
   }
 
   List<Path> paths() {
@@ -368,6 +393,7 @@ final class DataDirectories {
   void forgetMissing(String clusterId) {
     if (unusable.isEmpty()) {
       LOG.info("every replica has a log, forgetting the missing data directories, ids={}", missing);
+      replaced.addAll(missing);
       missing.clear();
       store(clusterId);
     }
@@ -427,7 +453,14 @@ final class DataDirectories {
       Path path = usable.get(i).path();
       Identity old = usable.get(i).identity();
       Identity now =
-          new Identity(VERSION, old.nodeId(), old.directoryId(), registeredAs, known, clusterId);
+          new Identity(
+              VERSION,
+              old.nodeId(),
+              old.directoryId(),
+              registeredAs,
+              known,
+              new TreeSet<>(replaced),
+              clusterId);
       if (!now.equals(old)) {
         try {
           write(path, now);
@@ -443,6 +476,13 @@ final class DataDirectories {
     }
   }
 
+  private static void appendIds(StringBuilder text, String key, Set<Uuid> ids) {
+    if (!ids.isEmpty()) {
+      text.append(
+          ids.stream().map(Uuid::toString).collect(Collectors.joining(",", key + "=", "\n")));
+    }
+  }
+
   private static void write(Path directory, Identity identity) throws IOException {
     StringBuilder text = new StringBuilder();
     text.append("version=").append(identity.version()).append('\n');
@@ -453,11 +493,8 @@ final class DataDirectories {
     if (identity.firstId() != null) {
       text.append("first.directory.id=").append(identity.firstId()).append('\n');
     }
-    if (!identity.known().isEmpty()) {
-      text.append("known.directory.ids=")
-          .append(identity.known().stream().map(Uuid::toString).collect(Collectors.joining(",")))
-          .append('\n');
-    }
+    appendIds(text, "known.directory.ids", identity.known());
+    appendIds(text, "replaced.directory.ids", identity.replaced());
     if (identity.clusterId() != null) {
       text.append("cluster.id=").append(identity.clusterId()).append('\n');
     }

@@ -153,6 +153,22 @@ class FailedDirectoryTest {
         .hasMessageContaining("has been used, but has no meta.properties");
   }
 
+  @Test
+  void diskThatReturnsAfterItWasReplaced_isRefused() throws Exception {
+    Path first = directory.resolve("first");
+    Path second = directory.resolve("second");
+    Properties properties = TestNodes.single(first);
+    properties.setProperty("log.dirs", first + "," + second);
+    TestNodes.start(properties).close();
+    Path disk = Files.move(second, directory.resolve("disk"));
+    TestNodes.start(properties).close(); // has all its replicas, so it forgets the disk
+
+    properties.setProperty("log.dirs", first + "," + disk);
+
+    assertThatThrownBy(() -> TestNodes.start(properties))
+        .hasMessageContaining(disk + " is out of date");
+  }
+
   private static List<Long> ends(Admin admin) throws Exception {
     List<Long> ends = new ArrayList<>();
     for (int i = 0; i < PARTITIONS; i++) {
