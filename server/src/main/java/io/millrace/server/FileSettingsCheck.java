@@ -42,10 +42,14 @@ final class FileSettingsCheck {
           "log.cleanup.policy",
           "log.retention.ms",
           "log.retention.bytes",
+          "log.message.timestamp.type",
+          "log.cleaner.min.compaction.lag.ms",
+          "log.cleaner.delete.retention.ms",
           MIN_IN_SYNC,
           "message.max.bytes",
           "offsets.retention.minutes",
-          "delete.topic.enable");
+          "delete.topic.enable",
+          "allow.everyone.if.no.acl.found");
 
   private static final int BROKERS_ASKED = 3;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -169,8 +173,8 @@ final class FileSettingsCheck {
       throw new NodeStartException(
           "the properties file of broker "
               + broker
-              + " has settings that this node would not apply to its partitions, so data could be"
-              + " lost. Add them to this node's file: "
+              + " has settings that this node would not apply to its partitions."
+              + " Add them to this node's file: "
               + missing.entrySet().stream()
                   .map(setting -> setting.getKey() + "=" + setting.getValue())
                   .collect(Collectors.joining(" ")));

@@ -179,12 +179,20 @@ final class NodeStart {
     awaitQuorum(metadata);
     String cluster = joinCluster(metadata, directories, ofMetadata);
     step("registering");
+    RegisterBroker registration =
+        new RegisterBroker(
+            config.quorum().nodeId(),
+            Uuid.random(random),
+            directories.directoryId(),
+            config.quorum().rack().orElse(null),
+            Advertised.endpoints(parts.bound(), config.listeners(), config.quorum()));
     if (isJoining(metadata.client(), directories.directoryId())) {
+      AddressCheck.run(registration, metadata.client().image().cluster());
       await(broker.checkFileSettings(), "the settings of the other brokers");
     }
     broker.follow();
     processor.set(broker.dispatcher());
-    register(metadata, directories.directoryId(), settings);
+    register(metadata, registration, settings);
     if (directories.anyMissing()
         && await(broker.hasAllLogs(), "the replicas of this broker to open")) {
       directories.forgetMissing(cluster);
@@ -438,15 +446,8 @@ final class NodeStart {
     return !isKnown.getAsBoolean();
   }
 
-  private void register(MetadataNode metadata, Uuid directoryId, BrokerSettings settings)
+  private void register(MetadataNode metadata, RegisterBroker registration, BrokerSettings settings)
       throws InterruptedException {
-    RegisterBroker registration =
-        new RegisterBroker(
-            config.quorum().nodeId(),
-            Uuid.random(random),
-            directoryId,
-            config.quorum().rack().orElse(null),
-            Advertised.endpoints(parts.bound(), config.listeners(), config.quorum()));
     long epoch =
         await(metadata.client().register(registration), "the controller to register this broker");
     parts.registered();

@@ -3,12 +3,16 @@ package io.millrace.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.metadata.image.BrokerImage;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.QuorumConfig;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,10 +51,7 @@ class BootstrapServersTest {
 
   @Test
   void controllerThatStartsLater_joinsAsANonVotingBroker() {
-    List<Properties> two = TestNodes.cluster(directory, 2);
-    two.forEach(BootstrapServersTest::withoutVoters);
-    String first = two.get(0).getProperty("controller.quorum.bootstrap.servers").split(",")[0];
-    two.forEach(one -> one.setProperty("controller.quorum.bootstrap.servers", first));
+    List<Properties> two = joiningTheFirst(2);
 
     try (Node one = TestNodes.start(two.get(0));
         Node other = TestNodes.start(two.get(1))) {
@@ -63,10 +64,7 @@ class BootstrapServersTest {
 
   @Test
   void newBroker_isRefusedUntilItKeepsRecordsAsLongAsTheOthers() {
-    List<Properties> two = TestNodes.cluster(directory, 2);
-    two.forEach(BootstrapServersTest::withoutVoters);
-    String first = two.get(0).getProperty("controller.quorum.bootstrap.servers").split(",")[0];
-    two.forEach(one -> one.setProperty("controller.quorum.bootstrap.servers", first));
+    List<Properties> two = joiningTheFirst(2);
     two.get(0).setProperty("log.retention.hours", "-1");
     two.get(0).setProperty("log.cleanup.policy", "delete"); // the default
 
@@ -80,6 +78,56 @@ class BootstrapServersTest {
       two.get(1).setProperty("log.retention.ms", "-1");
       TestNodes.start(two.get(1)).close();
     }
+  }
+
+  @Test
+  void copyOfARunningBroker_doesNotTakeItsPlace() throws IOException {
+    List<Properties> three = joiningTheFirst(3);
+    try (Node voter = TestNodes.start(three.get(0));
+        Node original = TestNodes.start(three.get(1))) {
+      BrokerImage registered = original.image().cluster().broker(2);
+      Path copy = Files.createDirectories(directory.resolve("node-3"));
+      Files.copy(
+          directory.resolve("node-2").resolve(DataDirectories.FILE),
+          copy.resolve(DataDirectories.FILE));
+      three.get(2).setProperty("node.id", "2");
+      three.get(2).setProperty("broker.session.timeout.ms", "1000"); // it retries twice as long
+
+      assertThatThrownBy(() -> TestNodes.start(three.get(2)))
+          .hasMessageContaining("node.id=2 is used by the broker at");
+      assertThat(voter.image().cluster().broker(2)).isEqualTo(registered);
+    }
+  }
+
+  @Test
+  void newBroker_needsTheListenersOfTheOthers_andARackIfTheyHaveOne() {
+    List<Properties> two = joiningTheFirst(2);
+    two.forEach(
+        one ->
+            one.setProperty(
+                "listener.security.protocol.map",
+                "PLAINTEXT:PLAINTEXT,OUTSIDE:PLAINTEXT,CONTROLLER:PLAINTEXT"));
+    Consumer<Properties> addListener =
+        one -> one.setProperty("listeners", one.get("listeners") + ",OUTSIDE://localhost:0");
+    addListener.accept(two.get(0));
+    two.get(0).setProperty("broker.rack", "a");
+
+    try (Node one = TestNodes.start(two.get(0))) {
+      assertThatThrownBy(() -> TestNodes.start(two.get(1)))
+          .hasMessageContaining("all other brokers have the listener OUTSIDE");
+      addListener.accept(two.get(1));
+      assertThatThrownBy(() -> TestNodes.start(two.get(1))).hasMessageContaining("broker.rack");
+      assertThat(one.image().cluster().broker(2)).isNull();
+    }
+  }
+
+  /** Nodes that know only the address of the first. */
+  private List<Properties> joiningTheFirst(int count) {
+    List<Properties> all = TestNodes.cluster(directory, count);
+    all.forEach(BootstrapServersTest::withoutVoters);
+    String first = all.get(0).getProperty("controller.quorum.bootstrap.servers").split(",")[0];
+    all.forEach(one -> one.setProperty("controller.quorum.bootstrap.servers", first));
+    return all;
   }
 
   private static void withoutVoters(Properties properties) {

@@ -1,0 +1,59 @@
+package io.millrace.server;
+
+import io.millrace.metadata.image.BrokerImage;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Endpoint;
+import io.millrace.metadata.quorum.VoterAddress;
+import io.millrace.metadata.request.RegisterBroker;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Refuses a new broker that lacks a listener, a public address or a rack that all others have. It
+ * would get partitions at once, and their clients could not reach it (decision 174). Pure.
+ */
+final class AddressCheck {
+
+  private AddressCheck() {}
+
+  /**
+   * @throws NodeStartException naming the setting to change
+   */
+  static void run(RegisterBroker joining, ClusterImage cluster) {
+    List<BrokerImage> others = new ArrayList<>();
+    for (BrokerImage broker : cluster.brokers().values()) {
+      if (broker.isActive() && broker.id() != joining.brokerId()) {
+        others.add(broker);
+      }
+    }
+    if (others.isEmpty()) {
+      return;
+    }
+    for (Endpoint endpoint : others.get(0).endpoints()) {
+      String name = endpoint.listener();
+      if (others.stream().allMatch(other -> other.endpoint(name) != null)
+          && joining.endpoints().stream().noneMatch(own -> own.listener().equals(name))) {
+        throw new NodeStartException(
+            "all other brokers have the listener "
+                + name
+                + ", and its clients could not reach the partitions of this one. Add it to"
+                + " listeners.");
+      }
+    }
+    if (isLocal(joining.endpoints())
+        && others.stream().noneMatch(other -> isLocal(other.endpoints()))) {
+      throw new NodeStartException(
+          "this node's only address is localhost, so other machines could not reach it. Set"
+              + " listeners or advertised.listeners to an address of this machine.");
+    }
+    if (joining.rack() == null && others.stream().allMatch(other -> other.rack() != null)) {
+      throw new NodeStartException(
+          "all other brokers have a rack, and this one would count as a rack of its own. Set"
+              + " broker.rack.");
+    }
+  }
+
+  private static boolean isLocal(List<Endpoint> endpoints) {
+    return endpoints.stream().allMatch(endpoint -> VoterAddress.isLoopback(endpoint.host()));
+  }
+}
