@@ -19,7 +19,9 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.util.concurrent.Future;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -63,12 +65,17 @@ public final class VoterConnection implements AutoCloseable {
         .loops()
         .lookUp(voter.host())
         .thenCompose(
-            addresses ->
-                connect(
-                    network,
-                    voter,
-                    new InetSocketAddress(addresses[0], voter.port()),
-                    connectTimeout));
+            addresses -> {
+              CompletableFuture<VoterConnection> connected =
+                  CompletableFuture.failedFuture(new UnknownHostException(voter.host()));
+              for (InetAddress address : addresses) { // each is tried if the one before fails
+                InetSocketAddress next = new InetSocketAddress(address, voter.port());
+                connected =
+                    connected.exceptionallyCompose(
+                        failure -> connect(network, voter, next, connectTimeout));
+              }
+              return connected;
+            });
   }
 
   private static CompletableFuture<VoterConnection> connect(
