@@ -28,6 +28,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -53,6 +54,10 @@ public final class NetworkLoops implements AutoCloseable {
 
   private final EventLoopGroup group;
   private final IdleThreadExecutor resolver;
+
+  /** Look-ups in progress. They are shared, so that one slow name cannot occupy all threads. */
+  private final Map<String, CompletableFuture<InetAddress[]>> lookUps;
+
   private final Map<EventExecutor, EventLoop> loops =
       new HashMap<>(); // only constructors change it
 
@@ -71,12 +76,14 @@ public final class NetworkLoops implements AutoCloseable {
           }
         };
     this.resolver = new IdleThreadExecutor(name + "-resolver", RESOLVER_THREADS, MAX_WAITING_NAMES);
+    this.lookUps = new ConcurrentHashMap<>();
     group.forEach(thread -> loops.put(thread, new NetworkLoop(name, (BorrowingIoLoop) thread)));
   }
 
   private NetworkLoops(NetworkLoops all, io.netty.channel.EventLoop thread) {
     this.group = thread;
     this.resolver = all.resolver;
+    this.lookUps = all.lookUps;
     loops.put(thread, all.loopOf(thread));
   }
 
@@ -129,19 +136,26 @@ public final class NetworkLoops implements AutoCloseable {
       if (literal != null) {
         found.complete(new InetAddress[] {InetAddress.getByAddress(host, literal)});
       } else {
+        CompletableFuture<InetAddress[]> running = lookUps.putIfAbsent(host, found);
+        if (running != null) {
+          return running.copy();
+        }
         resolver.execute(() -> lookUp(host, found));
       }
     } catch (UnknownHostException | RejectedExecutionException e) {
+      lookUps.remove(host, found);
       found.completeExceptionally(e);
     }
     return found;
   }
 
-  private static void lookUp(String host, CompletableFuture<InetAddress[]> found) {
+  private void lookUp(String host, CompletableFuture<InetAddress[]> found) {
     try {
       found.complete(InetAddress.getAllByName(host));
     } catch (UnknownHostException | RuntimeException e) {
       found.completeExceptionally(e);
+    } finally {
+      lookUps.remove(host, found);
     }
   }
 
