@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
+import org.xerial.snappy.SnappyError;
 
 /**
  * Validates batches before they are appended to a log: sizes, format, checksum, counts, offsets,
@@ -212,6 +213,12 @@ public final class RecordBatchValidator {
     } catch (IOException | RuntimeException e) { // codecs throw either on invalid input
       return invalid(
           compression.configValue() + " batch cannot be decompressed: " + e.getMessage());
+    } catch (LinkageError | SnappyError e) {
+      return new Invalid(
+          ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
+          "the broker cannot load its library for "
+              + compression.configValue()
+              + "; it must be able to write and execute files in java.io.tmpdir");
     }
   }
 
