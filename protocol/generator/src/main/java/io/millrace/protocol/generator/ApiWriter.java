@@ -37,6 +37,7 @@ final class ApiWriter {
       int highest = request.versions().high();
       out.line(
           String.format(
+              Locale.ROOT,
               "%s(%d, \"%s\", %d, %d, %d, %d, %d, %b, %b)%s",
               Names.apiConstant(request),
               request.apiKey(),

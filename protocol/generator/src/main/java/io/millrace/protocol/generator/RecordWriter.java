@@ -1,6 +1,7 @@
 package io.millrace.protocol.generator;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 
 /** Writes one struct as a Java record with its builder, reader and writer. */
@@ -220,8 +221,11 @@ final class RecordWriter {
       Versions valid = schema.versions();
       out.line(
           String.format(
+              Locale.ROOT,
               "WireFormat.requireVersion(\"%s\", version, %d, %d);",
-              struct.name(), valid.low(), valid.high()));
+              struct.name(),
+              valid.low(),
+              valid.high()));
     }
   }
 
