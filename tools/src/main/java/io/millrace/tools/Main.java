@@ -30,8 +30,21 @@ public final class Main {
   public static void main(String[] args) {
     // A command that runs a node changes these before its first log line.
     LogSettings.command().apply();
+    if (areGarbled(args)) {
+      System.err.println(
+          "millrace: an argument has characters that this locale cannot represent. Set"
+              + " LC_ALL=C.UTF-8 and try again.");
+      StopSignal.exit(ExitCode.USAGE);
+      return;
+    }
     int code = commandLineFor(args).execute(args);
     StopSignal.exit(code);
+  }
+
+  /** Without a UTF-8 locale, the JVM replaces the bytes that it cannot decode. */
+  private static boolean areGarbled(String[] args) {
+    return !"UTF-8".equals(System.getProperty("sun.jnu.encoding"))
+        && String.join("", args).contains("\uFFFD");
   }
 
   /** All commands. They print UTF-8, whatever the platform's charset is. */
