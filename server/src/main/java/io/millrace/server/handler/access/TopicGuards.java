@@ -15,7 +15,6 @@ import io.millrace.metadata.request.ReadMetadata;
 import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.acl.AclOperation;
-import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.message.AlterConfigsRequest;
 import io.millrace.protocol.message.AlterConfigsResponse;
 import io.millrace.protocol.message.CreatePartitionsRequest;
@@ -187,12 +186,7 @@ final class TopicGuards {
         Split.of(
             request.resources(),
             resource ->
-                // A new broker compares its settings with those of the others.
-                resource.resourceType() == ConfigResource.Type.BROKER.code()
-                        && call.permissions().allows(AclOperation.CLUSTER_ACTION, Resource.CLUSTER)
-                    ? null
-                    : configs(
-                        call, DESCRIBE_CONFIGS, resource.resourceType(), resource.resourceName()),
+                configs(call, DESCRIBE_CONFIGS, resource.resourceType(), resource.resourceName()),
             (resource, why) ->
                 DescribeConfigsResult.builder()
                     .errorCode(why.code())
