@@ -148,6 +148,8 @@ final class TestVoters implements AutoCloseable, VoterDirectory {
     if (quorum != null) {
       quorum.close();
       running.remove(nodeId);
+      disconnect(
+          nodeId); // as when a process ends: Ratis may never answer an append while it closes
     }
   }
 
