@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.group;
 
+import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.OffsetCommitRequest;
 import io.millrace.protocol.message.OffsetCommitResponse;
@@ -37,7 +38,7 @@ final class MemberOffsets {
   OffsetCommitResponse commit(
       CoordinatorTurn<GroupRecord> turn, GroupClient client, OffsetCommitRequest request) {
     Group group = groups.get(request.groupId());
-    ErrorCode error = checkCommit(group, client.version(), request);
+    ErrorCode error = checkCommit(group, client.version(), request, turn.image());
     if (error == ErrorCode.NONE && delayed.maybe(client, turn.nowMillis())) {
       error = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS; // clients retry
     }
@@ -56,12 +57,12 @@ final class MemberOffsets {
   }
 
   private static ErrorCode checkCommit(
-      @Nullable Group group, short version, OffsetCommitRequest request) {
+      @Nullable Group group, short version, OffsetCommitRequest request, MetadataImage image) {
     if (request.groupId().isEmpty()) {
       return ErrorCode.INVALID_GROUP_ID;
     }
     if (group != null) {
-      return group.checkCommit(version, request);
+      return group.checkCommit(version, request, image);
     }
     if (request.generationIdOrMemberEpoch() < 0) {
       return ErrorCode.NONE;

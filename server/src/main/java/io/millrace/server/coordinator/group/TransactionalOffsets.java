@@ -3,6 +3,7 @@ package io.millrace.server.coordinator.group;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.log.ProducerState;
 import io.millrace.log.TransactionMarker;
+import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.OffsetCommitRequest;
 import io.millrace.protocol.message.OffsetCommitRequest.OffsetCommitRequestPartition;
@@ -114,7 +115,7 @@ final class TransactionalOffsets {
       TxnOffsetCommitRequest request,
       Question question,
       Answer<TxnOffsetCommitResponse> answer) {
-    ErrorCode error = check(version, request);
+    ErrorCode error = check(version, request, turn.image());
     if (error == ErrorCode.NONE
         && version < FIRST_WITH_OWN_EPOCH
         && producer(request.producerId()).late.mayContain(connection, turn.nowMillis())) {
@@ -137,7 +138,7 @@ final class TransactionalOffsets {
             } else if (mine.ended) {
               commit(next, version, connection, request, question, answer);
             } else {
-              ErrorCode now = check(version, request);
+              ErrorCode now = check(version, request, next.image());
               next.answer(
                   answer,
                   now == ErrorCode.NONE ? store(next, version, request) : failed(request, now));
@@ -147,7 +148,7 @@ final class TransactionalOffsets {
   }
 
   /** The member is checked only if the client names it, which old clients do not. */
-  private ErrorCode check(short version, TxnOffsetCommitRequest request) {
+  private ErrorCode check(short version, TxnOffsetCommitRequest request, MetadataImage image) {
     if (request.groupId().isEmpty()) {
       return ErrorCode.INVALID_GROUP_ID;
     }
@@ -162,7 +163,7 @@ final class TransactionalOffsets {
     }
     ErrorCode error =
         group != null
-            ? group.checkCommit(COMMIT_BY_NAME, asCommit(request))
+            ? group.checkCommit(COMMIT_BY_NAME, asCommit(request), image)
             : request.generationIdOrMemberEpoch() < 0
                 ? ErrorCode.NONE
                 : ErrorCode.GROUP_ID_NOT_FOUND;

@@ -220,6 +220,28 @@ class ConsumerGroupTest {
   }
 
   @Test
+  void commitWithAnOlderEpoch_isAcceptedForPartitionsThatTheMemberHasHadSince() {
+    fixture.beat(first("a").build());
+    fixture.beat(first("b").build());
+    PartitionSet kept = Objects.requireNonNull(assigned(fixture.beat("a", 1, null)));
+    assertThat(fixture.beat("a", 1, kept).memberEpoch()).isEqualTo(2);
+    int stayed = kept.of(GroupFixture.ORDERS).first();
+    int revoked = ALL.minus(kept).of(GroupFixture.ORDERS).first();
+    short stale = ErrorCode.STALE_MEMBER_EPOCH.code();
+
+    assertThat(fixture.commit(9, "a", 1, stayed, 5)).isZero();
+    assertThat(fixture.commit(9, "a", 1, revoked, 5)).isEqualTo(stale);
+    assertThat(fixture.commit(9, "a", 3, stayed, 5)).isEqualTo(stale);
+
+    fixture.beat("b", -1, null);
+    assertThat(assigned(fixture.beat("a", 2, kept))).isEqualTo(ALL);
+    fixture.failOver();
+    assertThat(fixture.commit(9, "a", 1, stayed, 6)).isZero();
+    assertThat(fixture.commit(9, "a", 1, revoked, 6)).isEqualTo(stale);
+    assertThat(fixture.commit(9, "a", 3, revoked, 6)).isZero();
+  }
+
+  @Test
   void memberWithoutHeartbeats_isRemovedAndItsPartitionsReassigned() {
     fixture.beat(first("a").build());
     PartitionSet none = assigned(fixture.beat(first("b").build()));

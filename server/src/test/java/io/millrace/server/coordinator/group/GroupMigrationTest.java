@@ -117,7 +117,9 @@ class GroupMigrationTest {
     assertThat(fixture.heartbeat(old, 2)).isZero();
     assertThat(assigned(fixture.beat("new", 2, PartitionSet.EMPTY))).isEqualTo(ALL.minus(kept));
 
-    assertThat(fixture.commit(7, old, 1, 0, 11)).isEqualTo(ErrorCode.ILLEGAL_GENERATION.code());
+    int revoked = ALL.minus(kept).of(GroupFixture.ORDERS).first();
+    assertThat(fixture.commit(7, old, 1, revoked, 11))
+        .isEqualTo(ErrorCode.ILLEGAL_GENERATION.code());
     assertThat(fixture.commit(7, old, 2, 0, 11)).isZero();
     assertThat(described().members())
         .extracting(ConsumerGroupDescribeResponse.Member::memberType)

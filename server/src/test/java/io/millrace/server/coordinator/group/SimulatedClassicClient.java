@@ -102,7 +102,7 @@ final class SimulatedClassicClient extends SimulatedClient {
             .groupInstanceId(now.type() == GroupType.CLASSIC ? instanceId : null)
             .generationIdOrMemberEpoch(epoch)
             .build();
-    ErrorCode error = now.checkCommit((short) 8, commit);
+    ErrorCode error = now.checkCommit((short) 8, commit, world.image);
     return error == ErrorCode.NONE || error == ErrorCode.REBALANCE_IN_PROGRESS;
   }
 

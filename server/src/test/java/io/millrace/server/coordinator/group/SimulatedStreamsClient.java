@@ -84,7 +84,9 @@ final class SimulatedStreamsClient extends SimulatedClient {
                         Uuid.ZERO,
                         List.of(new OffsetCommitRequestPartition(partition, 0, -1, "")))))
             .build();
-    return epoch > 0 && now != null && now.checkCommit((short) 9, commit) == ErrorCode.NONE;
+    return epoch > 0
+        && now != null
+        && now.checkCommit((short) 9, commit, world.image) == ErrorCode.NONE;
   }
 
   @Override

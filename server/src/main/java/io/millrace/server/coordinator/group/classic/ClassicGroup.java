@@ -628,7 +628,7 @@ public final class ClassicGroup implements Group {
   }
 
   @Override
-  public ErrorCode checkCommit(short version, OffsetCommitRequest request) {
+  public ErrorCode checkCommit(short version, OffsetCommitRequest request, MetadataImage image) {
     int requestGeneration = request.generationIdOrMemberEpoch();
     // From an administrator, or a consumer with manual assignment: only while there are no members.
     if (requestGeneration < 0 && isIn(ClassicGroupState.EMPTY)) {

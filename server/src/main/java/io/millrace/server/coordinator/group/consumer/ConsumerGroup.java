@@ -2,6 +2,7 @@ package io.millrace.server.coordinator.group.consumer;
 
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.TopicImage;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ConsumerGroupDescribeResponse.DescribedGroup;
@@ -14,6 +15,7 @@ import io.millrace.protocol.message.JoinGroupRequest.JoinGroupRequestProtocol;
 import io.millrace.protocol.message.JoinGroupResponse;
 import io.millrace.protocol.message.LeaveGroupRequest.MemberIdentity;
 import io.millrace.protocol.message.OffsetCommitRequest;
+import io.millrace.protocol.message.OffsetCommitRequest.OffsetCommitRequestTopic;
 import io.millrace.protocol.message.SyncGroupRequest;
 import io.millrace.protocol.message.SyncGroupResponse;
 import io.millrace.server.coordinator.Answer;
@@ -345,7 +347,7 @@ final class ConsumerGroup implements Group, MemberChecks.Members {
   }
 
   @Override
-  public ErrorCode checkCommit(short version, OffsetCommitRequest request) {
+  public ErrorCode checkCommit(short version, OffsetCommitRequest request, MetadataImage image) {
     if (request.generationIdOrMemberEpoch() < 0 && members.isEmpty()) {
       return ErrorCode.NONE;
     }
@@ -355,7 +357,31 @@ final class ConsumerGroup implements Group, MemberChecks.Members {
     if (version < FIRST_WITH_MEMBER_EPOCH && !isClassic(request.memberId())) {
       return ErrorCode.UNSUPPORTED_VERSION; // the version has no error for a stale epoch
     }
-    return checkEpoch(request.memberId(), request.generationIdOrMemberEpoch());
+    int memberEpoch = request.generationIdOrMemberEpoch();
+    CurrentValue member = current(request.memberId());
+    // A heartbeat may overtake a commit. That is harmless if no other member has had the partitions
+    // in between (KIP-1251).
+    if (memberEpoch >= 0
+        && memberEpoch < member.epoch()
+        && request.topics().stream()
+            .allMatch(topic -> heldSince(memberEpoch, member, topic, image))) {
+      return ErrorCode.NONE;
+    }
+    return checkEpoch(request.memberId(), memberEpoch);
+  }
+
+  private static boolean heldSince(
+      int memberEpoch,
+      CurrentValue member,
+      OffsetCommitRequestTopic committed,
+      MetadataImage image) {
+    TopicImage topic =
+        committed.topicId().equals(Uuid.ZERO)
+            ? image.topics().topic(committed.name())
+            : image.topics().topic(committed.topicId());
+    return topic != null
+        && committed.partitions().stream()
+            .allMatch(one -> member.since().of(topic.id(), one.partitionIndex()) <= memberEpoch);
   }
 
   @Override

@@ -63,12 +63,14 @@ final class Reconciliation {
           current.previousEpoch(),
           MemberState.UNREVOKED,
           kept,
-          revoking.plus(current.revoking()));
+          revoking.plus(current.revoking()),
+          current.since());
     }
     PartitionSet missing = target.minus(kept);
     PartitionSet free = missing.keep(isFree::test);
     MemberState state = free.size() == missing.size() ? MemberState.STABLE : MemberState.UNRELEASED;
     int previous = current.epoch() == targetEpoch ? current.previousEpoch() : current.epoch();
-    return new CurrentValue(targetEpoch, previous, state, kept.plus(free), PartitionSet.EMPTY);
+    return new CurrentValue(
+        targetEpoch, previous, state, kept.plus(free), PartitionSet.EMPTY, current.since());
   }
 }

@@ -147,7 +147,7 @@ public interface Group {
   }
 
   /** Whether the sender may commit offsets; the version is that of the request. */
-  ErrorCode checkCommit(short version, OffsetCommitRequest request);
+  ErrorCode checkCommit(short version, OffsetCommitRequest request, MetadataImage image);
 
   /** Whether the sender may fetch offsets. */
   ErrorCode checkFetch(@Nullable String memberId, int memberEpoch);

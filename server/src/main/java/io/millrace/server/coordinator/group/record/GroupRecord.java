@@ -161,15 +161,33 @@ public sealed interface GroupRecord {
   record CurrentRecord(String group, String memberId, @Nullable CurrentValue value)
       implements ConsumerGroupRecord {}
 
+  /**
+   * @param since when the partitions were assigned; those that it lacks get {@code epoch}
+   */
   record CurrentValue(
       int epoch,
       int previousEpoch,
       MemberState state,
       PartitionSet assigned,
-      PartitionSet revoking) {
+      PartitionSet revoking,
+      AssignmentEpochs since) {
 
     public static final CurrentValue NEW =
         new CurrentValue(0, 0, MemberState.STABLE, PartitionSet.EMPTY, PartitionSet.EMPTY);
+
+    public CurrentValue {
+      since = since.forPartitions(assigned.plus(revoking), Math.max(0, epoch));
+    }
+
+    /** An assignment that begins in {@code epoch}. */
+    public CurrentValue(
+        int epoch,
+        int previousEpoch,
+        MemberState state,
+        PartitionSet assigned,
+        PartitionSet revoking) {
+      this(epoch, previousEpoch, state, assigned, revoking, AssignmentEpochs.NONE);
+    }
 
     /** The partitions that no other member may own. */
     public PartitionSet held() {

@@ -25,7 +25,9 @@ import io.millrace.server.coordinator.group.record.GroupRecord.TargetEpochRecord
 import io.millrace.server.coordinator.group.record.GroupRecord.TargetRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -218,7 +220,25 @@ public final class GroupRecordCodec implements RecordCodec<GroupRecord> {
             .putInt(current.epoch())
             .putInt(current.previousEpoch())
             .putByte(current.state().code());
-    return partitions(partitions(out, current.assigned()), current.revoking()).putVarint(0);
+    putWithEpochs(out, current.assigned(), current.since());
+    putWithEpochs(out, current.revoking(), current.since());
+    return out.putVarint(0);
+  }
+
+  private static void putWithEpochs(RecordBytes out, PartitionSet set, AssignmentEpochs since) {
+    out.putCompactList(
+        new ArrayList<>(set.byTopic().keySet()),
+        (to, topic) -> {
+          List<Integer> partitions = new ArrayList<>(set.of(topic));
+          RecordBytes epochs =
+              new RecordBytes()
+                  .putCompactList(
+                      partitions, (field, partition) -> field.putInt(since.of(topic, partition)));
+          to.putUuid(topic)
+              .putCompactList(partitions, RecordBytes::putInt)
+              .putVarint(1)
+              .putTag(0, epochs.done());
+        });
   }
 
   private static RecordBytes regexValue(RegexValue regex) {
@@ -404,12 +424,14 @@ public final class GroupRecordCodec implements RecordCodec<GroupRecord> {
   }
 
   private static CurrentValue readCurrent(RecordBytes in) {
+    int epoch = in.readInt();
+    int previousEpoch = in.readInt();
+    MemberState state = MemberState.forCode(in.readByte());
+    Map<Uuid, Map<Integer, Integer>> since = new HashMap<>();
+    PartitionSet assigned = readPartitions(in, since);
+    PartitionSet revoking = readPartitions(in, since);
     return new CurrentValue(
-        in.readInt(),
-        in.readInt(),
-        MemberState.forCode(in.readByte()),
-        readPartitions(in),
-        readPartitions(in));
+        epoch, previousEpoch, state, assigned, revoking, new AssignmentEpochs(since));
   }
 
   private static RegexValue readRegex(RecordBytes in) {
@@ -418,12 +440,29 @@ public final class GroupRecordCodec implements RecordCodec<GroupRecord> {
   }
 
   static PartitionSet readPartitions(RecordBytes in) {
+    return readPartitions(in, new HashMap<>());
+  }
+
+  /** Adds the assignment epochs to {@code since}, if the record has them. */
+  private static PartitionSet readPartitions(
+      RecordBytes in, Map<Uuid, Map<Integer, Integer>> since) {
     TreeMap<Uuid, SortedSet<Integer>> topics = new TreeMap<>();
     in.readList(
         true,
         from -> {
-          topics.put(from.readUuid(), new TreeSet<>(from.readList(true, RecordBytes::readInt)));
-          from.skipTags();
+          Uuid topic = from.readUuid();
+          List<Integer> partitions = from.readList(true, RecordBytes::readInt);
+          topics.put(topic, new TreeSet<>(partitions));
+          from.readTags(
+              (tag, field) -> {
+                List<Integer> epochs =
+                    tag == 0 ? field.readList(true, RecordBytes::readInt) : List.of();
+                for (int i = 0; i < Math.min(epochs.size(), partitions.size()); i++) {
+                  since
+                      .computeIfAbsent(topic, id -> new HashMap<>())
+                      .put(partitions.get(i), epochs.get(i));
+                }
+              });
           return true;
         });
     return new PartitionSet(topics);

@@ -255,7 +255,7 @@ public final class ShareGroup implements WithoutClassicMembers, MemberChecks.Mem
   }
 
   @Override
-  public ErrorCode checkCommit(short version, OffsetCommitRequest request) {
+  public ErrorCode checkCommit(short version, OffsetCommitRequest request, MetadataImage image) {
     return ErrorCode.GROUP_ID_NOT_FOUND;
   }
 

@@ -298,7 +298,7 @@ final class StreamsGroup implements WithoutClassicMembers, MemberChecks.Members 
    * earlier assignment, which the coordinator has already given to another member.
    */
   @Override
-  public ErrorCode checkCommit(short version, OffsetCommitRequest request) {
+  public ErrorCode checkCommit(short version, OffsetCommitRequest request, MetadataImage image) {
     int memberEpoch = request.generationIdOrMemberEpoch();
     if (memberEpoch < 0 && members.isEmpty()) {
       return ErrorCode.NONE;

@@ -192,7 +192,13 @@ class GroupRecordCodecTest {
             new CurrentRecord(
                 "g",
                 "m",
-                new CurrentValue(4, 3, MemberState.UNREVOKED, PARTS, PartitionSet.of(TOPIC, 9))),
+                new CurrentValue(
+                    4,
+                    3,
+                    MemberState.UNREVOKED,
+                    PARTS,
+                    PartitionSet.of(TOPIC, 9),
+                    new AssignmentEpochs(Map.of(TOPIC, Map.of(9, 2))))),
             ConsumerGroupCurrentMemberAssignmentKey::new,
             ConsumerGroupCurrentMemberAssignmentValue::new),
         row(
