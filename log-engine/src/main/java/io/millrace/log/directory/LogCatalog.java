@@ -283,7 +283,7 @@ final class LogCatalog {
       OffsetsCheckpoint.@Nullable Entry known) {
     String name = id.directoryName();
     OffsetsCheckpoint.Entry former = known == null ? OffsetsCheckpoint.Entry.unknown(id) : known;
-    boolean compacted = logConfig.compaction().enabled() || former.cleanedTo() > 0;
+    boolean compacted = logConfig.compaction().enabled() || former.cleanedTo() > former.logStart();
     checkRoomToRebuild(name, compacted ? 0 : damage.offset());
     checkpointer.remember(former);
     releaseJournal(name);
