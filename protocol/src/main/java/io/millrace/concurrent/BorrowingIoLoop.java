@@ -70,6 +70,10 @@ public final class BorrowingIoLoop extends SingleThreadIoEventLoop {
   protected void run() {
     try {
       super.run();
+      if (isShuttingDown()) {
+        // Closes the channels. Netty skips this if the shutdown begins while tasks are running.
+        ioHandler().prepareToDestroy();
+      }
     } finally {
       if (promised != null) {
         promised.wakeIfAsleep();

@@ -70,12 +70,13 @@ class SecuringClusterTest {
   private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
   private static final List<Node> nodes = new ArrayList<>();
-  private static final NetworkLoops loops = new NetworkLoops("test", 1);
   private static final AtomicInteger acknowledged = new AtomicInteger();
   private static List<Properties> configs = List.of();
+  private static NetworkLoops loops;
 
   @BeforeAll
   static void secureUnderLoad(@TempDir Path directory) throws Exception {
+    loops = new NetworkLoops("test", 1);
     configs = TestNodes.cluster(directory, 3);
     configs.stream()
         .map(config -> Node.start(NodeConfig.from(config)))
@@ -106,6 +107,8 @@ class SecuringClusterTest {
   @AfterAll
   static void stop() {
     nodes.stream().map(Node::kill).toList().forEach(TestNodes::await);
+    nodes.clear();
+    acknowledged.set(0);
     loops.close();
   }
 
