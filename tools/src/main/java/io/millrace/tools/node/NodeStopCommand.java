@@ -10,9 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,6 +26,8 @@ import picocli.CommandLine.Option;
     footer = {"  millrace node stop node-1.properties"})
 final class NodeStopCommand implements Callable<Integer> {
 
+  private static final long POLL_MS = 20;
+
   @Mixin private ConfigOption config;
   @Mixin private Console console;
 
@@ -39,10 +39,10 @@ final class NodeStopCommand implements Callable<Integer> {
   private long timeoutSeconds;
 
   @Override
-  public Integer call() throws IOException, InterruptedException, ExecutionException {
+  public Integer call() throws IOException, InterruptedException {
     NodeConfig node = config.load();
-    Optional<ProcessHandle> process =
-        NodeState.read(ConfigOption.stateFile(node)).flatMap(NodeState::process);
+    Optional<NodeState> state = NodeState.read(ConfigOption.stateFile(node));
+    Optional<ProcessHandle> process = state.flatMap(NodeState::process);
     if (process.isEmpty()) {
       if (!Files.exists(node.storage().metadataDir())) {
         throw new CommandFailure(
@@ -55,9 +55,7 @@ final class NodeStopCommand implements Callable<Integer> {
     }
     long started = System.nanoTime();
     process.get().destroy();
-    try {
-      process.get().onExit().get(timeoutSeconds, TimeUnit.SECONDS);
-    } catch (TimeoutException e) {
+    if (!awaitEnd(state.orElseThrow(), started)) {
       throw new CommandFailure(
           ExitCode.FAILED,
           "node "
@@ -73,6 +71,17 @@ final class NodeStopCommand implements Callable<Integer> {
     }
     tell(node, (System.nanoTime() - started) / 1_000_000);
     return ExitCode.OK;
+  }
+
+  /** Polls, because {@link ProcessHandle#onExit} also waits until the parent has reaped it. */
+  private boolean awaitEnd(NodeState state, long startedNanos) throws InterruptedException {
+    while (state.process().isPresent()) {
+      if (System.nanoTime() - startedNanos > TimeUnit.SECONDS.toNanos(timeoutSeconds)) {
+        return false;
+      }
+      Thread.sleep(POLL_MS);
+    }
+    return true;
   }
 
   /**
