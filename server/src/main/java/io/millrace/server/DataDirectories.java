@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -157,13 +158,22 @@ final class DataDirectories {
   /** Old compacted logs would bring back the keys that were deleted since. */
   private void refuseReplaced() {
     for (Directory directory : usable) {
-      if (replaced.contains(directory.identity().directoryId())) {
+      if (replaced.remove(directory.identity().directoryId()) && hasData(directory.path())) {
         throw new NodeStartException(
             "data directory "
                 + directory.path()
                 + " is out of date: its replicas were rebuilt while it was missing. Move its files away, or"
                 + " start without it.");
       }
+    }
+  }
+
+  /** Partitions and the metadata are in subdirectories. Those of a file system do not count. */
+  private static boolean hasData(Path directory) {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.anyMatch(entry -> Files.isDirectory(entry) && !entry.endsWith("lost+found"));
+    } catch (IOException e) {
+      throw new NodeStartException("cannot use data directory " + directory + ": " + explain(e), e);
     }
   }
 

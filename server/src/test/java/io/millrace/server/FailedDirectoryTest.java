@@ -154,7 +154,7 @@ class FailedDirectoryTest {
   }
 
   @Test
-  void diskThatReturnsAfterItWasReplaced_isRefused() throws Exception {
+  void diskThatReturnsAfterItWasReplaced_isRefusedIfItHasLogs() throws Exception {
     Path first = directory.resolve("first");
     Path second = directory.resolve("second");
     Properties properties = TestNodes.single(first);
@@ -164,9 +164,12 @@ class FailedDirectoryTest {
     TestNodes.start(properties).close(); // has all its replicas, so it forgets the disk
 
     properties.setProperty("log.dirs", first + "," + disk);
+    Path log = Files.createDirectory(disk.resolve("orders-0"));
 
     assertThatThrownBy(() -> TestNodes.start(properties))
         .hasMessageContaining(disk + " is out of date");
+    Files.delete(log);
+    TestNodes.start(properties).close();
   }
 
   private static List<Long> ends(Admin admin) throws Exception {
