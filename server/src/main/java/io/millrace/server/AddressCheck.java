@@ -17,16 +17,14 @@ final class AddressCheck {
   private AddressCheck() {}
 
   /**
+   * Does nothing for a registered broker with a new disk: the cluster already depends on it.
+   *
    * @throws NodeStartException naming the setting to change
    */
   static void run(RegisterBroker joining, ClusterImage cluster) {
     List<BrokerImage> others = new ArrayList<>();
-    for (BrokerImage broker : cluster.brokers().values()) {
-      if (broker.isActive() && broker.id() != joining.brokerId()) {
-        others.add(broker);
-      }
-    }
-    if (others.isEmpty()) {
+    cluster.brokers().values().forEach(others::add);
+    if (others.isEmpty() || cluster.broker(joining.brokerId()) != null) {
       return;
     }
     for (Endpoint endpoint : others.get(0).endpoints()) {
@@ -37,7 +35,7 @@ final class AddressCheck {
             "all other brokers have the listener "
                 + name
                 + ", and its clients could not reach the partitions of this one. Add it to"
-                + " listeners.");
+                + " listeners, or first remove it from one of the others.");
       }
     }
     if (isLocal(joining.endpoints())

@@ -3,11 +3,14 @@ package io.millrace.server;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.protocol.message.RequestMessage;
+import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.network.Connection;
 import io.millrace.protocol.network.ConnectionConfig;
 import io.millrace.protocol.network.ConnectionSecurity;
 import io.millrace.protocol.network.NetworkLoops;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +43,17 @@ record BrokerDialer(
   /** A dialer whose connections are all on one network thread. */
   BrokerDialer pinned() {
     return new BrokerDialer(nodeId, listener, image, network.pinned(), security);
+  }
+
+  /** Sends one request on a connection of its own. */
+  CompletableFuture<ResponseMessage> call(
+      int id, ConnectionConfig config, RequestMessage request, Duration timeout) {
+    return connect(id, config)
+        .thenCompose(
+            connection ->
+                connection
+                    .send(request, timeout)
+                    .whenComplete((response, failure) -> connection.close()));
   }
 
   /** Fails if the broker is unknown or cannot be reached. */

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -27,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses a new broker whose file lacks a setting that protects data in the files of the others.
- * The broker would get partitions at once and apply the default to them. For example, it would
- * delete records after seven days although the others keep them forever (decision 174).
+ * Refuses a new broker that lacks a data-protection setting that the other brokers have. The broker
+ * would get partitions at once and apply the default to them. For example, it would delete records
+ * after seven days although the others keep them forever (decision 174).
  */
 final class FileSettingsCheck {
 
@@ -83,15 +84,17 @@ final class FileSettingsCheck {
         ids.add(broker.id());
       }
     }
-    CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
-    for (int id : ids.stream().sorted().limit(BROKERS_ASKED).toList()) {
-      CompletableFuture<Map<String, String>> answer = ask(id);
-      all = all.thenCompose(before -> answer).thenAccept(missing -> refuseIfAny(id, missing));
-    }
-    return all;
+    List<CompletableFuture<Optional<Map<String, String>>>> answers =
+        ids.stream().sorted().limit(BROKERS_ASKED).map(this::ask).toList();
+    return CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]))
+        .thenRun(
+            () ->
+                refuseIfAllHaveOne(
+                    answers.stream().flatMap(answer -> answer.join().stream()).toList()));
   }
 
-  private CompletableFuture<Map<String, String>> ask(int id) {
+  /** The result of {@link #missing}; empty if the broker does not answer. */
+  private CompletableFuture<Optional<Map<String, String>>> ask(int id) {
     DescribeConfigsRequest request =
         DescribeConfigsRequest.builder()
             .includeSynonyms(true)
@@ -107,20 +110,16 @@ final class FileSettingsCheck {
         ConnectionConfig.withClientId("broker-" + brokers.nodeId() + "-join")
             .withConnectTimeout(TIMEOUT);
     return brokers
-        .connect(id, config)
-        .thenCompose(
-            connection ->
-                connection
-                    .send(request, TIMEOUT)
-                    .whenComplete((response, failure) -> connection.close()))
-        .thenApply(response -> missing(((DescribeConfigsResponse) response).results().get(0)))
+        .call(id, config, request, TIMEOUT)
+        .thenApply(
+            response -> Optional.of(missing(((DescribeConfigsResponse) response).results().get(0))))
         .exceptionally(
             failure -> {
               LOG.warn(
                   "cannot compare this node's settings with those of broker={} reason={}",
                   id,
                   failure.toString());
-              return Map.of();
+              return Optional.empty();
             });
   }
 
@@ -168,13 +167,14 @@ final class FileSettingsCheck {
     return null;
   }
 
-  private static void refuseIfAny(int broker, Map<String, String> missing) {
+  /** A setting of only some brokers may be meant for their machines, so it is not required. */
+  private static void refuseIfAllHaveOne(List<Map<String, String>> answers) {
+    Map<String, String> missing = new TreeMap<>(answers.isEmpty() ? Map.of() : answers.get(0));
+    answers.forEach(answer -> missing.keySet().retainAll(answer.keySet()));
     if (!missing.isEmpty()) {
       throw new NodeStartException(
-          "the properties file of broker "
-              + broker
-              + " has settings that this node would not apply to its partitions."
-              + " Add them to this node's file: "
+          "the properties files of the other brokers have settings that this node would not apply to its partitions."
+              + " Add them to this node's file, with these values or others: "
               + missing.entrySet().stream()
                   .map(setting -> setting.getKey() + "=" + setting.getValue())
                   .collect(Collectors.joining(" ")));

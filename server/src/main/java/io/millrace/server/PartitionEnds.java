@@ -75,12 +75,7 @@ final class PartitionEnds {
   private CompletableFuture<Void> ask(
       int leader, Set<Asked> partitions, long which, Map<Asked, Long> ends) {
     return brokers
-        .connect(leader, config)
-        .thenCompose(
-            connection ->
-                connection
-                    .send(request(partitions, which), timeout)
-                    .whenComplete((response, failure) -> connection.close()))
+        .call(leader, config, request(partitions, which), timeout)
         .thenAccept(response -> take((ListOffsetsResponse) response, ends))
         .exceptionally(
             failure -> {

@@ -71,12 +71,25 @@ class BootstrapServersTest {
     try (Node one = TestNodes.start(two.get(0))) {
       for (int start = 0; start < 2; start++) {
         assertThatThrownBy(() -> TestNodes.start(two.get(1)))
-            .hasMessageEndingWith("Add them to this node's file: log.retention.ms=-1");
+            .hasMessageEndingWith("with these values or others: log.retention.ms=-1");
       }
       assertThat(one.image().cluster().broker(2)).isNull();
 
       two.get(1).setProperty("log.retention.ms", "-1");
       TestNodes.start(two.get(1)).close();
+    }
+  }
+
+  @Test
+  void settingOfOnlyOneBroker_isNotRequiredOfANewOne() {
+    List<Properties> three = joiningTheFirst(3);
+    three.get(1).setProperty("log.retention.bytes", "50000000000");
+
+    try (Node one = TestNodes.start(three.get(0));
+        Node two = TestNodes.start(three.get(1));
+        Node third = TestNodes.start(three.get(2))) {
+      assertThat(List.of(one, two, third))
+          .allMatch(node -> third.image().cluster().isActive(node.config().quorum().nodeId()));
     }
   }
 
