@@ -149,7 +149,7 @@ final class BrokerRuntime {
     this.storage =
         new StorageKeeper(
             context, logs, registry, new ControllerStorageReporter(nodeId, metadata), timers);
-    this.sizes = new SizeReporter(nodeId, metadata, registry, timers);
+    this.sizes = new SizeReporter(nodeId, metadata, registry, logs, timers);
     RequestDispatcher handlers =
         Handlers.create(
             config,

@@ -5,23 +5,63 @@ import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.Membership;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.placement.AutomaticMoves;
+import io.millrace.metadata.placement.Elections;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Measures how long brokers have been down. The timers are reset when at least half of the brokers
- * are down: then the network or the power has probably failed, and they will return together. Lost
- * brokers and those that were drained and stopped do not count. A new controller starts from zero.
+ * Measures how long brokers have been down, or have had offline replicas. The timers are reset when
+ * at least half of the brokers are down: then the network or the power has probably failed, and
+ * they will return together. Lost brokers and those that were drained and stopped do not count. A
+ * new controller starts from zero.
  */
 @ConfinedTo("the controller loop")
 final class AbsentBrokers {
 
-  private final Map<Integer, Long> sinceNanos = new HashMap<>();
+  /** A broker is awaited for this long, and has returned for good after running this long. */
+  static final long RESTART_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+  /**
+   * @param sinceNanos when the broker went down
+   * @param lastNanos when it was last seen down
+   */
+  private record Absence(long sinceNanos, long lastNanos) {}
+
+  private final Map<Integer, Absence> absences = new HashMap<>();
+  private final Map<Integer, Long> offlineSinceNanos = new HashMap<>();
 
   void clear() {
-    sinceNanos.clear();
+    absences.clear();
+    offlineSinceNanos.clear();
+  }
+
+  /** Starts and stops the timers. Call it often. */
+  void update(MetadataImage image, long now) {
+    if (isOutage(image)) {
+      clear();
+      return;
+    }
+    absences.keySet().removeIf(id -> image.cluster().broker(id) == null);
+    offlineSinceNanos.keySet().removeIf(id -> !hasOfflineReplicas(image.cluster().broker(id)));
+    for (BrokerImage broker : image.cluster().brokers().values()) {
+      int id = broker.id();
+      Absence absence = absences.get(id);
+      if (broker.fenced()) {
+        absences.put(id, new Absence(absence == null ? now : absence.sinceNanos, now));
+      } else if (absence != null
+          && (now - absence.lastNanos >= RESTART_NANOS || Elections.isInSync(image, id))) {
+        absences.remove(id); // not earlier: it may crash again before it has caught up
+      }
+      if (hasOfflineReplicas(broker)) {
+        offlineSinceNanos.putIfAbsent(id, now);
+      }
+    }
   }
 
   /**
@@ -30,29 +70,54 @@ final class AbsentBrokers {
    * @param limitNanos 0 for no limit
    */
   List<Integer> overdue(MetadataImage image, long limitNanos, long now) {
-    List<Integer> away = new ArrayList<>();
+    List<Integer> overdue = new ArrayList<>();
+    for (BrokerImage broker : image.cluster().brokers().values()) {
+      if (limitNanos > 0
+          && broker.fenced()
+          && broker.membership() != Membership.LOST
+          && downNanos(broker.id(), now) >= limitNanos) {
+        overdue.add(broker.id());
+      }
+    }
+    return overdue;
+  }
+
+  /**
+   * The brokers that have had offline replicas for longer than the limit.
+   *
+   * @param limitNanos 0 for no limit
+   */
+  Set<Integer> withFailedDisks(long limitNanos, long now) {
+    Set<Integer> failed = new HashSet<>(offlineSinceNanos.keySet());
+    failed.removeIf(
+        id -> limitNanos == 0 || now - offlineSinceNanos.getOrDefault(id, now) < limitNanos);
+    return failed;
+  }
+
+  /** Whether a broker that is down is probably only restarting. */
+  boolean isAwaited(int broker, long now) {
+    return downNanos(broker, now) < RESTART_NANOS;
+  }
+
+  private long downNanos(int broker, long now) {
+    Absence absence = absences.get(broker);
+    return absence == null ? 0 : now - absence.sinceNanos;
+  }
+
+  private static boolean hasOfflineReplicas(@Nullable BrokerImage broker) {
+    return broker != null && !broker.storage().offlineReplicas().isEmpty();
+  }
+
+  private static boolean isOutage(MetadataImage image) {
     int members = 0;
     int down = 0;
     for (BrokerImage broker : image.cluster().brokers().values()) {
-      if (broker.membership() == Membership.LOST) {
-        continue;
-      }
-      if (broker.fenced()) {
-        away.add(broker.id());
-      }
-      if (!isRetired(image, broker)) {
+      if (broker.membership() != Membership.LOST && !isRetired(image, broker)) {
         members++;
         down += broker.fenced() ? 1 : 0;
       }
     }
-    if (limitNanos == 0 || 2 * down >= members) {
-      sinceNanos.clear();
-      return List.of();
-    }
-    sinceNanos.keySet().retainAll(away);
-    away.forEach(id -> sinceNanos.putIfAbsent(id, now));
-    away.removeIf(id -> now - sinceNanos.getOrDefault(id, now) < limitNanos);
-    return away;
+    return 2 * down >= members;
   }
 
   private static boolean isRetired(MetadataImage image, BrokerImage broker) {

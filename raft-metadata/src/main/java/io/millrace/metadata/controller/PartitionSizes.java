@@ -3,36 +3,59 @@ package io.millrace.metadata.controller;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.placement.AutomaticMoves;
+import io.millrace.metadata.placement.AutomaticMoves.Copy;
 import io.millrace.metadata.request.ReportSizes;
 import io.millrace.protocol.Uuid;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** The last reported sizes of partitions. A new controller has none until brokers report them. */
+/**
+ * The last reported sizes of partitions, and the free space of brokers. A new controller has none
+ * until brokers report them.
+ */
 @ConfinedTo("the controller loop")
 final class PartitionSizes {
 
   private final Map<Uuid, Map<Integer, Long>> bytes = new HashMap<>();
   private final Set<Integer> reporters = new HashSet<>();
 
+  /** The reported space, minus the partitions that are being copied to the broker. */
+  private final Map<Integer, Long> room = new HashMap<>();
+
   void clear() {
     bytes.clear();
     reporters.clear();
+    room.clear();
   }
 
-  void take(ReportSizes report) {
+  void take(ReportSizes report, MetadataImage image) {
     reporters.add(report.brokerId());
     report
         .bytes()
         .forEach(
             (topic, sizes) -> bytes.computeIfAbsent(topic, id -> new HashMap<>()).putAll(sizes));
+    bytes.keySet().removeIf(id -> image.topics().topic(id) == null);
+    room.compute(report.brokerId(), (id, former) -> report.room());
+    // In full, because we do not know how much of them is on the disk already.
+    for (Copy copy : AutomaticMoves.copies(image)) {
+      if (copy.broker() == report.brokerId()) {
+        reserve(copy.broker(), of(copy.topic(), copy.partition()));
+      }
+    }
   }
 
-  /** Forgets deleted topics. */
-  void retain(MetadataImage image) {
-    bytes.keySet().removeIf(id -> image.topics().topic(id) == null);
+  /** How many bytes a broker can receive, for those that have reported it. */
+  Map<Integer, Long> room() {
+    return Collections.unmodifiableMap(room);
+  }
+
+  /** Records that a broker will receive this many bytes. */
+  void reserve(int broker, long size) {
+    room.computeIfPresent(broker, (id, free) -> free - size);
   }
 
   /** Whether every active broker has reported. */

@@ -5,7 +5,10 @@ import io.millrace.concurrent.ConfinedTo;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.Membership;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.placement.AutomaticMoves;
+import io.millrace.metadata.placement.AutomaticMoves.Copy;
+import io.millrace.metadata.placement.AutomaticMoves.Disks;
 import io.millrace.metadata.placement.AutomaticMoves.Move;
 import io.millrace.metadata.placement.Elections;
 import io.millrace.metadata.placement.Host;
@@ -20,9 +23,9 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +50,7 @@ final class SelfBalancing {
   private static final long LOOK_NANOS = 200_000_000;
   private static final long PLAN_NANOS = 1_000_000_000;
 
-  /** Without the sizes of all partitions, planning begins after this time. */
+  /** After a change of the brokers, planning waits this long for the reports of all of them. */
   private static final long SIZES_NANOS = 15_000_000_000L;
 
   /** Planning takes at most 1/PLAN_SHARE of the loop's time. */
@@ -69,11 +72,13 @@ final class SelfBalancing {
 
   private final Deque<Move> planned = new ArrayDeque<>();
   private List<Host> hosts = List.of();
+  private Set<Integer> failedDisks = Set.of();
   private boolean nothingToDo;
+  private boolean warnedOfStuck;
   private long plannedRevision = -1;
   private long nextPlanNanos;
   private long nextLookNanos;
-  private long clearedNanos;
+  private long changedNanos;
   private boolean writing;
 
   SelfBalancing(ControllerConfig config, Clock clock, Writer writer) {
@@ -89,10 +94,11 @@ final class SelfBalancing {
     absent.clear();
     sizes.clear();
     hosts = List.of();
+    failedDisks = Set.of();
+    warnedOfStuck = false;
     forgetPlan();
-    clearedNanos = clock.monotonicNanos();
-    nextPlanNanos = clearedNanos;
-    nextLookNanos = clearedNanos;
+    nextPlanNanos = clock.monotonicNanos();
+    nextLookNanos = nextPlanNanos;
   }
 
   private void forgetPlan() {
@@ -101,10 +107,10 @@ final class SelfBalancing {
     nothingToDo = false;
   }
 
-  /** Records the reported partition sizes. */
+  /** Records the reported sizes. */
   void take(ReportSizes report, MetadataImage image) {
-    sizes.take(report);
-    sizes.retain(image);
+    sizes.take(report, image);
+    plannedRevision = -1; // more may fit now
   }
 
   /** Does what is due. Call it often. */
@@ -114,7 +120,9 @@ final class SelfBalancing {
       return;
     }
     nextLookNanos = now + LOOK_NANOS;
-    List<Integer> overdue = absent.overdue(image, config.healAfterNanos(image), now);
+    absent.update(image, now);
+    long healAfterNanos = config.healAfterNanos(image);
+    List<Integer> overdue = absent.overdue(image, healAfterNanos, now);
     if (!overdue.isEmpty()) {
       lose(overdue);
       return;
@@ -124,9 +132,13 @@ final class SelfBalancing {
       write("return brokers", Memberships::returned);
       return;
     }
-    List<Host> current = AutomaticMoves.hosts(image, config.autoRebalance(image));
-    if (!current.equals(hosts)) {
+    List<Host> current =
+        AutomaticMoves.hosts(image, config.autoRebalance(image), id -> absent.isAwaited(id, now));
+    Set<Integer> failed = absent.withFailedDisks(healAfterNanos, now);
+    if (!current.equals(hosts) || !failed.equals(failedDisks)) {
       hosts = current;
+      changedNanos = now;
+      failedDisks = failed;
       forgetPlan();
     }
     if (planned.isEmpty() && !nothingToDo) {
@@ -143,21 +155,24 @@ final class SelfBalancing {
   private void plan(MetadataImage image, long now) {
     if (image.revision() == plannedRevision
         || now - nextPlanNanos < 0
-        || (!sizes.isComplete(image) && now - clearedNanos < SIZES_NANOS)) {
+        || (!sizes.isComplete(image) && now - changedNanos < SIZES_NANOS)) {
       return;
     }
-    AutomaticMoves.Plan plan = AutomaticMoves.plan(image, hosts, sizes::of);
+    AutomaticMoves.Plan plan =
+        AutomaticMoves.plan(image, hosts, sizes::of, new Disks(sizes.room(), failedDisks));
     planned.addAll(plan.moves());
     plannedRevision = image.revision();
     long end = clock.monotonicNanos();
     nextPlanNanos = end + Math.max(PLAN_NANOS, (end - now) * PLAN_SHARE);
+    warnIfStuck(plan);
     if (planned.isEmpty()) {
       List<Integer> settled = settled(image);
       if (!settled.isEmpty() && !plan.deferred()) {
         settle(settled);
       }
       nothingToDo =
-          hosts.stream().allMatch(host -> isUnchanged(host.use()))
+          failedDisks.isEmpty()
+              && hosts.stream().allMatch(host -> isUnchanged(host.use()))
               && !AutomaticMoves.anyReplicaOn(image, id -> image.cluster().broker(id) == null);
     } else {
       LOG.info(
@@ -168,40 +183,68 @@ final class SelfBalancing {
     }
   }
 
-  private static boolean isUnchanged(Host.Use use) {
-    return use == Host.Use.KEEP || use == Host.Use.LEAVE;
+  private void warnIfStuck(AutomaticMoves.Plan plan) {
+    boolean stuck = plan.stuck() > 0 && plan.moves().isEmpty();
+    if (stuck && !warnedOfStuck) {
+      LOG.warn(
+          "Replicas have to move, but no other broker is up and has room for them, partitions={} roomBytes={}",
+          plan.stuck(),
+          sizes.room());
+    }
+    warnedOfStuck = stuck;
   }
 
-  /** Removes and returns the planned moves whose target brokers have capacity for another copy. */
+  private static boolean isUnchanged(Host.Use use) {
+    return use != Host.Use.FILL && use != Host.Use.EMPTY;
+  }
+
+  /** Removes and returns the planned moves whose target brokers can begin another copy. */
   private List<Move> due(MetadataImage image) {
-    Map<Integer, Integer> copies = AutomaticMoves.copies(image);
+    Map<Integer, Integer> all = new HashMap<>();
+    Map<Integer, Integer> automatic = new HashMap<>();
+    for (Copy copy : AutomaticMoves.copies(image)) {
+      all.merge(copy.broker(), 1, Integer::sum);
+      automatic.merge(copy.broker(), copy.automatic() ? 1 : 0, Integer::sum);
+    }
     Map<Integer, Integer> starting = new HashMap<>();
-    IntPredicate hasRoom =
-        id ->
-            copies.getOrDefault(id, 0) < COPIES_PER_BROKER
-                && starting.getOrDefault(id, 0) < COPIES_PER_BROKER;
     List<Move> due = new ArrayList<>();
     Iterator<Move> moves = planned.iterator();
     while (moves.hasNext() && due.size() < MAX_MOVES_PER_WRITE) {
       Move move = moves.next();
+      // An operator's moves may be many and throttled. Lost copies must not wait for them.
+      Map<Integer, Integer> running = move.rebuilds() ? automatic : all;
       List<Integer> added = move.added();
-      if (added.stream().allMatch(hasRoom::test)) {
-        added.forEach(id -> starting.merge(id, 1, Integer::sum));
-        due.add(move);
-        moves.remove();
+      if (added.stream().anyMatch(id -> isBusy(running, id) || isBusy(starting, id))) {
+        continue;
       }
+      TopicImage topic = image.topics().topic(move.topic());
+      long size = topic == null ? 0 : sizes.of(topic.id(), move.partition());
+      if (added.stream().anyMatch(id -> size > sizes.room().getOrDefault(id, Long.MAX_VALUE))) {
+        forgetPlan(); // the sizes have changed
+        break;
+      }
+      for (int id : added) {
+        starting.merge(id, 1, Integer::sum);
+        sizes.reserve(id, size);
+      }
+      due.add(move);
+      moves.remove();
     }
     return due;
   }
 
+  private static boolean isBusy(Map<Integer, Integer> copies, int broker) {
+    return copies.getOrDefault(broker, 0) >= COPIES_PER_BROKER;
+  }
+
   /** The joining brokers for which nothing remains to be moved or copied. */
   private List<Integer> settled(MetadataImage image) {
-    Map<Integer, Integer> copies = AutomaticMoves.copies(image);
+    List<Copy> copies = AutomaticMoves.copies(image);
     List<Integer> settled = new ArrayList<>();
     for (BrokerImage broker : image.cluster().brokers().values()) {
       if (broker.membership() == Membership.JOINING
           && image.takesReplicas(broker.id())
-          && !copies.containsKey(broker.id())) {
+          && copies.stream().noneMatch(copy -> copy.broker() == broker.id())) {
         settled.add(broker.id());
       }
     }

@@ -10,6 +10,7 @@ import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,11 +22,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The moves that the controller starts automatically. Whether there are any follows from the
- * metadata alone, so a new controller continues where the former one stopped. Pure.
+ * The moves that the controller starts automatically. They follow from the metadata and from what
+ * the brokers report again and again, so a new controller continues where the former one stopped.
+ * Pure.
  *
  * <ul>
- *   <li>Replicas leave brokers that are drained, lost, or no longer registered.
+ *   <li>Replicas leave brokers that are drained, lost, or no longer registered, and disks that have
+ *       failed.
  *   <li>A broker that joins gets its share of replicas and leaders.
  * </ul>
  */
@@ -39,9 +42,15 @@ public final class AutomaticMoves {
    * @param from the replicas at the time of the plan, or the target of an earlier move
    * @param to the new replicas, the preferred leader first
    * @param reason why, as part of a sentence: "broker 4 joined"
+   * @param rebuilds whether it replaces a copy that the partition has lost
    */
   public record Move(
-      String topic, int partition, List<Integer> from, List<Integer> to, String reason) {
+      String topic,
+      int partition,
+      List<Integer> from,
+      List<Integer> to,
+      String reason,
+      boolean rebuilds) {
 
     public Move {
       from = List.copyOf(from);
@@ -55,9 +64,12 @@ public final class AutomaticMoves {
   }
 
   /**
-   * @param deferred whether more moves may follow when those in progress have ended
+   * @param moves those that rebuild a replica first
+   * @param deferred whether more moves may follow when those in progress have ended, or when
+   *     brokers have returned
+   * @param stuck how many partitions keep a replica that should move, because no broker can take it
    */
-  public record Plan(List<Move> moves, boolean deferred) {
+  public record Plan(List<Move> moves, boolean deferred, int stuck) {
     public Plan {
       moves = List.copyOf(moves);
     }
@@ -71,16 +83,31 @@ public final class AutomaticMoves {
   }
 
   /**
+   * What the controller knows about the disks of the brokers.
+   *
+   * @param room how many bytes a broker can receive, by its id; no limit for the others
+   * @param failed the brokers whose offline replicas are to be replaced
+   */
+  public record Disks(Map<Integer, Long> room, Set<Integer> failed) {
+    public static final Disks UNKNOWN = new Disks(Map.of(), Set.of());
+  }
+
+  /**
    * How the brokers are to be used now.
    *
    * @param fill whether brokers that join get their share
+   * @param awaited whether a broker that is down is expected back soon
    */
-  public static List<Host> hosts(MetadataImage image, boolean fill) {
+  public static List<Host> hosts(MetadataImage image, boolean fill, IntPredicate awaited) {
     List<Host> hosts = new ArrayList<>();
     for (BrokerImage broker : image.cluster().brokers().values()) {
       Host.Use use;
       if (broker.membership() == Membership.LOST || image.isDrained(broker.id())) {
         use = Host.Use.EMPTY;
+      } else if (!broker.isActive()
+          && !image.isCordoned(broker.id())
+          && awaited.test(broker.id())) {
+        use = Host.Use.AWAIT;
       } else if (!image.takesReplicas(broker.id())) {
         use = Host.Use.LEAVE;
       } else {
@@ -97,7 +124,7 @@ public final class AutomaticMoves {
    *
    * @param hosts the result of {@link #hosts}
    */
-  public static Plan plan(MetadataImage image, List<Host> hosts, Sizes sizes) {
+  public static Plan plan(MetadataImage image, List<Host> hosts, Sizes sizes, Disks disks) {
     Map<Integer, Host> byId = new HashMap<>();
     hosts.forEach(host -> byId.put(host.id(), host));
     IntPredicate isLeft =
@@ -105,47 +132,64 @@ public final class AutomaticMoves {
           Host host = byId.get(id);
           return host == null || host.use() == Host.Use.EMPTY;
         };
-    boolean needed = hosts.stream().anyMatch(host -> host.use() == Host.Use.FILL);
+    int leaving = 0;
     List<Replicas> partitions = new ArrayList<>();
     for (TopicImage topic : image.topics().byName()) {
       for (PartitionImage state : topic.partitions()) {
         List<Integer> replicas = target(state);
-        needed |= isAny(replicas, isLeft);
-        partitions.add(
-            new Replicas(
-                topic.name(),
-                state.partition(),
-                replicas,
-                sizes.of(topic.id(), state.partition())));
+        List<Integer> failed = failed(image, disks, topic, state);
+        leaving += isAny(replicas, isLeft) || !failed.isEmpty() ? 1 : 0;
+        long bytes = sizes.of(topic.id(), state.partition());
+        partitions.add(new Replicas(topic.name(), state.partition(), replicas, bytes, failed));
       }
     }
-    if (!needed) {
-      return new Plan(List.of(), false);
+    if (leaving == 0 && hosts.stream().noneMatch(host -> host.use() == Host.Use.FILL)) {
+      return new Plan(List.of(), false, 0);
     }
-    boolean deferred = false;
+    boolean deferred = hosts.stream().anyMatch(host -> host.use() == Host.Use.AWAIT);
     List<Move> moves = new ArrayList<>();
-    for (Replicas to : BalancePlanner.plan(hosts, partitions)) {
-      PartitionImage state =
-          Objects.requireNonNull(
-              Objects.requireNonNull(image.topics().topic(to.topic())).partition(to.partition()));
+    for (Replicas to : BalancePlanner.plan(hosts, partitions, disks.room())) {
+      TopicImage topic = Objects.requireNonNull(image.topics().topic(to.topic()));
+      PartitionImage state = Objects.requireNonNull(topic.partition(to.partition()));
       List<Integer> from = target(state);
-      boolean leaves = isAny(from, isLeft);
+      List<Integer> failed = failed(image, disks, topic, state);
+      IntPredicate mustLeave = isLeft.or(failed::contains);
+      List<Integer> left =
+          from.stream().filter(id -> mustLeave.test(id) && !to.brokers().contains(id)).toList();
+      leaving -= left.isEmpty() ? 0 : 1;
       if (!state.hasLeader()) {
         continue; // there is nothing to copy from
       }
-      if (state.reassignment() != null && !leaves) {
-        deferred |= from.stream().allMatch(image.cluster()::isActive); // or it may never end
+      IntPredicate serves = id -> image.cluster().serves(id, topic.id(), state.partition());
+      if (state.reassignment() != null && left.isEmpty()) {
+        deferred |= !isAny(from, serves.negate()); // or it may never end
       } else {
+        String reason = left.isEmpty() ? joined(byId, to.brokers()) : left(image, left.get(0));
         moves.add(
             new Move(
                 to.topic(),
                 to.partition(),
                 from,
                 to.brokers(),
-                reason(image, byId, from, to.brokers())));
+                reason,
+                isAny(left, serves.negate())));
       }
     }
-    return new Plan(moves, deferred);
+    moves.sort(Comparator.comparing(move -> !move.rebuilds()));
+    return new Plan(moves, deferred, leaving);
+  }
+
+  private static List<Integer> failed(
+      MetadataImage image, Disks disks, TopicImage topic, PartitionImage state) {
+    return disks.failed().isEmpty()
+        ? List.of()
+        : target(state).stream()
+            .filter(disks.failed()::contains)
+            .filter(
+                id ->
+                    image.cluster().isActive(id)
+                        && !image.cluster().serves(id, topic.id(), state.partition()))
+            .toList();
   }
 
   /** Whether any partition has a replica on one of these brokers. */
@@ -174,19 +218,21 @@ public final class AutomaticMoves {
     return move == null ? state.replicas() : move.target();
   }
 
-  private static String reason(
-      MetadataImage image, Map<Integer, Host> hosts, List<Integer> from, List<Integer> to) {
-    for (int id : from) {
-      Host host = hosts.get(id);
-      if (!to.contains(id) && (host == null || host.use() == Host.Use.EMPTY)) {
-        BrokerImage broker = image.cluster().broker(id);
-        return "broker "
-            + id
-            + (broker == null
-                ? " was removed"
-                : image.isDrained(id) ? " is drained" : " was away too long");
-      }
+  /** Why a replica leaves a broker. */
+  private static String left(MetadataImage image, int id) {
+    BrokerImage broker = image.cluster().broker(id);
+    if (broker == null) {
+      return "broker " + id + " was removed";
     }
+    if (image.isDrained(id)) {
+      return "broker " + id + " is drained";
+    }
+    return broker.membership() == Membership.LOST
+        ? "broker " + id + " was away too long"
+        : "its replica on broker " + id + " was offline too long";
+  }
+
+  private static String joined(Map<Integer, Host> hosts, List<Integer> to) {
     Set<Integer> joining = new TreeSet<>();
     for (int id : to) {
       Host host = hosts.get(id);
@@ -222,18 +268,26 @@ public final class AutomaticMoves {
   }
 
   /**
-   * The number of partitions that each broker is copying for moves. Copies that cannot proceed,
-   * because the partition has no leader or the new replica is offline, do not count.
+   * A partition that a broker is copying for a move.
+   *
+   * @param automatic whether the controller began the move
    */
-  public static Map<Integer, Integer> copies(MetadataImage image) {
-    Map<Integer, Integer> copies = new HashMap<>();
+  public record Copy(int broker, Uuid topic, int partition, boolean automatic) {}
+
+  /**
+   * The copies in progress. Those that cannot proceed, because the partition has no leader or the
+   * new replica is offline, do not count.
+   */
+  public static List<Copy> copies(MetadataImage image) {
+    List<Copy> copies = new ArrayList<>();
     for (TopicImage topic : image.topics().byId().values()) {
       for (PartitionImage state : topic.partitions()) {
-        if (state.reassignment() != null && state.hasLeader()) {
+        Reassignment move = state.reassignment();
+        if (move != null && state.hasLeader()) {
           for (int id : state.addingReplicas()) {
             if (!state.isr().contains(id)
                 && image.cluster().serves(id, topic.id(), state.partition())) {
-              copies.merge(id, 1, Integer::sum);
+              copies.add(new Copy(id, topic.id(), state.partition(), move.reason() != null));
             }
           }
         }

@@ -68,8 +68,12 @@ public final class BalancePlanner {
     int leaders;
     long bytes;
 
-    Load(Host host) {
+    /** How many more bytes it can copy. Replicas that leave free their space only later. */
+    long room;
+
+    Load(Host host, long room) {
       this.host = host;
+      this.room = room;
       this.rack = Objects.requireNonNullElse(host.rack(), "");
     }
 
@@ -81,24 +85,35 @@ public final class BalancePlanner {
       return byTopic.getOrDefault(one.before.topic(), 0);
     }
 
+    boolean canStore(Planned one) {
+      return one.before.brokers().contains(id())
+          ? !one.before.failed().contains(id())
+          : one.bytes() <= room;
+    }
+
     void add(int index, Planned one, int sign) {
       replicas.set(index, sign > 0);
       byTopic.merge(one.before.topic(), sign, Integer::sum);
       count += sign;
       bytes += sign * one.bytes();
+      room -= one.before.brokers().contains(id()) ? 0 : sign * one.bytes();
     }
   }
 
   private static final Comparator<Load> BY_REPLICAS =
       Comparator.comparingInt((Load load) -> load.count).thenComparingLong(load -> load.bytes);
 
+  private static final Comparator<Load> AS_RECEIVER =
+      Comparator.comparing((Load load) -> !load.host.takesReplicas()).thenComparing(BY_REPLICAS);
+
   private final Map<Integer, Load> loads = new TreeMap<>();
 
   /** The smallest first. */
   private final List<Planned> partitions = new ArrayList<>();
 
-  private BalancePlanner(List<Host> hosts, List<Replicas> replicas) {
-    hosts.forEach(host -> loads.put(host.id(), new Load(host)));
+  private BalancePlanner(List<Host> hosts, List<Replicas> replicas, Map<Integer, Long> room) {
+    hosts.forEach(
+        host -> loads.put(host.id(), new Load(host, room.getOrDefault(host.id(), Long.MAX_VALUE))));
     replicas.stream()
         .sorted(Comparator.comparingLong(Replicas::bytes).thenComparing(Replicas.BY_PARTITION))
         .forEach(one -> partitions.add(new Planned(one)));
@@ -114,14 +129,21 @@ public final class BalancePlanner {
     }
   }
 
+  /** Plans as if all brokers had enough disk space. */
+  public static List<Replicas> plan(List<Host> hosts, List<Replicas> partitions) {
+    return plan(hosts, partitions, Map.of());
+  }
+
   /**
-   * Plans.
+   * Plans. Replicas that fit on no other broker stay where they are.
    *
    * @param hosts all registered brokers; replicas on others count as replicas to move away
+   * @param room how many bytes a broker can receive, by its id; no limit for the others
    * @return the partitions whose replicas change, with their new replicas, by topic and partition
    */
-  public static List<Replicas> plan(List<Host> hosts, List<Replicas> partitions) {
-    BalancePlanner planner = new BalancePlanner(hosts, partitions);
+  public static List<Replicas> plan(
+      List<Host> hosts, List<Replicas> partitions, Map<Integer, Long> room) {
+    BalancePlanner planner = new BalancePlanner(hosts, partitions, room);
     planner.emptyHosts();
     if (hosts.stream().anyMatch(host -> host.use() == Host.Use.FILL)) {
       planner.spreadOverRacks();
@@ -207,6 +229,10 @@ public final class BalancePlanner {
         .toList();
   }
 
+  private static boolean isOpenOrAwaited(Load load) {
+    return load.host.takesReplicas() || load.host.use() == Host.Use.AWAIT;
+  }
+
   private static boolean isFilled(Load load) {
     return load.host.use() == Host.Use.FILL;
   }
@@ -217,9 +243,11 @@ public final class BalancePlanner {
       Planned one = partitions.get(index);
       for (int broker : one.before.brokers()) {
         Load load = loads.get(broker);
-        if (load == null || load.host.use() == Host.Use.EMPTY) {
-          Load to = bestReceiver(one, broker, receiver -> true);
-          if (to != null) {
+        if (load == null
+            || load.host.use() == Host.Use.EMPTY
+            || one.before.failed().contains(broker)) {
+          Load to = bestReceiver(one, broker, BalancePlanner::isOpenOrAwaited);
+          if (to != null && to.host.takesReplicas()) {
             boolean preferred = one.brokers.get(0) == broker;
             move(index, broker, to);
             if (preferred) {
@@ -257,17 +285,17 @@ public final class BalancePlanner {
 
   /**
    * Among the receivers that spread the partition best over the racks, the one with the fewest
-   * replicas. If there are several, the one with the fewest bytes.
+   * replicas. If there are several, the one with the fewest bytes. Those that are up come first.
    */
   private @Nullable Load bestReceiver(Planned one, int from, Predicate<Load> accepted) {
     Load best = null;
     int bestSpread = -1;
     for (Load load : loads.values()) {
-      if (load.host.takesReplicas() && accepted.test(load) && !one.brokers.contains(load.id())) {
+      if (accepted.test(load) && !one.brokers.contains(load.id()) && load.canStore(one)) {
         int spread = spread(with(one.brokers, from, load.id()));
         if (best == null
             || spread > bestSpread
-            || (spread == bestSpread && BY_REPLICAS.compare(load, best) < 0)) {
+            || (spread == bestSpread && AS_RECEIVER.compare(load, best) < 0)) {
           best = load;
           bestSpread = spread;
         }
@@ -371,7 +399,7 @@ public final class BalancePlanner {
       if (error > limit) {
         break;
       }
-      if (!to.replicas.get(index) && keepsRacks(one, from, to)) {
+      if (canMove(index, from, to)) {
         if (from.ofTopic(one) > to.ofTopic(one)) {
           return index;
         }
@@ -425,7 +453,7 @@ public final class BalancePlanner {
       if (large.bytes() < wanted - bestError) {
         break;
       }
-      if (to.replicas.get(i) || !keepsRacks(large, from, to)) {
+      if (!canMove(i, from, to)) {
         continue;
       }
       int small = counterpart(large, from, to, large.bytes() - wanted);
@@ -453,11 +481,11 @@ public final class BalancePlanner {
   private int counterpart(Planned large, Load from, Load to, long bytes) {
     int middle = firstOfSize(bytes);
     int above = to.replicas.nextSetBit(middle);
-    while (above >= 0 && !canReturn(above, from, to)) {
+    while (above >= 0 && !canMove(above, to, from)) {
       above = to.replicas.nextSetBit(above + 1);
     }
     int below = to.replicas.previousSetBit(middle - 1);
-    while (below >= 0 && !canReturn(below, from, to)) {
+    while (below >= 0 && !canMove(below, to, from)) {
       below = to.replicas.previousSetBit(below - 1);
     }
     int best = above;
@@ -469,8 +497,9 @@ public final class BalancePlanner {
     return best < 0 || partitions.get(best).bytes() >= large.bytes() ? -1 : best;
   }
 
-  private boolean canReturn(int index, Load from, Load to) {
-    return !from.replicas.get(index) && keepsRacks(partitions.get(index), to, from);
+  private boolean canMove(int index, Load from, Load to) {
+    Planned one = partitions.get(index);
+    return !to.replicas.get(index) && to.canStore(one) && keepsRacks(one, from, to);
   }
 
   /** The index of the first partition that is at least this large. */

@@ -15,8 +15,12 @@ public record Host(int id, @Nullable String rack, Use use) {
     FILL,
     /** It gets replicas only in place of an emptied broker. Others can take over its replicas. */
     KEEP,
-    /** Its replicas stay, and it gets no others. It may be down for a short time. */
+    /** Its replicas stay, and it gets no others. */
     LEAVE,
+    /**
+     * Like {@link #LEAVE}, but it is expected back soon. Replicas that need its rack wait for it.
+     */
+    AWAIT,
     /** All its replicas move to other brokers. */
     EMPTY
   }

@@ -8,8 +8,10 @@ import java.util.List;
  *
  * @param brokers broker ids, the preferred leader first
  * @param bytes size of the partition's log; 0 if unknown
+ * @param failed the brokers whose replica must be replaced, because its disk has failed
  */
-public record Replicas(String topic, int partition, List<Integer> brokers, long bytes) {
+public record Replicas(
+    String topic, int partition, List<Integer> brokers, long bytes, List<Integer> failed) {
 
   /** By topic and partition. */
   public static final Comparator<Replicas> BY_PARTITION =
@@ -17,6 +19,12 @@ public record Replicas(String topic, int partition, List<Integer> brokers, long 
 
   public Replicas {
     brokers = List.copyOf(brokers);
+    failed = List.copyOf(failed);
+  }
+
+  /** A partition without failed replicas. */
+  public Replicas(String topic, int partition, List<Integer> brokers, long bytes) {
+    this(topic, partition, brokers, bytes, List.of());
   }
 
   public Replicas on(List<Integer> others) {

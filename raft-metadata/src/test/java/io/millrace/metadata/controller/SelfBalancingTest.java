@@ -3,6 +3,7 @@ package io.millrace.metadata.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.BrokerImage;
+import io.millrace.metadata.image.BrokerStorage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Membership;
 import io.millrace.metadata.image.MetadataImage;
@@ -17,8 +18,11 @@ import io.millrace.metadata.request.AlterPartitionReassignments;
 import io.millrace.metadata.request.AlterPartitionReassignments.Change;
 import io.millrace.metadata.request.CreateTopics;
 import io.millrace.metadata.request.CreateTopics.NewTopic;
+import io.millrace.metadata.request.ReportSizes;
+import io.millrace.metadata.request.ReportStorage;
 import io.millrace.metadata.request.UnregisterBroker;
 import io.millrace.metadata.simulation.SimulatedQuorum.Weather;
+import io.millrace.protocol.Uuid;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,6 +43,7 @@ class SelfBalancingTest {
   private static final int HEAL_SECONDS = 60;
   private static final int PARTITIONS = 24;
   private static final int FACTOR = 3;
+  private static final long PARTITION_BYTES = 1L << 30;
   private static final int REST_SECONDS = 18;
 
   @Test
@@ -78,11 +83,11 @@ class SelfBalancingTest {
 
     catchUp(cluster, 1);
     cluster.time.runFor(5 * SECOND);
-    assertThat(AutomaticMoves.copies(cluster.image())).isEqualTo(Map.of(14, 19));
+    assertThat(AutomaticMoves.copies(cluster.image())).hasSize(19);
 
     catchUp(cluster, 9);
     cluster.time.runFor(5 * SECOND);
-    assertThat(AutomaticMoves.copies(cluster.image())).isEqualTo(Map.of(14, 10));
+    assertThat(AutomaticMoves.copies(cluster.image())).hasSize(10);
   }
 
   @Test
@@ -230,6 +235,118 @@ class SelfBalancingTest {
     cluster.time.runFor(ControllerConfig.DEFAULTS.rebalanceInterval().toNanos() + SECOND);
 
     assertThat(partitions(cluster).get(0).leaderEpoch()).isEqualTo(before.leaderEpoch());
+  }
+
+  @Test
+  void brokerThatJoins_getsOnlyWhatFitsOnItsDisk() {
+    SimulatedControllers cluster = cluster(1, 11, 12, 13);
+    reportRoom(cluster, 11, Long.MAX_VALUE);
+    cluster.startBroker(14);
+    cluster.awaitActive(14);
+    reportRoom(cluster, 14, 5 * PARTITION_BYTES);
+
+    settle(cluster);
+
+    assertThat(replicas(cluster)).containsEntry(14, 5);
+  }
+
+  @Test
+  void drain_avoidsFullBrokers_andContinuesWhenTheyHaveRoom() {
+    SimulatedControllers cluster = cluster(1, 11, 12, 13, 14);
+    reportRoom(cluster, 11, 2 * PARTITION_BYTES);
+    drain(cluster, 14, true);
+    settle(cluster);
+    assertThat(replicas(cluster)).isEqualTo(Map.of(11, 20, 12, 24, 13, 24, 14, 4));
+
+    reportRoom(cluster, 11, 4 * PARTITION_BYTES);
+    settle(cluster);
+
+    assertThat(replicas(cluster)).doesNotContainKey(14);
+  }
+
+  @Test
+  void copiesInProgress_countAsUsedSpace() {
+    SimulatedControllers cluster = cluster(1, 11, 12, 13);
+    reportRoom(cluster, 11, Long.MAX_VALUE);
+    cluster.startBroker(14);
+    cluster.awaitActive(14);
+    for (int report = 0; report < 4; report++) {
+      reportRoom(cluster, 14, 5 * PARTITION_BYTES); // nothing has arrived yet
+      cluster.time.runFor(10 * SECOND);
+    }
+
+    assertThat(moving(cluster)).isEqualTo(5);
+  }
+
+  @Test
+  void replicasOnAFailedDisk_areRebuiltElsewhereAfterTheHealDelay() {
+    SimulatedControllers cluster = cluster(2, 11, 12, 13, 14);
+    List.of(11, 12, 13, 14).forEach(id -> reportRoom(cluster, id, Long.MAX_VALUE));
+    List<Integer> offline =
+        partitions(cluster).stream()
+            .filter(state -> state.replicas().contains(12))
+            .map(PartitionImage::partition)
+            .limit(7)
+            .toList();
+    cluster.await(
+        new ReportStorage(
+            12,
+            broker(cluster, 12).epoch(),
+            new BrokerStorage(true, 1, Map.of(topicId(cluster), offline))));
+    cluster.time.runFor((HEAL_SECONDS - 5) * SECOND);
+    assertThat(moving(cluster)).isZero();
+
+    settle(cluster);
+
+    assertThat(replicas(cluster)).containsEntry(12, 18 - 7);
+    assertThat(partitions(cluster)).allSatisfy(state -> assertThat(state.isr()).hasSize(FACTOR));
+  }
+
+  @Test
+  void brokerThatCrashesBeforeItCatchesUp_isLostAllTheSame() {
+    SimulatedControllers cluster = cluster(2, 11, 12, 13, 14);
+    stopAndAwaitFencing(cluster, 12);
+    cluster.time.runFor(HEAL_SECONDS * 2 / 3 * SECOND);
+    cluster.startBroker(12);
+    cluster.awaitActive(12);
+    cluster.time.runFor(SECOND);
+    stopAndAwaitFencing(cluster, 12);
+    cluster.time.runFor(HEAL_SECONDS / 2 * SECOND);
+
+    assertThat(membership(cluster, 12)).isEqualTo(Membership.LOST);
+  }
+
+  @Test
+  void rebuilds_doNotWaitForTheMovesOfAnOperator() {
+    SimulatedControllers cluster = cluster(2, 11, 12, 13, 14);
+    List.of(11, 12, 13, 14).forEach(id -> reportRoom(cluster, id, Long.MAX_VALUE));
+    cluster.await(new CreateTopics(List.of(new NewTopic("u", 120, 1)), false));
+    List<Change> moves = new ArrayList<>();
+    for (PartitionImage state :
+        Objects.requireNonNull(cluster.image().topics().topic("u")).partitions()) {
+      moves.add(Change.move("u", state.partition(), List.of(11, 13, 14)));
+    }
+    cluster.await(new AlterPartitionReassignments(moves, true));
+
+    cluster.stopBroker(12);
+    cluster.time.runFor((HEAL_SECONDS + 15) * SECOND);
+
+    assertThat(moving(cluster)).isEqualTo(18);
+  }
+
+  @Test
+  void join_continuesAfterAnOutageOfTheOtherBrokers() {
+    SimulatedControllers cluster = cluster(2, 11, 12, 13);
+    cluster.startBroker(14);
+    cluster.awaitActive(14);
+    List.of(11, 12, 13).forEach(cluster::stopBroker);
+    cluster.time.runFor(2 * AbsentBrokers.RESTART_NANOS);
+    List.of(11, 12, 13).forEach(cluster::startBroker);
+    cluster.awaitActive(11, 12, 13);
+
+    settle(cluster);
+
+    assertThat(replicas(cluster)).containsEntry(14, 18);
   }
 
   @Test
@@ -418,7 +535,10 @@ class SelfBalancingTest {
     for (TopicImage topic : image.topics().byName()) {
       for (PartitionImage state : topic.partitions()) {
         List<Integer> live =
-            state.replicas().stream().filter(image.cluster()::isActive).sorted().toList();
+            state.replicas().stream()
+                .filter(id -> image.cluster().serves(id, topic.id(), state.partition()))
+                .sorted()
+                .toList();
         if (left > 0 && state.hasLeader() && !live.equals(state.isr().stream().sorted().toList())) {
           left--;
           byLeader
@@ -451,7 +571,23 @@ class SelfBalancingTest {
   }
 
   private static Membership membership(SimulatedControllers cluster, int broker) {
-    return Objects.requireNonNull(cluster.image().cluster().broker(broker)).membership();
+    return broker(cluster, broker).membership();
+  }
+
+  private static BrokerImage broker(SimulatedControllers cluster, int id) {
+    return Objects.requireNonNull(cluster.image().cluster().broker(id));
+  }
+
+  private static Uuid topicId(SimulatedControllers cluster) {
+    return Objects.requireNonNull(cluster.image().topics().topic("t")).id();
+  }
+
+  private static void reportRoom(SimulatedControllers cluster, int broker, long room) {
+    Map<Integer, Long> sizes = new HashMap<>();
+    partitions(cluster).forEach(state -> sizes.put(state.partition(), PARTITION_BYTES));
+    cluster.await(
+        new ReportSizes(
+            broker, broker(cluster, broker).epoch(), Map.of(topicId(cluster), sizes), room));
   }
 
   private static Map<Integer, Integer> replicas(SimulatedControllers cluster) {

@@ -9,6 +9,7 @@ import io.millrace.metadata.image.Membership;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.placement.AutomaticMoves.Disks;
 import io.millrace.metadata.placement.AutomaticMoves.Move;
 import io.millrace.metadata.placement.AutomaticMoves.Sizes;
 import io.millrace.metadata.record.ImageReplay;
@@ -91,7 +92,12 @@ class AutomaticMovesTest {
         withoutReplicasOn(put(cluster(4, 0, 60), membership(4, Membership.JOINING)), 4);
 
     assertThat(
-            AutomaticMoves.plan(image, AutomaticMoves.hosts(image, false), Sizes.UNKNOWN).moves())
+            AutomaticMoves.plan(
+                    image,
+                    AutomaticMoves.hosts(image, false, id -> false),
+                    Sizes.UNKNOWN,
+                    Disks.UNKNOWN)
+                .moves())
         .isEmpty();
   }
 
@@ -176,7 +182,7 @@ class AutomaticMovesTest {
           assertThat(state.reassignment()).as("seed %s: %s", seed, state).isNull();
         }
       }
-      if (AutomaticMoves.hosts(image, true).stream()
+      if (AutomaticMoves.hosts(image, true, id -> false).stream()
           .noneMatch(host -> host.use() == Host.Use.EMPTY)) {
         racksByPartition(image)
             .forEach(
@@ -199,7 +205,9 @@ class AutomaticMovesTest {
   }
 
   private static List<Move> moves(MetadataImage image) {
-    return AutomaticMoves.plan(image, AutomaticMoves.hosts(image, true), Sizes.UNKNOWN).moves();
+    return AutomaticMoves.plan(
+            image, AutomaticMoves.hosts(image, true, id -> false), Sizes.UNKNOWN, Disks.UNKNOWN)
+        .moves();
   }
 
   /** A balanced cluster of active brokers from 1, with topics of up to 100 partitions. */

@@ -207,6 +207,21 @@ class BalancePlannerTest {
     assertThat(spread(perBroker(after, one -> 1))).isLessThanOrEqualTo(1);
   }
 
+  @Test
+  void replicaThatNeedsTheRackOfARestartingBroker_waitsForIt() {
+    List<Replicas> partition = List.of(new Replicas("t", 0, List.of(1, 3, 5), 0));
+    for (Use use : List.of(Use.AWAIT, Use.LEAVE)) {
+      List<Host> hosts =
+          List.of(
+              new Host(1, "a", Use.KEEP),
+              new Host(2, "a", Use.KEEP),
+              new Host(3, "b", Use.KEEP),
+              new Host(5, "c", Use.EMPTY),
+              new Host(6, "c", use));
+      assertThat(BalancePlanner.plan(hosts, partition)).hasSize(use == Use.AWAIT ? 0 : 1);
+    }
+  }
+
   private static List<Host> hosts(int count, int racks) {
     return IntStream.rangeClosed(1, count)
         .mapToObj(id -> new Host(id, racks == 0 ? null : "r" + id % racks, Use.FILL))

@@ -63,7 +63,7 @@ class OperationsTest {
             new RegisterBroker.Response(ERROR, -1)),
         new Example<>(new Heartbeat(0, -1, 1L << 40, true), new Heartbeat.Response(ERROR, true)),
         new Example<>(new ControlledShutdown(1, 2), new ControlledShutdown.Response(Result.OK, 3)),
-        new Example<>(new ReportSizes(1, 2, Map.of(ID, Map.of(0, 5L, 7, 1L << 40))), ERROR),
+        new Example<>(new ReportSizes(1, 2, Map.of(ID, Map.of(0, 5L, 7, 1L << 40)), -7L), ERROR),
         new Example<>(
             new ReportStorage(1, 2, new BrokerStorage(true, 1, Map.of(ID, List.of(0, 7)))), ERROR),
         new Example<>(new CreateAcls(List.of(acl)), ERROR),

@@ -88,7 +88,6 @@ final class BrokerDrainCommand implements Callable<Integer> {
       return;
     }
     Long bytes = BrokerSurvey.sizes(cluster, admin, List.of(survey.broker(id))).get(id);
-    List<String> stuck = survey.leaderless(id);
     String line =
         "Broker "
             + id
@@ -98,15 +97,24 @@ final class BrokerDrainCommand implements Callable<Integer> {
             + total
             + " partitions moved"
             + (bytes == null ? "" : ", " + ByteCount.text(bytes) + " left")
-            + (stuck.isEmpty()
-                ? ""
-                : ". " + stuck.get(0) + " has no leader, so it cannot be copied");
+            + obstacle(admin, survey, looks);
     if (Console.isInteractive()) {
       console.err().print("\r\033[K" + line);
       console.err().flush();
     } else {
       console.say(line);
     }
+  }
+
+  /** A sentence about what holds up the drain; empty if nothing does. */
+  private String obstacle(Admin admin, BrokerSurvey survey, int looks) {
+    List<String> stuck = survey.leaderless(broker.id());
+    if (!stuck.isEmpty()) {
+      return ". " + stuck.get(0) + " has no leader, so it cannot be copied";
+    }
+    return looks >= LOOKS_PER_LINE && cluster.await(admin.listPartitionReassignments()).isEmpty()
+        ? ". Waiting for a broker that is up and has enough disk space"
+        : "";
   }
 
   private void report(BrokerInfo state, int total, int left, @Nullable String voterAdvice) {
