@@ -5,6 +5,7 @@ import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.Membership;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.placement.AutomaticMoves;
+import io.millrace.metadata.placement.AutomaticMoves.Replica;
 import io.millrace.metadata.placement.Elections;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,13 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Measures how long brokers have been down, or have had offline replicas. The timers are reset when
- * at least half of the brokers are down: then the network or the power has probably failed, and
- * they will return together. Lost brokers and those that were drained and stopped do not count. A
- * new controller starts from zero.
+ * Measures how long brokers have been down and replicas have been offline. Nothing becomes overdue
+ * while at least half of the brokers are down, and the delay starts again afterwards: the network
+ * or the power has probably failed, and they will return together. Lost brokers and those that were
+ * drained and stopped do not count. A new controller starts from zero.
  */
 @ConfinedTo("the controller loop")
 final class AbsentBrokers {
@@ -34,21 +34,24 @@ final class AbsentBrokers {
   private record Absence(long sinceNanos, long lastNanos) {}
 
   private final Map<Integer, Absence> absences = new HashMap<>();
-  private final Map<Integer, Long> offlineSinceNanos = new HashMap<>();
+  private Map<Replica, Long> offlineSinceNanos = Map.of();
+  private boolean outage;
 
-  void clear() {
+  /** When the last outage ended, or the measuring began. */
+  private long healthyNanos;
+
+  void clear(long now) {
     absences.clear();
-    offlineSinceNanos.clear();
+    offlineSinceNanos = Map.of();
+    healthyNanos = now;
   }
 
   /** Starts and stops the timers. Call it often. */
   void update(MetadataImage image, long now) {
-    if (isOutage(image)) {
-      clear();
-      return;
-    }
+    outage = isOutage(image);
+    healthyNanos = outage ? now : healthyNanos;
     absences.keySet().removeIf(id -> image.cluster().broker(id) == null);
-    offlineSinceNanos.keySet().removeIf(id -> !hasOfflineReplicas(image.cluster().broker(id)));
+    Map<Replica, Long> offline = new HashMap<>();
     for (BrokerImage broker : image.cluster().brokers().values()) {
       int id = broker.id();
       Absence absence = absences.get(id);
@@ -58,10 +61,14 @@ final class AbsentBrokers {
           && (now - absence.lastNanos >= RESTART_NANOS || Elections.isInSync(image, id))) {
         absences.remove(id); // not earlier: it may crash again before it has caught up
       }
-      if (hasOfflineReplicas(broker)) {
-        offlineSinceNanos.putIfAbsent(id, now);
+      for (var topic : broker.storage().offlineReplicas().entrySet()) {
+        for (int partition : topic.getValue()) {
+          Replica replica = new Replica(id, topic.getKey(), partition);
+          offline.put(replica, offlineSinceNanos.getOrDefault(replica, now));
+        }
       }
     }
+    offlineSinceNanos = offline;
   }
 
   /**
@@ -72,10 +79,9 @@ final class AbsentBrokers {
   List<Integer> overdue(MetadataImage image, long limitNanos, long now) {
     List<Integer> overdue = new ArrayList<>();
     for (BrokerImage broker : image.cluster().brokers().values()) {
-      if (limitNanos > 0
-          && broker.fenced()
+      if (broker.fenced()
           && broker.membership() != Membership.LOST
-          && downNanos(broker.id(), now) >= limitNanos) {
+          && isOverdue(downNanos(broker.id(), now), limitNanos, now)) {
         overdue.add(broker.id());
       }
     }
@@ -83,15 +89,28 @@ final class AbsentBrokers {
   }
 
   /**
-   * The brokers that have had offline replicas for longer than the limit.
+   * The replicas that have been offline for longer than the limit.
    *
    * @param limitNanos 0 for no limit
    */
-  Set<Integer> withFailedDisks(long limitNanos, long now) {
-    Set<Integer> failed = new HashSet<>(offlineSinceNanos.keySet());
-    failed.removeIf(
-        id -> limitNanos == 0 || now - offlineSinceNanos.getOrDefault(id, now) < limitNanos);
+  Set<Replica> failed(long limitNanos, long now) {
+    Set<Replica> failed = new HashSet<>();
+    offlineSinceNanos.forEach(
+        (replica, since) -> {
+          if (isOverdue(now - since, limitNanos, now)) {
+            failed.add(replica);
+          }
+        });
     return failed;
+  }
+
+  private boolean isOverdue(long downNanos, long limitNanos, long now) {
+    return limitNanos > 0 && Math.min(downNanos, now - healthyNanos) >= limitNanos;
+  }
+
+  /** Whether at least half of the brokers were down at the last update. */
+  boolean isOutage() {
+    return outage;
   }
 
   /** Whether a broker that is down is probably only restarting. */
@@ -102,10 +121,6 @@ final class AbsentBrokers {
   private long downNanos(int broker, long now) {
     Absence absence = absences.get(broker);
     return absence == null ? 0 : now - absence.sinceNanos;
-  }
-
-  private static boolean hasOfflineReplicas(@Nullable BrokerImage broker) {
-    return broker != null && !broker.storage().offlineReplicas().isEmpty();
   }
 
   private static boolean isOutage(MetadataImage image) {

@@ -53,6 +53,14 @@ final class PartitionSizes {
     return Collections.unmodifiableMap(room);
   }
 
+  /** Whether some partition would not fit on a broker. */
+  boolean isTight(int broker) {
+    long free = room.getOrDefault(broker, Long.MAX_VALUE);
+    return bytes.values().stream()
+        .flatMap(topic -> topic.values().stream())
+        .anyMatch(size -> size > free);
+  }
+
   /** Records that a broker will receive this many bytes. */
   void reserve(int broker, long size) {
     room.computeIfPresent(broker, (id, free) -> free - size);

@@ -10,6 +10,7 @@ import io.millrace.metadata.placement.AutomaticMoves;
 import io.millrace.metadata.placement.AutomaticMoves.Copy;
 import io.millrace.metadata.placement.AutomaticMoves.Disks;
 import io.millrace.metadata.placement.AutomaticMoves.Move;
+import io.millrace.metadata.placement.AutomaticMoves.Replica;
 import io.millrace.metadata.placement.Elections;
 import io.millrace.metadata.placement.Host;
 import io.millrace.metadata.placement.Memberships;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +55,12 @@ final class SelfBalancing {
   /** After a change of the brokers, planning waits this long for the reports of all of them. */
   private static final long SIZES_NANOS = 15_000_000_000L;
 
+  /**
+   * A joining broker that seems full may get more within this time: the estimate is low during
+   * copies, and it may still have logs to delete.
+   */
+  private static final long ROOM_NANOS = TimeUnit.MINUTES.toNanos(3);
+
   /** Planning takes at most 1/PLAN_SHARE of the loop's time. */
   private static final int PLAN_SHARE = 20;
 
@@ -72,13 +80,14 @@ final class SelfBalancing {
 
   private final Deque<Move> planned = new ArrayDeque<>();
   private List<Host> hosts = List.of();
-  private Set<Integer> failedDisks = Set.of();
+  private Set<Replica> failedReplicas = Set.of();
   private boolean nothingToDo;
   private boolean warnedOfStuck;
   private long plannedRevision = -1;
   private long nextPlanNanos;
   private long nextLookNanos;
   private long changedNanos;
+  private long busyNanos;
   private boolean writing;
 
   SelfBalancing(ControllerConfig config, Clock clock, Writer writer) {
@@ -91,10 +100,10 @@ final class SelfBalancing {
 
   /** Forgets everything, when the controller becomes active or inactive. */
   void clear() {
-    absent.clear();
+    absent.clear(clock.monotonicNanos());
     sizes.clear();
     hosts = List.of();
-    failedDisks = Set.of();
+    failedReplicas = Set.of();
     warnedOfStuck = false;
     forgetPlan();
     nextPlanNanos = clock.monotonicNanos();
@@ -134,11 +143,12 @@ final class SelfBalancing {
     }
     List<Host> current =
         AutomaticMoves.hosts(image, config.autoRebalance(image), id -> absent.isAwaited(id, now));
-    Set<Integer> failed = absent.withFailedDisks(healAfterNanos, now);
-    if (!current.equals(hosts) || !failed.equals(failedDisks)) {
+    Set<Replica> failed = absent.failed(healAfterNanos, now);
+    if (!current.equals(hosts) || !failed.equals(failedReplicas)) {
       hosts = current;
       changedNanos = now;
-      failedDisks = failed;
+      busyNanos = now;
+      failedReplicas = failed;
       forgetPlan();
     }
     if (planned.isEmpty() && !nothingToDo) {
@@ -147,6 +157,7 @@ final class SelfBalancing {
     if (!planned.isEmpty()) {
       List<Move> due = due(image);
       if (!due.isEmpty()) {
+        busyNanos = now;
         write("begin moves", latest -> AutomaticMoves.start(latest, due));
       }
     }
@@ -159,19 +170,19 @@ final class SelfBalancing {
       return;
     }
     AutomaticMoves.Plan plan =
-        AutomaticMoves.plan(image, hosts, sizes::of, new Disks(sizes.room(), failedDisks));
+        AutomaticMoves.plan(image, hosts, sizes::of, new Disks(sizes.room(), failedReplicas));
     planned.addAll(plan.moves());
     plannedRevision = image.revision();
     long end = clock.monotonicNanos();
     nextPlanNanos = end + Math.max(PLAN_NANOS, (end - now) * PLAN_SHARE);
     warnIfStuck(plan);
     if (planned.isEmpty()) {
-      List<Integer> settled = settled(image);
-      if (!settled.isEmpty() && !plan.deferred()) {
+      List<Integer> settled = settled(image, now);
+      if (!settled.isEmpty() && !plan.deferred() && !absent.isOutage()) {
         settle(settled);
       }
       nothingToDo =
-          failedDisks.isEmpty()
+          failedReplicas.isEmpty()
               && hosts.stream().allMatch(host -> isUnchanged(host.use()))
               && !AutomaticMoves.anyReplicaOn(image, id -> image.cluster().broker(id) == null);
     } else {
@@ -238,13 +249,15 @@ final class SelfBalancing {
   }
 
   /** The joining brokers for which nothing remains to be moved or copied. */
-  private List<Integer> settled(MetadataImage image) {
+  private List<Integer> settled(MetadataImage image, long now) {
     List<Copy> copies = AutomaticMoves.copies(image);
+    busyNanos = copies.isEmpty() ? busyNanos : now;
     List<Integer> settled = new ArrayList<>();
     for (BrokerImage broker : image.cluster().brokers().values()) {
       if (broker.membership() == Membership.JOINING
           && image.takesReplicas(broker.id())
-          && copies.stream().noneMatch(copy -> copy.broker() == broker.id())) {
+          && copies.stream().noneMatch(copy -> copy.broker() == broker.id())
+          && (now - busyNanos >= ROOM_NANOS || !sizes.isTight(broker.id()))) {
         settled.add(broker.id());
       }
     }

@@ -82,13 +82,16 @@ public final class AutomaticMoves {
     long of(Uuid topic, int partition);
   }
 
+  /** A partition on a broker. */
+  public record Replica(int broker, Uuid topic, int partition) {}
+
   /**
    * What the controller knows about the disks of the brokers.
    *
    * @param room how many bytes a broker can receive, by its id; no limit for the others
-   * @param failed the brokers whose offline replicas are to be replaced
+   * @param failed the offline replicas that are to be replaced
    */
-  public record Disks(Map<Integer, Long> room, Set<Integer> failed) {
+  public record Disks(Map<Integer, Long> room, Set<Replica> failed) {
     public static final Disks UNKNOWN = new Disks(Map.of(), Set.of());
   }
 
@@ -137,9 +140,10 @@ public final class AutomaticMoves {
     for (TopicImage topic : image.topics().byName()) {
       for (PartitionImage state : topic.partitions()) {
         List<Integer> replicas = target(state);
-        List<Integer> failed = failed(image, disks, topic, state);
-        leaving += isAny(replicas, isLeft) || !failed.isEmpty() ? 1 : 0;
-        long bytes = sizes.of(topic.id(), state.partition());
+        List<Integer> failed = failed(disks, topic, state);
+        leaving += isAny(replicas, isLeft.or(failed::contains)) ? 1 : 0;
+        // Without a leader it cannot be copied, so it must not take the room of others.
+        long bytes = state.hasLeader() ? sizes.of(topic.id(), state.partition()) : 0;
         partitions.add(new Replicas(topic.name(), state.partition(), replicas, bytes, failed));
       }
     }
@@ -152,7 +156,7 @@ public final class AutomaticMoves {
       TopicImage topic = Objects.requireNonNull(image.topics().topic(to.topic()));
       PartitionImage state = Objects.requireNonNull(topic.partition(to.partition()));
       List<Integer> from = target(state);
-      List<Integer> failed = failed(image, disks, topic, state);
+      List<Integer> failed = failed(disks, topic, state);
       IntPredicate mustLeave = isLeft.or(failed::contains);
       List<Integer> left =
           from.stream().filter(id -> mustLeave.test(id) && !to.brokers().contains(id)).toList();
@@ -179,16 +183,11 @@ public final class AutomaticMoves {
     return new Plan(moves, deferred, leaving);
   }
 
-  private static List<Integer> failed(
-      MetadataImage image, Disks disks, TopicImage topic, PartitionImage state) {
+  private static List<Integer> failed(Disks disks, TopicImage topic, PartitionImage state) {
     return disks.failed().isEmpty()
         ? List.of()
-        : target(state).stream()
-            .filter(disks.failed()::contains)
-            .filter(
-                id ->
-                    image.cluster().isActive(id)
-                        && !image.cluster().serves(id, topic.id(), state.partition()))
+        : state.replicas().stream()
+            .filter(id -> disks.failed().contains(new Replica(id, topic.id(), state.partition())))
             .toList();
   }
 

@@ -86,9 +86,8 @@ public final class BalancePlanner {
     }
 
     boolean canStore(Planned one) {
-      return one.before.brokers().contains(id())
-          ? !one.before.failed().contains(id())
-          : one.bytes() <= room;
+      return !one.before.failed().contains(id())
+          && (one.before.brokers().contains(id()) || one.bytes() <= room);
     }
 
     void add(int index, Planned one, int sign) {

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param brokers broker ids, the preferred leader first
  * @param bytes size of the partition's log; 0 if unknown
- * @param failed the brokers whose replica must be replaced, because its disk has failed
+ * @param failed the brokers that must not keep or get it, because its disk there has failed
  */
 public record Replicas(
     String topic, int partition, List<Integer> brokers, long bytes, List<Integer> failed) {

@@ -244,10 +244,20 @@ class SelfBalancingTest {
     cluster.startBroker(14);
     cluster.awaitActive(14);
     reportRoom(cluster, 14, 5 * PARTITION_BYTES);
+    cluster.time.runFor(20 * SECOND);
+    catchUp(cluster);
+    cluster.time.runFor(5 * SECOND);
+    assertThat(replicas(cluster)).containsEntry(14, 5);
 
+    reportRoom(cluster, 14, 2 * PARTITION_BYTES); // it has a second disk
+    for (int report = 0; report < 20; report++) {
+      cluster.time.runFor(10 * SECOND);
+      catchUp(cluster);
+      reportRoom(cluster, 14, 0);
+    }
     settle(cluster);
 
-    assertThat(replicas(cluster)).containsEntry(14, 5);
+    assertThat(replicas(cluster)).containsEntry(14, 7);
   }
 
   @Test
@@ -288,11 +298,7 @@ class SelfBalancingTest {
             .map(PartitionImage::partition)
             .limit(7)
             .toList();
-    cluster.await(
-        new ReportStorage(
-            12,
-            broker(cluster, 12).epoch(),
-            new BrokerStorage(true, 1, Map.of(topicId(cluster), offline))));
+    takeOffline(cluster, 12, offline);
     cluster.time.runFor((HEAL_SECONDS - 5) * SECOND);
     assertThat(moving(cluster)).isZero();
 
@@ -300,6 +306,22 @@ class SelfBalancingTest {
 
     assertThat(replicas(cluster)).containsEntry(12, 18 - 7);
     assertThat(partitions(cluster)).allSatisfy(state -> assertThat(state.isr()).hasSize(FACTOR));
+  }
+
+  @Test
+  void offlineReplica_isNotReplacedByAnotherOfflineOne() {
+    SimulatedControllers cluster = cluster(2, 11, 12, 13, 14);
+    for (int id : partitions(cluster).get(0).replicas().subList(1, FACTOR)) {
+      takeOffline(cluster, id, List.of(0));
+    }
+    cluster.time.runFor((HEAL_SECONDS + 20) * SECOND);
+    catchUp(cluster);
+    PartitionImage state = partitions(cluster).get(0);
+    assertThat(state.isr()).hasSize(2);
+
+    cluster.time.runFor(30 * SECOND);
+
+    assertThat(partitions(cluster).get(0)).isEqualTo(state);
   }
 
   @Test
@@ -580,6 +602,12 @@ class SelfBalancingTest {
 
   private static Uuid topicId(SimulatedControllers cluster) {
     return Objects.requireNonNull(cluster.image().topics().topic("t")).id();
+  }
+
+  private static void takeOffline(
+      SimulatedControllers cluster, int broker, List<Integer> partitions) {
+    BrokerStorage storage = new BrokerStorage(true, 1, Map.of(topicId(cluster), partitions));
+    cluster.await(new ReportStorage(broker, broker(cluster, broker).epoch(), storage));
   }
 
   private static void reportRoom(SimulatedControllers cluster, int broker, long room) {
