@@ -18,6 +18,7 @@ import io.millrace.protocol.message.StreamsGroupHeartbeatResponse;
 import io.millrace.server.coordinator.group.membership.GroupClient;
 import io.millrace.server.coordinator.group.membership.StreamsHeartbeat;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -114,6 +115,37 @@ class StreamsGroupTest {
       tasks.forEach(one -> all.addAll(one.partitions()));
     }
     return all;
+  }
+
+  private static StreamsGroupHeartbeatRequest firstWithState(
+      String memberId, long offset, Integer... tasks) {
+    return first(memberId)
+        .taskOffsets(
+            Arrays.stream(tasks)
+                .map(task -> new StreamsGroupHeartbeatRequest.TaskOffset("0", task, offset))
+                .toList())
+        .taskEndOffsets(List.of())
+        .build();
+  }
+
+  @Test
+  void instancesThatRestartTogether_getTheTasksWhoseNewestStateTheyHave() {
+    beat(firstWithState("a", 10, 0, 1, 2, 3, 4, 5));
+    beat(firstWithState("b", 20, 0, 1, 5));
+    fixture.loop.advanceMillis(1_000);
+
+    assertThat(active(beat("b", 1, List.of()))).containsExactly(0, 1, 5);
+  }
+
+  @Test
+  void instanceThatStartsLater_getsTheTasksWhoseStateItHas() {
+    beat(first("a").build());
+    fixture.loop.advanceMillis(1_000);
+    StreamsGroupHeartbeatResponse all = beat("a", 1, List.of());
+    beat(firstWithState("b", 20, 0, 1, 5));
+    fixture.loop.advanceMillis(2_000);
+
+    assertThat(active(beat("a", all.memberEpoch(), ALL))).containsExactly(2, 3, 4);
   }
 
   private static List<Byte> status(StreamsGroupHeartbeatResponse response) {

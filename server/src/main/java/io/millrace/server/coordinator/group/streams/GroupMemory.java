@@ -5,7 +5,10 @@ import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.StreamsGroupDescribeResponse.TopologyDescription;
+import io.millrace.protocol.message.StreamsGroupHeartbeatRequest;
 import io.millrace.protocol.message.StreamsGroupHeartbeatRequest.Topology;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,11 +24,27 @@ final class GroupMemory {
   private boolean describable = true;
   private @Nullable String shutdownRequester;
   private int endpointEpoch;
+  private final Map<String, TaskOffsets> offsets = new HashMap<>();
 
   /** Called when the group's topology has changed. */
   void onNewTopology() {
     description = null;
     describable = true;
+  }
+
+  TaskOffsets offsets(String memberId) {
+    return offsets.getOrDefault(memberId, TaskOffsets.NONE);
+  }
+
+  /** Records the task offsets of a heartbeat, as far as the topology has these tasks. */
+  void takeOffsets(StreamsGroupHeartbeatRequest request) {
+    if (plan != null && (request.taskOffsets() != null || request.taskEndOffsets() != null)) {
+      offsets.put(request.memberId(), offsets(request.memberId()).after(request, plan.tasks()));
+    }
+  }
+
+  void forget(String memberId) {
+    offsets.remove(memberId);
   }
 
   /** The processors of the topology; null if no member has described them yet. */

@@ -131,6 +131,7 @@ public final class StreamsGroups {
     StreamsCurrentValue before = group.current(memberId);
     boolean changed = storeMember(turn, group, client, request);
     checkTopics(turn, group, settings, changed);
+    group.memory().takeOffsets(request);
     int delayMs = group.memory().delayMillis(turn.nowMillis());
     if (group.assignmentEpoch() < group.epoch() && delayMs == 0) {
       assign(turn, group, settings);
@@ -418,7 +419,12 @@ public final class StreamsGroups {
         .members()
         .forEach(
             (id, member) ->
-                members.put(id, new TaskAssignor.Member(member.processId(), group.target(id))));
+                members.put(
+                    id,
+                    new TaskAssignor.Member(
+                        member.processId(),
+                        group.target(id),
+                        group.memory().offsets(id).restored())));
     TopologyPlan plan = group.memory().plan();
     TaskAssignor.assign(
             members,
@@ -532,6 +538,7 @@ public final class StreamsGroups {
 
   private void forget(CoordinatorTurn<GroupRecord> turn, StreamsGroup group, String memberId) {
     presence.forget(turn, group.id(), memberId);
+    group.memory().forget(memberId);
     turn.timers().cancel(new GroupTimer.Session(group.id(), memberId));
     turn.timers().cancel(new GroupTimer.Revocation(group.id(), memberId));
     turn.append(new StreamsCurrentRecord(group.id(), memberId, null));

@@ -3,6 +3,7 @@ package io.millrace.server.coordinator.group.streams;
 import io.millrace.protocol.message.StreamsGroupDescribeResponse;
 import io.millrace.protocol.message.StreamsGroupDescribeResponse.DescribedGroup;
 import io.millrace.protocol.message.StreamsGroupDescribeResponse.Member;
+import io.millrace.protocol.message.StreamsGroupDescribeResponse.TaskOffset;
 import io.millrace.protocol.message.StreamsGroupDescribeResponse.TopologyDescription;
 import io.millrace.protocol.message.StreamsGroupHeartbeatRequest;
 import io.millrace.protocol.message.StreamsGroupHeartbeatRequest.Endpoint;
@@ -21,6 +22,7 @@ import io.millrace.server.coordinator.group.record.Tasks;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class StreamsResponses {
   private static final String ASSIGNOR = "sticky";
 
-  /** Members need not report how far they have restored their state: it is not used. */
+  /** Kafka's default. A member also reports its task offsets when it joins. */
   private static final int TASK_OFFSET_INTERVAL_MS = 60_000;
 
   /** Kafka's default. There are no warm-up tasks that it would apply to. */
@@ -226,7 +228,18 @@ final class StreamsResponses {
         .clientTags(pairs(member.clientTags()))
         .assignment(assignment(group.current(id).assigned()))
         .targetAssignment(assignment(group.target(id)))
+        .taskOffsets(described(group.memory().offsets(id).restored()))
+        .taskEndOffsets(described(group.memory().offsets(id).ends()))
         .build();
+  }
+
+  private static List<TaskOffset> described(Map<Task, Long> offsets) {
+    List<TaskOffset> described = new ArrayList<>();
+    new TreeMap<>(offsets)
+        .forEach(
+            (task, offset) ->
+                described.add(new TaskOffset(task.subtopology(), task.partition(), offset)));
+    return described;
   }
 
   private static List<StreamsGroupDescribeResponse.KeyValue> pairs(

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Each task is active in one thread. The numbers of active tasks differ by one at most. A
  *       process has as many as its share of the threads, rounded up or down.
  *   <li>A task stays where it is as far as that allows. Otherwise it prefers a process that has its
- *       state.
+ *       state, the newer the better. A thread with too many tasks first gives up those whose state
+ *       another process has.
  *   <li>Standby tasks are in other processes than the active task and each other. If there are too
  *       few processes, there are fewer standby tasks.
  * </ul>
@@ -44,8 +45,13 @@ final class TaskAssignor {
    * A member and its last target assignment.
    *
    * @param process members of the same process share a state directory
+   * @param onDisk the changelog offsets of the tasks whose state is in that directory
    */
-  record Member(String process, Tasks last) {}
+  record Member(String process, Tasks last, Map<Task, Long> onDisk) {
+    Member(String process, Tasks last) {
+      this(process, last, Map.of());
+    }
+  }
 
   private static final class ProcessState {
     final int index;
@@ -56,6 +62,9 @@ final class TaskAssignor {
 
     int active;
     int standby;
+
+    /** How many active tasks it had in the last assignment. */
+    int hadActive;
 
     /** How many standby tasks other processes have for the active tasks of this one. */
     final Map<ProcessState, Integer> backups = new HashMap<>();
@@ -68,6 +77,11 @@ final class TaskAssignor {
       return active < share;
     }
 
+    /** Whether it gets more active tasks than it had. */
+    boolean needsTasks() {
+      return hadActive < share;
+    }
+
     /** The thread with the fewest active tasks. */
     Worker leastActive() {
       return threads.stream()
@@ -75,22 +89,20 @@ final class TaskAssignor {
           .min(Comparator.comparingInt(worker -> worker.active.size()))
           .orElseThrow();
     }
-
-    int lastActive() {
-      return threads.stream().mapToInt(worker -> worker.last.active().size()).sum();
-    }
   }
 
   private static final class Worker {
     final ProcessState process;
     final Tasks last;
+    final Map<Task, Long> onDisk;
     int quota;
     final SortedSet<Task> active = new TreeSet<>();
     final SortedSet<Task> standby = new TreeSet<>();
 
-    Worker(ProcessState process, Tasks last) {
+    Worker(ProcessState process, Member member) {
       this.process = process;
-      this.last = last;
+      this.last = member.last();
+      this.onDisk = member.onDisk();
     }
 
     int total() {
@@ -112,8 +124,9 @@ final class TaskAssignor {
           ProcessState process =
               processes.computeIfAbsent(
                   member.process(), key -> new ProcessState(processes.size()));
-          Worker worker = new Worker(process, member.last());
+          Worker worker = new Worker(process, member);
           process.threads.add(worker);
+          process.hadActive += member.last().active().size();
           workers.put(id, worker);
         });
   }
@@ -156,7 +169,7 @@ final class TaskAssignor {
         fractional.add(process);
       }
     }
-    fractional.sort(Comparator.comparingInt(process -> process.share - process.lastActive()));
+    fractional.sort(Comparator.comparingInt(process -> process.share - process.hadActive));
     fractional.subList(0, left).forEach(process -> process.share++);
     for (ProcessState process : processes.values()) {
       List<Worker> threads = new ArrayList<>(process.threads);
@@ -170,17 +183,22 @@ final class TaskAssignor {
 
   private void assignActive() {
     Set<Task> open = new HashSet<>(tasks);
+    Map<Task, Map<ProcessState, Long>> withState = processesWithState();
     for (Worker worker : workers.values()) {
+      Comparator<Task> wantedElsewhere =
+          Comparator.comparing(
+              task ->
+                  withState.getOrDefault(task, Map.of()).keySet().stream()
+                      .anyMatch(ProcessState::needsTasks));
       worker.last.active().stream()
           .filter(open::contains)
-          .sorted(BY_PARTITION)
+          .sorted(wantedElsewhere.thenComparing(BY_PARTITION))
           .limit(worker.quota)
           .toList()
           .forEach(task -> activate(open, worker, task));
     }
-    Map<Task, Set<ProcessState>> withState = processesWithState();
     for (Task task : new TreeSet<>(open)) {
-      ProcessState best = leastActive(withState.getOrDefault(task, Set.of()));
+      ProcessState best = withNewestState(withState.getOrDefault(task, Map.of()));
       if (best != null) {
         activate(open, best.leastActive(), task);
       }
@@ -207,21 +225,33 @@ final class TaskAssignor {
     return places.computeIfAbsent(task, key -> new ArrayList<>());
   }
 
-  /** The processes in which each task was, active or standby. */
-  private Map<Task, Set<ProcessState>> processesWithState() {
-    Map<Task, Set<ProcessState>> found = new HashMap<>();
+  /** The processes that have the state of each task, with its offset. */
+  private Map<Task, Map<ProcessState, Long>> processesWithState() {
+    Map<Task, Map<ProcessState, Long>> found = new HashMap<>();
     for (Worker worker : workers.values()) {
+      Map<Task, Long> offsets = new HashMap<>(worker.onDisk);
       for (Collection<Task> had : List.of(worker.last.active(), worker.last.standby())) {
-        had.forEach(
-            task -> found.computeIfAbsent(task, key -> new HashSet<>()).add(worker.process));
+        had.forEach(task -> offsets.put(task, Long.MAX_VALUE)); // kept up to date
       }
+      offsets.forEach(
+          (task, offset) ->
+              found
+                  .computeIfAbsent(task, key -> new HashMap<>())
+                  .merge(worker.process, offset, Math::max));
     }
     return found;
   }
 
   /** The best of the processes that can take another active task, or null. */
-  private static @Nullable ProcessState leastActive(Collection<ProcessState> candidates) {
-    return candidates.stream().filter(ProcessState::hasRoom).min(BY_ACTIVE).orElse(null);
+  private static @Nullable ProcessState withNewestState(Map<ProcessState, Long> offsets) {
+    return offsets.entrySet().stream()
+        .filter(entry -> entry.getKey().hasRoom())
+        .min(
+            Map.Entry.<ProcessState, Long>comparingByValue()
+                .reversed()
+                .thenComparing(Map.Entry.comparingByKey(BY_ACTIVE)))
+        .map(Map.Entry::getKey)
+        .orElse(null);
   }
 
   // ---- standby tasks
@@ -237,16 +267,11 @@ final class TaskAssignor {
     stateful.forEach(task -> missing.put(task, each));
     // First prefer threads that have the state, from a standby task or a former active task.
     for (Worker worker : workers.values()) {
-      for (Collection<Task> had : List.of(worker.last.standby(), worker.last.active())) {
-        for (Task task : had) {
-          if (missing.getOrDefault(task, 0) > 0
-              && worker.total() < quota
-              && !placesOf(task).contains(worker.process)) {
-            standBy(worker, task);
-            missing.merge(task, -1, Integer::sum);
-          }
-        }
-      }
+      keepAsStandby(worker, worker.last.standby(), missing, quota);
+      keepAsStandby(worker, worker.last.active(), missing, quota);
+    }
+    for (Worker worker : workers.values()) {
+      keepAsStandby(worker, new TreeSet<>(worker.onDisk.keySet()), missing, quota);
     }
     missing.forEach(
         (task, count) -> {
@@ -254,6 +279,21 @@ final class TaskAssignor {
             standBy(leastLoadedWithout(task), task);
           }
         });
+  }
+
+  /**
+   * @param missing how many more standby tasks each task needs
+   */
+  private void keepAsStandby(
+      Worker worker, Collection<Task> withState, Map<Task, Integer> missing, int quota) {
+    for (Task task : withState) {
+      if (missing.getOrDefault(task, 0) > 0
+          && worker.total() < quota
+          && !placesOf(task).contains(worker.process)) {
+        standBy(worker, task);
+        missing.merge(task, -1, Integer::sum);
+      }
+    }
   }
 
   private void standBy(Worker worker, Task task) {
