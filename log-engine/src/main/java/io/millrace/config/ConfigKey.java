@@ -248,7 +248,7 @@ public record ConfigKey<T>(
         text -> {
           List<String> chosen = splitList(text);
           boolean legal =
-              !chosen.isEmpty()
+              (!chosen.isEmpty() || text.isBlank())
                   && choices.containsAll(chosen)
                   && chosen.stream().distinct().count() == chosen.size();
           return legal ? chosen : null;

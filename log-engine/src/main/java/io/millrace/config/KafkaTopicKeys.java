@@ -3,11 +3,13 @@ package io.millrace.config;
 import java.util.List;
 
 /**
- * Kafka's topic keys that have no effect here yet: their defaults describe what happens, other
- * values are refused.
+ * Kafka's topic keys that have no effect here. Those that only tune Kafka's files take any value.
+ * For the others, the default describes what happens, and other values are refused.
  */
 final class KafkaTopicKeys {
   private static final String SENTENCE = "Not implemented yet; only the default is accepted.";
+
+  private static final String TUNING = "Accepted for compatibility with Kafka. It has no effect.";
 
   private KafkaTopicKeys() {}
 
@@ -18,14 +20,19 @@ final class KafkaTopicKeys {
         keys,
         ConfigKey.integer(
             "max.decompressed.message.bytes", 2_147_483_639, 1, 2_147_483_639, SENTENCE));
-    add(keys, ConfigKey.bool("preallocate", false, SENTENCE));
+    accept(keys, ConfigKey.bool("preallocate", false, TUNING));
     add(keys, ConfigKey.bigInteger("remote.copy.lag.bytes", -1, -1, Long.MAX_VALUE, SENTENCE));
     add(keys, ConfigKey.bigInteger("remote.copy.lag.ms", 0, -1, Long.MAX_VALUE, SENTENCE));
     add(keys, ConfigKey.bool("remote.log.copy.disable", false, SENTENCE));
     add(keys, ConfigKey.bool("remote.log.delete.on.disable", false, SENTENCE));
     add(keys, ConfigKey.bool("remote.storage.enable", false, SENTENCE));
-    add(keys, ConfigKey.integer("segment.index.bytes", 10_485_760, 4, Integer.MAX_VALUE, SENTENCE));
-    add(keys, ConfigKey.bigInteger("segment.jitter.ms", 0, 0, Long.MAX_VALUE, SENTENCE));
+    accept(
+        keys, ConfigKey.integer("segment.index.bytes", 10_485_760, 4, Integer.MAX_VALUE, TUNING));
+    accept(keys, ConfigKey.bigInteger("segment.jitter.ms", 0, 0, Long.MAX_VALUE, TUNING));
+  }
+
+  private static void accept(List<TopicConfigKey> keys, ConfigKey<?> key) {
+    keys.add(new TopicConfigKey(key, null, true));
   }
 
   private static void add(List<TopicConfigKey> keys, ConfigKey<?> key) {

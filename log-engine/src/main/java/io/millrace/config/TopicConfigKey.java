@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
  * @param key its declaration
  * @param nodeKey the node-wide key that is the default of topics on this cluster; null when there
  *     is none
- * @param implemented false for a Kafka setting that has no effect here; only its default is
- *     accepted
+ * @param implemented false for a Kafka feature that is missing here; only its default is accepted
  */
 public record TopicConfigKey(
     ConfigKey<?> key, @Nullable ConfigKey<?> nodeKey, boolean implemented) {

@@ -161,7 +161,7 @@ public final class TopicConfigs {
           "delete",
           List.of("delete", "compact"),
           "What happens to old records: delete removes them by age and size, compact keeps the last"
-              + " record of each key.");
+              + " record of each key. With an empty list, all records are kept.");
   public static final ConfigKey<Double> MIN_DIRTY_RATIO =
       ConfigKey.fraction(
           "min.cleanable.dirty.ratio",

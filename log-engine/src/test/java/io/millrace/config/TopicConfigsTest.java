@@ -32,15 +32,22 @@ class TopicConfigsTest {
   }
 
   @Test
+  void keyThatOnlyTunesKafka_takesAnyValue() {
+    assertThatCode(() -> TopicConfigs.check("segment.index.bytes", "52428800"))
+        .doesNotThrowAnyException();
+  }
+
+  @Test
   void keyThatIsNotImplemented_takesOnlyItsDefault() {
-    assertThatCode(() -> TopicConfigs.check("preallocate", "false")).doesNotThrowAnyException();
-    assertThatThrownBy(() -> TopicConfigs.check("preallocate", "true"))
+    assertThatCode(() -> TopicConfigs.check("remote.storage.enable", "false"))
+        .doesNotThrowAnyException();
+    assertThatThrownBy(() -> TopicConfigs.check("remote.storage.enable", "true"))
         .isInstanceOf(ConfigException.class)
-        .hasMessageContaining("preallocate=true is not implemented yet");
+        .hasMessageContaining("remote.storage.enable=true is not implemented yet");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"delete", "compact", "compact,delete", " delete , compact "})
+  @ValueSource(strings = {"", "delete", "compact", "compact,delete", " delete , compact "})
   void cleanupPolicy_takesAnyCombination(String policy) {
     assertThatCode(() -> TopicConfigs.check("cleanup.policy", policy)).doesNotThrowAnyException();
   }

@@ -1,6 +1,7 @@
 package io.millrace.server.handler.record;
 
 import io.millrace.concurrent.Futures;
+import io.millrace.log.LogConfig;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.DeleteRecordsRequest;
@@ -63,7 +64,8 @@ final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsRequest>
     if (partition == null) {
       return failed(found.error());
     }
-    return partition.log().config().delete()
+    LogConfig config = partition.log().config();
+    return config.delete() || !config.compaction().enabled()
         ? partition.deleteRecords(wanted.offset(), timeoutMs)
         : failed(ErrorCode.POLICY_VIOLATION);
   }

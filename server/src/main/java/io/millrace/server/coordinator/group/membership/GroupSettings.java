@@ -32,12 +32,32 @@ public record GroupSettings(int sessionTimeoutMs, int heartbeatIntervalMs) {
           Integer.MAX_VALUE,
           "Heartbeat interval for members.");
 
+  private static final String NO_EFFECT =
+      "Accepted for compatibility with Kafka. It has no effect.";
+
+  /** Configs that only tune how Kafka computes assignments. */
+  private static final List<ConfigKey<?>> KAFKAS_TUNING =
+      List.of(
+          ConfigKey.integer("consumer.assignment.interval.ms", 0, 0, Integer.MAX_VALUE, NO_EFFECT),
+          ConfigKey.bool("consumer.assignor.offload.enable", false, NO_EFFECT),
+          ConfigKey.integer("share.assignment.interval.ms", 0, 0, Integer.MAX_VALUE, NO_EFFECT),
+          ConfigKey.bool("share.assignor.offload.enable", false, NO_EFFECT),
+          ConfigKey.bigInteger(
+              "streams.acceptable.recovery.lag", 10_000, 0, Long.MAX_VALUE, NO_EFFECT),
+          ConfigKey.oneOf(
+              "streams.assignor.name", "sticky", List.of("sticky"), "There is one assignor."),
+          ConfigKey.bool("streams.assignor.offload.enable", false, NO_EFFECT),
+          ConfigKey.integer("streams.num.warmup.replicas", 0, 0, Integer.MAX_VALUE, NO_EFFECT),
+          ConfigKey.integer(
+              "streams.task.offset.interval.ms", 60_000, 1, Integer.MAX_VALUE, NO_EFFECT));
+
   /** The configs of groups of all types. */
   public static final List<ConfigKey<?>> KEYS =
       Stream.of(
               List.of(HEARTBEAT_INTERVAL, SESSION_TIMEOUT),
               StreamsSettings.KEYS,
-              ShareSettings.KEYS)
+              ShareSettings.KEYS,
+              KAFKAS_TUNING)
           .<ConfigKey<?>>flatMap(List::stream)
           .toList();
 
