@@ -307,6 +307,17 @@ class GroupMigrationTest {
     assertThat(joined(old, PartitionSet.EMPTY).generationId()).isEqualTo(3);
   }
 
+  @Test
+  void memberWhoseRemovalMadeTheGroupClassic_isToldToJoinAgain() {
+    fixture.stableGroupOfOne();
+    int epoch = fixture.beat(first("new").build()).memberEpoch();
+    fixture.leave("new");
+    assertThat(fixture.group().type()).isEqualTo(GroupType.CLASSIC);
+
+    assertThat(fixture.beat("new", epoch, null).errorCode())
+        .isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID.code());
+  }
+
   // ---- policy
 
   @ParameterizedTest

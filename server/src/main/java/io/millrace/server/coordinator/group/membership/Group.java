@@ -111,8 +111,11 @@ public interface Group {
       CoordinatorTurn<GroupRecord> turn,
       GroupClient client,
       ConsumerGroupHeartbeatRequest request) {
+    // The group may have become classic when this member was removed. It has to join again, and
+    // GROUP_ID_NOT_FOUND would be fatal for the client.
+    boolean removed = type() == GroupType.CLASSIC && request.memberEpoch() > 0;
     return ConsumerGroupHeartbeatResponse.builder()
-        .errorCode(ErrorCode.GROUP_ID_NOT_FOUND.code())
+        .errorCode((removed ? ErrorCode.UNKNOWN_MEMBER_ID : ErrorCode.GROUP_ID_NOT_FOUND).code())
         .errorMessage("Group " + id() + " is not a consumer group.")
         .build();
   }
