@@ -335,10 +335,17 @@ class KafkaClientsTest {
           .hasCauseInstanceOf(InvalidTimestampException.class)
           .hasMessageContaining("message.timestamp.before.max.ms");
     }
+    try (KafkaProducer<byte[], byte[]> producer = producer(Map.of("linger.ms", "20000"))) {
+      var good = producer.send(new ProducerRecord<>("recent", 0, null, new byte[1]));
+      var old = producer.send(new ProducerRecord<>("recent", 0, 1L, null, new byte[1]));
+      producer.flush();
+      assertThatThrownBy(old::get).hasMessageContaining("message.timestamp.before.max.ms");
+      assertThatThrownBy(good::get).hasMessageContaining("part of a batch");
+    }
   }
 
   @Test
-  void legacyAlterConfigs_replacesAllConfigsOfATopic() throws Exception {
+  void legacyAlterConfigs_replacesAllConfigsOfATopicOrBroker() throws Exception {
     try (Admin admin = Admin.create(client())) {
       Map<String, String> before = Map.of("retention.ms", "60000", "segment.ms", "60000");
       admin

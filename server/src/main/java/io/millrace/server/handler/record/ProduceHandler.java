@@ -39,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,9 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
 
   /** Clients know TRANSACTION_ABORTABLE. */
   private static final short FIRST_WITH_ABORTABLE = 11;
+
+  /** Bounds the size of a response. */
+  private static final int MAX_BAD_RECORDS = 1_000;
 
   /** The leader adds the partition to the transaction. */
   private static final short FIRST_ADDING_PARTITIONS = 12;
@@ -252,7 +256,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
       return badHeaders;
     }
     if (validation instanceof BatchValidation.Valid valid && !topic.log().logAppendTime()) {
-      return checkTimestamps(valid, topic);
+      return checkTimestamps(records, valid, topic);
     }
     return null;
   }
@@ -273,32 +277,52 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
   }
 
   private @Nullable ProduceResult checkTimestamps(
-      BatchValidation.Valid batches, TopicSettings.Settings topic) {
+      MemoryRecords records, BatchValidation.Valid batches, TopicSettings.Settings topic) {
     long now = clock.wallMillis();
     // Compares differences, because sums overflow with a limit of Long.MAX_VALUE (no limit).
-    if (batches.maxTimestamp() - now > topic.timestampAfterMaxMs()) {
+    LongPredicate isLate = timestamp -> timestamp - now > topic.timestampAfterMaxMs();
+    LongPredicate isEarly =
+        timestamp ->
+            timestamp != RecordBatch.NO_TIMESTAMP && now - timestamp > topic.timestampBeforeMaxMs();
+    if (isLate.test(batches.maxTimestamp())) {
       return badTimestamp(
           batches.maxTimestamp(),
           "after",
           now + topic.timestampAfterMaxMs(),
-          "latest that message.timestamp.after.max.ms");
+          "latest that message.timestamp.after.max.ms",
+          indexesOf(records, isLate));
     }
-    if (batches.minTimestamp() != RecordBatch.NO_TIMESTAMP
-        && now - batches.minTimestamp() > topic.timestampBeforeMaxMs()) {
+    if (isEarly.test(batches.minTimestamp())) {
       return badTimestamp(
           batches.minTimestamp(),
           "before",
           now - topic.timestampBeforeMaxMs(),
-          "earliest that message.timestamp.before.max.ms");
+          "earliest that message.timestamp.before.max.ms",
+          indexesOf(records, isEarly));
     }
     return null;
   }
 
   private static ProduceResult badTimestamp(
-      long timestamp, String relation, long limit, String which) {
+      long timestamp, String relation, long limit, String which, List<Integer> badRecords) {
     return ProduceResult.failed(
         ErrorCode.INVALID_TIMESTAMP,
-        "timestamp " + timestamp + " is " + relation + " " + limit + ", the " + which + " allows");
+        "timestamp " + timestamp + " is " + relation + " " + limit + ", the " + which + " allows",
+        badRecords);
+  }
+
+  /** The records with such a timestamp. Clients tell the application that the others were valid. */
+  private static List<Integer> indexesOf(MemoryRecords records, LongPredicate timestamp) {
+    List<Integer> indexes = new ArrayList<>();
+    for (RecordBatch batch : records.batches()) {
+      RecordCursor record = RecordCursor.over(batch, Compression.DEFAULT_MAX_DECOMPRESSED_BYTES);
+      while (indexes.size() < MAX_BAD_RECORDS && record.next()) {
+        if (timestamp.test(record.timestamp())) {
+          indexes.add(record.index());
+        }
+      }
+    }
+    return indexes;
   }
 
   private static boolean hasTransactionalBatch(MemoryRecords records) {
