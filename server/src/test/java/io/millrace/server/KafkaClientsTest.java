@@ -352,6 +352,13 @@ class KafkaClientsTest {
           .createTopics(List.of(new NewTopic("replaced", 1, (short) 1).configs(before)))
           .all()
           .get(20, TimeUnit.SECONDS);
+      ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
+      ConfigEntry throttle = new ConfigEntry("leader.replication.throttled.rate", "1000000");
+      admin
+          .incrementalAlterConfigs(
+              Map.of(broker, List.of(new AlterConfigOp(throttle, AlterConfigOp.OpType.SET))))
+          .all()
+          .get();
       AlterConfigsRequest request =
           AlterConfigsRequest.builder()
               .resources(
@@ -365,7 +372,9 @@ class KafkaClientsTest {
                           "__consumer_offsets",
                           List.of(new AlterableConfig("min.insync.replicas", "1"))),
                       new AlterConfigsResource(
-                          (byte) 4, "1", List.of(new AlterableConfig("log.retention.ms", "7")))))
+                          (byte) 4,
+                          "1",
+                          List.of(new AlterableConfig("producer.id.expiration.ms", "700000000")))))
               .build();
 
       AlterConfigsResponse response = (AlterConfigsResponse) GroupCalls.send(node, request);
@@ -377,7 +386,10 @@ class KafkaClientsTest {
           .containsEntry("none", ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code())
           // It would reset cleanup.policy, and delete offsets.
           .containsEntry("__consumer_offsets", ErrorCode.INVALID_CONFIG.code())
-          .containsEntry("1", ErrorCode.INVALID_REQUEST.code());
+          .containsEntry("1", ErrorCode.NONE.code());
+      assertThat(config(admin, broker).get("producer.id.expiration.ms").value())
+          .isEqualTo("700000000");
+      assertThat(config(admin, broker).get(throttle.name())).isNull();
       Config after = config(admin, new ConfigResource(ConfigResource.Type.TOPIC, "replaced"));
       assertThat(after.get("retention.ms").value()).isEqualTo("7");
       assertThat(after.get("segment.ms").isDefault()).isTrue();

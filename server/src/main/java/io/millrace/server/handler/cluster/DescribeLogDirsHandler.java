@@ -86,7 +86,7 @@ final class DescribeLogDirsHandler implements RequestHandler<DescribeLogDirsRequ
       DirectoryStatus directory, @Nullable Map<String, Set<Integer>> wanted) {
     Map<String, List<DescribeLogDirsPartition>> byTopic = new TreeMap<>();
     for (PartitionLog log : directory.logs()) {
-      add(byTopic, wanted, log, log.logEndOffset() - log.highWatermark(), false);
+      add(byTopic, wanted, log, 0, false); // a log never ends before its own high watermark
     }
     for (PartitionLog copy : directory.copies()) {
       PartitionLog log = logs.log(copy.id());

@@ -148,12 +148,20 @@ final class ConfigChanges {
           ConfigResource.clientMetrics(wanted.name()), wanted.changes(), wanted.replaceAll());
     }
     // Other configs of brokers were never set by a request, so there is nothing to delete.
+    List<Change> changes = new ArrayList<>();
+    for (Change change : wanted.changes()) {
+      if (DynamicBrokerConfigs.find(change.key()) != null) {
+        changes.add(change);
+      }
+    }
+    // Not replaceAll, because the controller stores settings of its own among the defaults.
+    for (ConfigKey<?> key : DynamicBrokerConfigs.all()) {
+      if (wanted.replaceAll() && changes.stream().noneMatch(one -> one.key().equals(key.name()))) {
+        changes.add(new Change(key.name(), Operation.DELETE, null));
+      }
+    }
     return new ResourceChange(
-        new ConfigResource(ConfigResource.Type.BROKER, wanted.name()),
-        wanted.changes().stream()
-            .filter(change -> DynamicBrokerConfigs.find(change.key()) != null)
-            .toList(),
-        false);
+        new ConfigResource(ConfigResource.Type.BROKER, wanted.name()), changes, false);
   }
 
   private static Outcome outcome(ConfigResource resource, Result result) {
@@ -171,7 +179,11 @@ final class ConfigChanges {
       return problemOfClientMetrics(wanted);
     }
     if (wanted.type() == BrokerLoggers.TYPE) {
-      return wanted.replaceAll() ? onlyOneByOne("log levels") : null; // checked with the change
+      return wanted.replaceAll()
+          ? Result.of(
+              ErrorCode.INVALID_REQUEST,
+              "log levels can only be changed one by one, with IncrementalAlterConfigs")
+          : null; // checked with the change
     }
     if (wanted.type() != ConfigResource.Type.TOPIC.code()) {
       return Result.of(ErrorCode.INVALID_REQUEST, unknownType(wanted.type()));
@@ -249,9 +261,6 @@ final class ConfigChanges {
   }
 
   private static @Nullable Result problemOfBroker(Wanted wanted) {
-    if (wanted.replaceAll()) {
-      return onlyOneByOne("configs of brokers");
-    }
     for (Change change : wanted.changes()) {
       if (change.operation() == Operation.DELETE) {
         continue;
@@ -297,12 +306,6 @@ final class ConfigChanges {
       }
     }
     return null;
-  }
-
-  private static Result onlyOneByOne(String what) {
-    return Result.of(
-        ErrorCode.INVALID_REQUEST,
-        what + " can only be changed one by one, with IncrementalAlterConfigs");
   }
 
   private static Result notSettable(Change change) {

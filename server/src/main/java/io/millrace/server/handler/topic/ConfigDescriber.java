@@ -23,6 +23,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConfigDescriber {
 
+  /** Kafka lists these only while they are set. Cruise Control waits for them to disappear. */
+  private static final List<ConfigKey<?>> KAFKAS_THROTTLES =
+      List.of(
+          DynamicBrokerConfigs.LEADER_THROTTLED_RATE,
+          DynamicBrokerConfigs.FOLLOWER_THROTTLED_RATE,
+          DynamicBrokerConfigs.DIRECTORY_MOVE_RATE);
+
   /** Where a value comes from, with Kafka's numbers. */
   enum Source {
     DYNAMIC_TOPIC(1),
@@ -105,7 +112,12 @@ final class ConfigDescriber {
         entries.add(broker(image, ofListener));
       }
     }
-    DynamicBrokerConfigs.ONLY_DYNAMIC.forEach(key -> entries.add(broker(image, key)));
+    for (ConfigKey<?> key : DynamicBrokerConfigs.ONLY_DYNAMIC) {
+      Entry entry = broker(image, key);
+      if (entry.source() != Source.DEFAULT || !KAFKAS_THROTTLES.contains(key)) {
+        entries.add(entry);
+      }
+    }
     return entries;
   }
 
