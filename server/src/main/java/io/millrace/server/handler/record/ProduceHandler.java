@@ -54,11 +54,10 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
   /** Clients know TRANSACTION_ABORTABLE. */
   private static final short FIRST_WITH_ABORTABLE = 11;
 
-  /** Bounds the size of a response. */
-  private static final int MAX_BAD_RECORDS = 1_000;
-
   /** The leader adds the partition to the transaction. */
   private static final short FIRST_ADDING_PARTITIONS = 12;
+
+  private static final int MAX_BAD_RECORDS_PER_PARTITION = 100;
 
   private final PartitionLookup partitions;
   private final TopicSettings settings;
@@ -280,25 +279,22 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
       MemoryRecords records, BatchValidation.Valid batches, TopicSettings.Settings topic) {
     long now = clock.wallMillis();
     // Compares differences, because sums overflow with a limit of Long.MAX_VALUE (no limit).
-    LongPredicate isLate = timestamp -> timestamp - now > topic.timestampAfterMaxMs();
-    LongPredicate isEarly =
-        timestamp ->
-            timestamp != RecordBatch.NO_TIMESTAMP && now - timestamp > topic.timestampBeforeMaxMs();
-    if (isLate.test(batches.maxTimestamp())) {
+    if (batches.maxTimestamp() - now > topic.timestampAfterMaxMs()) {
       return badTimestamp(
           batches.maxTimestamp(),
           "after",
           now + topic.timestampAfterMaxMs(),
           "latest that message.timestamp.after.max.ms",
-          indexesOf(records, isLate));
+          indexesOf(records, timestamp -> timestamp - now > topic.timestampAfterMaxMs()));
     }
-    if (isEarly.test(batches.minTimestamp())) {
+    if (batches.minTimestamp() != RecordBatch.NO_TIMESTAMP
+        && now - batches.minTimestamp() > topic.timestampBeforeMaxMs()) {
       return badTimestamp(
           batches.minTimestamp(),
           "before",
           now - topic.timestampBeforeMaxMs(),
           "earliest that message.timestamp.before.max.ms",
-          indexesOf(records, isEarly));
+          indexesOf(records, timestamp -> now - timestamp > topic.timestampBeforeMaxMs()));
     }
     return null;
   }
@@ -311,13 +307,13 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
         badRecords);
   }
 
-  /** The records with such a timestamp. Clients tell the application that the others were valid. */
-  private static List<Integer> indexesOf(MemoryRecords records, LongPredicate timestamp) {
+  /** The indexes of the first records whose timestamp is invalid (KIP-467). */
+  private static List<Integer> indexesOf(MemoryRecords records, LongPredicate isInvalid) {
     List<Integer> indexes = new ArrayList<>();
     for (RecordBatch batch : records.batches()) {
       RecordCursor record = RecordCursor.over(batch, Compression.DEFAULT_MAX_DECOMPRESSED_BYTES);
-      while (indexes.size() < MAX_BAD_RECORDS && record.next()) {
-        if (timestamp.test(record.timestamp())) {
+      while (indexes.size() < MAX_BAD_RECORDS_PER_PARTITION && record.next()) {
+        if (isInvalid.test(record.timestamp())) {
           indexes.add(record.index());
         }
       }
@@ -356,7 +352,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
    */
   private final class Answer {
     /** Further partitions get only their error, so that the answer stays small. */
-    private static final int MAX_LISTS_OF_BAD_RECORDS = 1_000;
+    private static final int MAX_BAD_RECORDS = 1_000;
 
     private final RequestContext context;
     private final ProduceRequest request;
@@ -365,7 +361,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
     // handed over.
     private final AtomicInteger missing;
     private final CompletableFuture<Reply> done = new CompletableFuture<>();
-    private int listsOfBadRecords;
+    private int badRecords;
 
     Answer(RequestContext context, ProduceRequest request) {
       this.context = context;
@@ -434,7 +430,8 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
               .logStartOffset(result.logStartOffset());
       if (result.error() != ErrorCode.NONE) {
         answer.errorMessage(result.reason());
-        if (!result.badRecords().isEmpty() && listsOfBadRecords++ < MAX_LISTS_OF_BAD_RECORDS) {
+        badRecords += result.badRecords().size();
+        if (!result.badRecords().isEmpty() && badRecords <= MAX_BAD_RECORDS) {
           answer.recordErrors(
               result.badRecords().stream()
                   .map(bad -> new BatchIndexAndErrorMessage(bad, result.reason()))

@@ -76,15 +76,17 @@ class ProduceHandlerTest {
 
   private CompletableFuture<Reply> produce(
       int version, @Nullable String transactionalId, MemoryRecords records) {
+    return produce(version, transactionalId, List.of(new PartitionProduceData(0, records)));
+  }
+
+  private CompletableFuture<Reply> produce(
+      int version, @Nullable String transactionalId, List<PartitionProduceData> partitions) {
     ProduceRequest request =
         ProduceRequest.builder()
             .transactionalId(transactionalId)
             .acks((short) 1)
             .timeoutMs(1_000)
-            .topicData(
-                List.of(
-                    new TopicProduceData(
-                        "orders", Uuid.ZERO, List.of(new PartitionProduceData(0, records)))))
+            .topicData(List.of(new TopicProduceData("orders", Uuid.ZERO, partitions)))
             .build();
     return handler.handle(
         new RequestContext(
@@ -132,6 +134,26 @@ class ProduceHandlerTest {
     ManualLoop.runAll(append, flush);
     assertThat(error(earlier)).isEqualTo(ErrorCode.NONE);
     assertThat(error(rejected)).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
+  }
+
+  @Test
+  void response_namesAtMostAThousandBadRecords() {
+    List<PartitionProduceData> partitions = new ArrayList<>();
+    while (partitions.size() < 100) {
+      RecordBatchBuilder batch = new RecordBatchBuilder(10_000);
+      while (batch.recordCount() < 20) {
+        batch.append(2 * clock.wallMillis(), null, null);
+      }
+      partitions.add(new PartitionProduceData(0, batch.build()));
+    }
+
+    CompletableFuture<Reply> answer = produce(9, null, partitions);
+
+    assertThat(errorOf(answer)).isEqualTo(ErrorCode.INVALID_TIMESTAMP);
+    ProduceResponse response = (ProduceResponse) Objects.requireNonNull(answer.join().message());
+    assertThat(response.responses().get(0).partitionResponses())
+        .flatMap(partition -> partition.recordErrors())
+        .hasSize(1_000);
   }
 
   @Test
