@@ -12,8 +12,8 @@ import io.millrace.server.network.RequestContext;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Replaces all configs of topics: those that the request does not name return to their defaults.
- * Older than {@link IncrementalAlterConfigsHandler}, and still used by many clients.
+ * Replaces all configs of a resource: those that the request does not name return to their
+ * defaults. Older than {@link IncrementalAlterConfigsHandler}, and still used by many clients.
  */
 final class AlterConfigsHandler implements RequestHandler<AlterConfigsRequest> {
   private final ConfigChanges changes;

@@ -154,10 +154,12 @@ final class ConfigChanges {
         changes.add(change);
       }
     }
-    // Not replaceAll, because the controller stores settings of its own among the defaults.
-    for (ConfigKey<?> key : DynamicBrokerConfigs.all()) {
-      if (wanted.replaceAll() && changes.stream().noneMatch(one -> one.key().equals(key.name()))) {
-        changes.add(new Change(key.name(), Operation.DELETE, null));
+    if (wanted.replaceAll()) {
+      // Deletes each config by name, to keep the controller's own entries among the defaults.
+      for (ConfigKey<?> key : DynamicBrokerConfigs.all()) {
+        if (changes.stream().noneMatch(change -> change.key().equals(key.name()))) {
+          changes.add(new Change(key.name(), Operation.DELETE, null));
+        }
       }
     }
     return new ResourceChange(
