@@ -308,7 +308,7 @@ class GroupMigrationTest {
   }
 
   @Test
-  void memberWhoseRemovalMadeTheGroupClassic_isToldToJoinAgain() {
+  void removedMember_isToldToRejoinAfterADowngrade() {
     fixture.stableGroupOfOne();
     int epoch = fixture.beat(first("new").build()).memberEpoch();
     fixture.leave("new");

@@ -111,8 +111,8 @@ public interface Group {
       CoordinatorTurn<GroupRecord> turn,
       GroupClient client,
       ConsumerGroupHeartbeatRequest request) {
-    // The group may have become classic when this member was removed. It has to join again, and
-    // GROUP_ID_NOT_FOUND would be fatal for the client.
+    // Removing this member may have downgraded the group to the classic protocol. Clients rejoin
+    // after UNKNOWN_MEMBER_ID, but treat GROUP_ID_NOT_FOUND as fatal.
     boolean removed = type() == GroupType.CLASSIC && request.memberEpoch() > 0;
     return ConsumerGroupHeartbeatResponse.builder()
         .errorCode((removed ? ErrorCode.UNKNOWN_MEMBER_ID : ErrorCode.GROUP_ID_NOT_FOUND).code())
