@@ -120,7 +120,12 @@ public final class GroupCoordinator {
     return submit(
         request.groupId(),
         (shard, turn, answer) -> shard.syncGroup(turn, client, request, answer),
-        ClassicResponses::syncError);
+        // Apache's client would fail if it were told that the group is being loaded.
+        error ->
+            ClassicResponses.syncError(
+                error == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
+                    ? ErrorCode.REBALANCE_IN_PROGRESS
+                    : error));
   }
 
   public CompletableFuture<HeartbeatResponse> heartbeat(
@@ -393,9 +398,14 @@ public final class GroupCoordinator {
                             shard.fetchOffsets(turn, group, version, request.requireStable()),
                         error ->
                             new OffsetFetchResponseGroup(
-                                group.groupId(), List.of(), error.code()))));
+                                group.groupId(), List.of(), retriedByAll(error).code()))));
     return Futures.all(answers)
         .thenApply(groups -> OffsetFetchForms.answer(version, request, groups));
+  }
+
+  /** Old Java clients and sarama do not repeat an OffsetFetch after COORDINATOR_NOT_AVAILABLE. */
+  private static ErrorCode retriedByAll(ErrorCode error) {
+    return error == ErrorCode.COORDINATOR_NOT_AVAILABLE ? ErrorCode.NOT_COORDINATOR : error;
   }
 
   public CompletableFuture<OffsetDeleteResponse> deleteOffsets(OffsetDeleteRequest request) {

@@ -253,6 +253,15 @@ class ClassicGroupTest {
   }
 
   @Test
+  void syncWhileTheShardLoads_asksTheMemberToJoinAgain() {
+    String one = fixture.stableGroupOfOne();
+    fixture.runtime.start(0, 2, fixture.log.next());
+
+    assertThat(fixture.now(fixture.sync(one, 1, Map.of())).errorCode())
+        .isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS.code());
+  }
+
+  @Test
   void staleGeneration_isRejectedByAllRequests() {
     String one = fixture.stableGroupOfOne();
     assertThat(fixture.heartbeat(one, 0)).isEqualTo(ErrorCode.ILLEGAL_GENERATION.code());
