@@ -146,6 +146,7 @@ public final class GroupRoutes {
         context.version(),
         id.length() > CLIENT_ID_CHARS ? id.substring(0, CLIENT_ID_CHARS) : id,
         hostOf(context.remote()),
+        context.peer().software(),
         connection,
         HeartbeatPatience.millisOf(context.peer().software()),
         context.permissions());

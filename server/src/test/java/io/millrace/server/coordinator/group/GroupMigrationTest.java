@@ -16,6 +16,8 @@ import io.millrace.protocol.message.JoinGroupResponse;
 import io.millrace.protocol.message.SyncGroupRequest;
 import io.millrace.protocol.message.SyncGroupRequest.SyncGroupRequestAssignment;
 import io.millrace.protocol.message.SyncGroupResponse;
+import io.millrace.server.acl.Permissions;
+import io.millrace.server.coordinator.group.membership.GroupClient;
 import io.millrace.server.coordinator.group.membership.GroupConfig;
 import io.millrace.server.coordinator.group.membership.MigrationPolicy;
 import io.millrace.server.coordinator.group.record.ConsumerProtocol;
@@ -28,6 +30,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Groups whose members change between the classic and the consumer protocol (KIP-848). */
@@ -190,6 +193,21 @@ class GroupMigrationTest {
     assertThat(
             fixture.described().members().get(0).assignment().topicPartitions().get(0).partitions())
         .hasSize(ALL.size());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"apache-kafka-java, UNKNOWN_MEMBER_ID", "kgo, ILLEGAL_GENERATION"})
+  void memberThatClaimsLostPartitions_getsTheErrorThatMakesItGiveThemUp(
+      String software, ErrorCode expected) {
+    fixture.beat(first("new").build());
+    GroupClient client =
+        new GroupClient(
+            (short) 9, "client", "/10.0.0.1", software, GroupClient.UNKNOWN, 0, Permissions.all());
+
+    JoinGroupResponse answer =
+        fixture.now(fixture.groups.joinGroup(client, joining("removed", ALL).build()));
+
+    assertThat(answer.errorCode()).isEqualTo(expected.code());
   }
 
   @Test

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EmulatedMembers {
   private static final short FIRST_WITH_REQUIRED_MEMBER_ID = 4;
+  private static final String FRANZ_GO = "kgo";
 
   private final GroupConfig config;
   private final ConsumerGroups groups;
@@ -76,13 +77,8 @@ final class EmulatedMembers {
     }
     PartitionSet owned = ConsumerProtocol.partitions(subscription.owned(), turn.image());
     PartitionSet held = group.current(holder == null ? memberId : holder).held();
-    // A member that was removed without knowing it still reads its old partitions. Apache's client
-    // gives them up after UNKNOWN_MEMBER_ID, and librdkafka after the MEMBER_ID_REQUIRED that
-    // follows.
     if (!held.containsAll(owned)) {
-      boolean isSecondTry = memberId.isEmpty() && client.version() >= FIRST_WITH_REQUIRED_MEMBER_ID;
-      return ClassicResponses.joinError(
-          memberId, isSecondTry ? ErrorCode.MEMBER_ID_REQUIRED : ErrorCode.UNKNOWN_MEMBER_ID);
+      return ClassicResponses.joinError(memberId, partitionsLost(client, memberId));
     }
     if (memberId.isEmpty()) {
       memberId = (instanceId != null ? instanceId : client.clientId()) + "-" + Uuid.random(random);
@@ -125,6 +121,19 @@ final class EmulatedMembers {
         .protocolType(ConsumerProtocol.TYPE)
         .protocolName(protocol.name())
         .build();
+  }
+
+  /**
+   * The error for a member that was removed without knowing it, and still reads its old partitions.
+   * Apache's client gives them up after UNKNOWN_MEMBER_ID, and librdkafka after the
+   * MEMBER_ID_REQUIRED that follows. franz-go keeps them after both.
+   */
+  private static ErrorCode partitionsLost(GroupClient client, String memberId) {
+    if (client.software().equals(FRANZ_GO)) {
+      return ErrorCode.ILLEGAL_GENERATION;
+    }
+    boolean isSecondTry = memberId.isEmpty() && client.version() >= FIRST_WITH_REQUIRED_MEMBER_ID;
+    return isSecondTry ? ErrorCode.MEMBER_ID_REQUIRED : ErrorCode.UNKNOWN_MEMBER_ID;
   }
 
   private ErrorCode checkJoin(

@@ -7,6 +7,7 @@ import io.millrace.server.acl.Permissions;
  *
  * @param version of the request
  * @param host the client's address as shown in descriptions: {@code /10.0.0.7}
+ * @param software its name in ApiVersions (KIP-511); empty if it has sent none
  * @param connection the number of the connection, ascending on this broker; {@link #UNKNOWN} if
  *     there is none
  * @param patienceMs how long a heartbeat of this client may be held; 0 for not at all
@@ -16,6 +17,7 @@ public record GroupClient(
     short version,
     String clientId,
     String host,
+    String software,
     long connection,
     int patienceMs,
     Permissions permissions) {
@@ -23,7 +25,7 @@ public record GroupClient(
 
   /** A client that sees all topics. */
   public GroupClient(short version, String clientId, String host, long connection, int patienceMs) {
-    this(version, clientId, host, connection, patienceMs, Permissions.all());
+    this(version, clientId, host, "", connection, patienceMs, Permissions.all());
   }
 
   /** A client without a known connection. */
