@@ -141,10 +141,10 @@ public final class CoordinatorRuntime<S extends CoordinatorShard<R>, R> {
     return answers;
   }
 
-  /** Notifies all active shards of an event, such as a change of the cluster image. */
+  /** Notifies all shards of a change of the cluster image, and loading ones when they are ready. */
   public void tellAll(BiConsumer<S, CoordinatorTurn<R>> event) {
     for (ShardHost<S, R> host : hosts.values()) {
-      host.loop().execute(() -> host.tell(event));
+      host.loop().execute(() -> host.tellWhenLoaded(event));
     }
   }
 

@@ -5,9 +5,11 @@ import io.millrace.concurrent.EventLoop;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.server.coordinator.CoordinatorLog.Chunk;
 import io.millrace.server.coordinator.CoordinatorResult.Delivery;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -58,6 +60,7 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
   /** In the order of their arrival, in which they are also rejected. */
   private final Set<Answer<?>> outstanding = new LinkedHashSet<>();
 
+  private final Queue<BiConsumer<S, CoordinatorTurn<R>>> deferred = new ArrayDeque<>();
   private final BatchQueue waiting;
   private final CoordinatorTimer timers = new CoordinatorTimer();
   private final ShardAlarm alarm;
@@ -146,6 +149,16 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
     assert loop.owns("tell");
     if (state == State.ACTIVE && !turn(event, () -> "an event")) {
       reload("an event threw");
+    }
+  }
+
+  /** An event that a loading shard must not miss. It runs when the log has been loaded. */
+  void tellWhenLoaded(BiConsumer<S, CoordinatorTurn<R>> event) {
+    assert loop.owns("tellWhenLoaded");
+    if (state == State.LOADING) {
+      deferred.add(event);
+    } else {
+      tell(event);
     }
   }
 
@@ -434,6 +447,9 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
         millis,
         shard.summary());
     tell((s, turn) -> s.onLoaded(turn));
+    while (state == State.ACTIVE && !deferred.isEmpty()) {
+      tell(deferred.remove());
+    }
   }
 
   private void reloadIf(int current, String reason) {

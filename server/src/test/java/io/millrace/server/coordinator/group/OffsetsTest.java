@@ -122,6 +122,18 @@ class OffsetsTest {
   }
 
   @Test
+  void offsetsOfATopicThatIsDeletedWhileTheShardLoads_areDeleted() {
+    commitAlone(0, 42);
+    fixture.log = fixture.log.next();
+    fixture.runtime.start(0, 2, fixture.log);
+
+    fixture.groups.onTopicsDeleted(java.util.Set.of(ORDERS));
+    fixture.loop.run();
+
+    assertThat(fixture.fetch(0)).isEqualTo(-1);
+  }
+
+  @Test
   void fetch_supportsAllVersions() {
     commitAlone(3, 30);
     OffsetFetchResponse old =
