@@ -232,7 +232,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
       return false;
     }
     if (data.logStartOffset() == appendedEnd
-        && log.highWatermark() < appendedEnd
+        && log.lastStableOffset() < appendedEnd
         && !isInSync()
         && !eligible) {
       // The leader has deleted the epochs that would show a divergence. Where this log has other
@@ -360,7 +360,12 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
         leaderEpoch,
         leaders,
         local);
-    log.truncateTo(to);
+    if (to > 0 && to == log.logStartOffset() && !isInSync() && !eligible) {
+      // The logs may diverge even earlier, where this one has no records left to compare.
+      log.truncateFullyAndStartAt(0);
+    } else {
+      log.truncateTo(to);
+    }
     appendedEnd = log.logEndOffset();
   }
 

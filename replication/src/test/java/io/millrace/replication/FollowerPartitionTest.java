@@ -226,8 +226,10 @@ class FollowerPartitionTest {
     assertThat(last().fetchOffset()).isZero();
   }
 
-  @Test
-  void uncommittedRecords_areDropped_ifTheLeaderHasDeletedItsOwnAtThoseOffsets() {
+  @ParameterizedTest
+  @CsvSource({"0", "1"})
+  void openTransaction_isDropped_ifTheLeaderHasDeletedItsOwnRecordsAtThoseOffsets(
+      long highWatermark) {
     MemoryRecords transactional =
         new RecordBatchBuilder(1 << 10)
             .partitionLeaderEpoch(3)
@@ -235,13 +237,31 @@ class FollowerPartitionTest {
             .transactional(true)
             .append(1_700_000_000_000L, null, new byte[1])
             .build();
-    follow(2, 3, 0).take(data(transactional, 0), listener);
+    follow(2, 3, 0).take(data(transactional, highWatermark), listener);
     node.runAll();
 
     follow(3, 4, 1, 3).take(new FetchedData(last(), batch(1, 4, "b"), 2, 1, null, false), listener);
     node.runAll();
 
     assertThat(node.log.lastStableOffset()).isEqualTo(2);
+  }
+
+  @Test
+  void logThatIsCutToItsStart_doesNotSkipEarlierRecordsOfTheLeader() {
+    FetchTarget target = follow(2, 3, 0);
+    target.take(data(batch(0, 3, "a", "b"), 2), listener);
+    node.runAll();
+    target.take(new FetchedData(last(), batch(2, 3, "c"), 2, 2, null, false), listener);
+    node.runAll();
+    assertThat(node.log.logStartOffset()).isEqualTo(2);
+
+    follow(3, 4, 1, 3)
+        .take(
+            new FetchedData(last(), MemoryRecords.EMPTY, 9, 0, new EpochEnd(2, 9), false),
+            listener);
+    node.runAll();
+
+    assertThat(last().fetchOffset()).isZero();
   }
 
   @Test
