@@ -9,6 +9,7 @@ import io.millrace.metadata.record.RecordKey;
 import io.millrace.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Removes a broker that will not come back. Rejected while its session is alive. Records that only
@@ -42,9 +43,9 @@ public record UnregisterBroker(int brokerId) implements ControllerRequest<Result
     changes.add(MetadataChange.delete(new RecordKey.BrokerMembership(brokerId)));
     changes.add(MetadataChange.delete(new RecordKey.Broker(brokerId)));
     // These configs applied to this broker, not to a later one with the same id.
-    for (String intention : List.of(MetadataImage.CORDONED, MetadataImage.DRAIN)) {
-      changes.add(
-          MetadataChange.delete(new RecordKey.Config(ConfigResource.broker(brokerId), intention)));
+    ConfigResource resource = ConfigResource.broker(brokerId);
+    for (Map.Entry<String, String> config : image.configs().of(resource)) {
+      changes.add(MetadataChange.delete(new RecordKey.Config(resource, config.getKey())));
     }
     return new ControlDecision<>(changes, Result.OK);
   }

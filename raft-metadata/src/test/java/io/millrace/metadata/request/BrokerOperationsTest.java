@@ -443,6 +443,18 @@ class BrokerOperationsTest {
   }
 
   @Test
+  void unregisteredBroker_leavesNoConfig() {
+    MetadataImage configured = setUnclean(image, ConfigResource.broker(1), "true");
+
+    MetadataImage after =
+        Images.after(
+            configured, decide(Images.fenced(configured, 1), new UnregisterBroker(1), false));
+
+    assertThat(configured.configs().of(ConfigResource.broker(1)).isEmpty()).isFalse();
+    assertThat(after.configs().of(ConfigResource.broker(1)).isEmpty()).isTrue();
+  }
+
+  @Test
   void removingATopicsBanOnUncleanElection_electsALeader_whenTheDefaultAllowsIt() {
     MetadataImage alone = Images.withoutEligible(allFenced());
     MetadataImage banned = setUnclean(alone, ConfigResource.topic("t"), "false");
