@@ -161,6 +161,14 @@ public final class DynamicBrokerConfigs {
     return null;
   }
 
+  /**
+   * Whether the config is the state of a drain or a move. Tools that replace all configs of a
+   * broker do not know it, and must not reset it.
+   */
+  public static boolean belongsToAnOperation(ConfigKey<?> key) {
+    return key.equals(DRAIN) || key.equals(REASSIGNMENT_THROTTLED_RATE);
+  }
+
   /** Whether the config can only be set for all brokers together. */
   public static boolean isClusterWide(String name) {
     return CLUSTER_WIDE.stream().anyMatch(key -> key.name().equals(name));

@@ -354,9 +354,14 @@ class KafkaClientsTest {
           .get(20, TimeUnit.SECONDS);
       ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
       ConfigEntry throttle = new ConfigEntry("leader.replication.throttled.rate", "1000000");
+      ConfigEntry drain = new ConfigEntry("broker.drain.enable", "false");
       admin
           .incrementalAlterConfigs(
-              Map.of(broker, List.of(new AlterConfigOp(throttle, AlterConfigOp.OpType.SET))))
+              Map.of(
+                  broker,
+                  List.of(
+                      new AlterConfigOp(throttle, AlterConfigOp.OpType.SET),
+                      new AlterConfigOp(drain, AlterConfigOp.OpType.SET))))
           .all()
           .get();
       AlterConfigsRequest request =
@@ -390,6 +395,8 @@ class KafkaClientsTest {
       assertThat(config(admin, broker).get("producer.id.expiration.ms").value())
           .isEqualTo("700000000");
       assertThat(config(admin, broker).get(throttle.name())).isNull();
+      assertThat(config(admin, broker).get(drain.name()).source())
+          .isEqualTo(ConfigEntry.ConfigSource.DYNAMIC_BROKER_CONFIG);
       Config after = config(admin, new ConfigResource(ConfigResource.Type.TOPIC, "replaced"));
       assertThat(after.get("retention.ms").value()).isEqualTo("7");
       assertThat(after.get("segment.ms").isDefault()).isTrue();

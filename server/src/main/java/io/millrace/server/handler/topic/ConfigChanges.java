@@ -157,7 +157,8 @@ final class ConfigChanges {
     if (wanted.replaceAll()) {
       // Deletes each config by name, to keep the controller's own entries among the defaults.
       for (ConfigKey<?> key : DynamicBrokerConfigs.all()) {
-        if (changes.stream().noneMatch(change -> change.key().equals(key.name()))) {
+        if (!DynamicBrokerConfigs.belongsToAnOperation(key)
+            && changes.stream().noneMatch(change -> change.key().equals(key.name()))) {
           changes.add(new Change(key.name(), Operation.DELETE, null));
         }
       }
