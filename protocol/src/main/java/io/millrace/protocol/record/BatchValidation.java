@@ -9,7 +9,7 @@ public sealed interface BatchValidation {
   /**
    * The batches are valid.
    *
-   * @param minTimestamp of all records, -1 when there is a record without one
+   * @param minTimestamp of the records that have one, -1 if none has
    * @param maxTimestamp of all records, -1 when none has one
    */
   record Valid(int batches, int records, long minTimestamp, long maxTimestamp)

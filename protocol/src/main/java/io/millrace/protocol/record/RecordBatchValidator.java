@@ -113,7 +113,7 @@ public final class RecordBatchValidator {
     return new Valid(
         batches,
         (int) Math.min(Integer.MAX_VALUE, count),
-        batches == 0 ? RecordBatch.NO_TIMESTAMP : minTimestamp,
+        minTimestamp == Long.MAX_VALUE ? RecordBatch.NO_TIMESTAMP : minTimestamp,
         maxTimestamp);
   }
 
@@ -228,7 +228,7 @@ public final class RecordBatchValidator {
       walker.requireKeys();
     }
     try {
-      walker.walk(batch.recordCount(), maxBytes);
+      walker.walk(batch.recordCount(), batch.baseTimestamp(), maxBytes);
     } catch (RecordWalker.BadRecord e) {
       return invalid(String.valueOf(e.getMessage()));
     } catch (IOException e) {
@@ -241,15 +241,12 @@ public final class RecordBatchValidator {
           "a compacted topic takes no record without a key",
           walker.recordsWithoutKey());
     }
-    long base = batch.baseTimestamp();
-    long max = Math.max(RecordBatch.NO_TIMESTAMP, base + walker.maxTimestampDelta());
+    long max = walker.maxTimestamp();
     if (max != batch.maxTimestamp()) {
       batch.setMaxTimestamp(max);
     }
     maxTimestamp = Math.max(maxTimestamp, max);
-    minTimestamp =
-        Math.min(
-            minTimestamp, Math.max(RecordBatch.NO_TIMESTAMP, base + walker.minTimestampDelta()));
+    minTimestamp = Math.min(minTimestamp, walker.minTimestamp());
     return null;
   }
 

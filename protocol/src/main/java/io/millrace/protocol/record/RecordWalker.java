@@ -35,8 +35,8 @@ final class RecordWalker {
   private int limit;
   private long before; // bytes that have left the window
 
-  private long maxTimestampDelta = Long.MIN_VALUE;
-  private long minTimestampDelta = Long.MAX_VALUE;
+  private long maxTimestamp = RecordBatch.NO_TIMESTAMP;
+  private long minTimestamp = Long.MAX_VALUE;
   private final List<Integer> withoutKey = new ArrayList<>(0);
   private boolean keysRequired;
 
@@ -63,21 +63,23 @@ final class RecordWalker {
    * @throws BadRecord with the reason, and without a stack trace
    */
   // hot: once per record that a producer sends
-  void walk(int count, long maxBytes) throws BadRecord, IOException {
+  void walk(int count, long baseTimestamp, long maxBytes) throws BadRecord, IOException {
     for (int i = 0; i < count; i++) {
-      walkRecord(i, maxBytes);
+      walkRecord(i, baseTimestamp, maxBytes);
     }
     if (position < limit || refill()) {
       throw new BadRecord("bytes follow the last of " + count + " records");
     }
   }
 
-  long maxTimestampDelta() {
-    return maxTimestampDelta;
+  /** -1 if no record has a timestamp. */
+  long maxTimestamp() {
+    return maxTimestamp;
   }
 
-  long minTimestampDelta() {
-    return minTimestampDelta;
+  /** Of the records that have a timestamp; {@code Long.MAX_VALUE} if there are none. */
+  long minTimestamp() {
+    return minTimestamp;
   }
 
   /** Enables tracking of records without a key. */
@@ -90,7 +92,8 @@ final class RecordWalker {
     return withoutKey;
   }
 
-  private void walkRecord(int index, long maxBytes) throws BadRecord, IOException {
+  private void walkRecord(int index, long baseTimestamp, long maxBytes)
+      throws BadRecord, IOException {
     int length = varint();
     long start = before + position;
     if (length <= 0) {
@@ -104,9 +107,11 @@ final class RecordWalker {
               : "records decompress to more than " + maxBytes + " bytes");
     }
     readByte(); // attributes
-    long timestampDelta = varlong();
-    maxTimestampDelta = Math.max(maxTimestampDelta, timestampDelta);
-    minTimestampDelta = Math.min(minTimestampDelta, timestampDelta);
+    long timestamp = baseTimestamp + varlong();
+    if (timestamp >= 0) {
+      maxTimestamp = Math.max(maxTimestamp, timestamp);
+      minTimestamp = Math.min(minTimestamp, timestamp);
+    }
     int offsetDelta = varint();
     if (offsetDelta != index) {
       throw new BadRecord("record " + index + " has offset delta " + offsetDelta);

@@ -52,6 +52,19 @@ class RecordBatchValidatorTest {
   }
 
   @Test
+  void recordWithoutATimestamp_doesNotHideAnOldOne() {
+    MemoryRecords records =
+        builder(Compression.NONE)
+            .append(1000, null, new byte[1])
+            .append(RecordBatch.NO_TIMESTAMP, null, new byte[1])
+            .append(5, null, new byte[1])
+            .build();
+
+    assertThat(RecordBatchValidator.validateProduce(records, LIMITS))
+        .isEqualTo(new Valid(1, 3, 5, 1000));
+  }
+
+  @Test
   void noBatch_isRefused() {
     assertRefused(
         RecordBatchValidator.validateProduce(MemoryRecords.EMPTY, LIMITS),

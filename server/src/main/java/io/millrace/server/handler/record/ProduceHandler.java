@@ -294,7 +294,9 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
           "before",
           now - topic.timestampBeforeMaxMs(),
           "earliest that message.timestamp.before.max.ms",
-          indexesOf(records, timestamp -> now - timestamp > topic.timestampBeforeMaxMs()));
+          indexesOf(
+              records,
+              timestamp -> timestamp >= 0 && now - timestamp > topic.timestampBeforeMaxMs()));
     }
     return null;
   }
