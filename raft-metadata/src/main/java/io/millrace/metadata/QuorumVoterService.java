@@ -55,17 +55,23 @@ record QuorumVoterService(
 
   @Override
   public CompletableFuture<JoinAnswer> admit(JoinRequest request) {
-    String own = clusterId.get();
     String theirs = request.getClusterId();
-    if (own != null && !theirs.isEmpty() && !theirs.equals(own)) {
+    if (isForeignTo(theirs)) {
       return CompletableFuture.completedFuture(
           JoinAnswer.newBuilder()
               .setStatus(JoinAnswer.Status.REFUSED)
               .setLeaderId(QuorumStatus.NO_LEADER)
-              .setReason("its data belong to cluster " + theirs + ", and the voters to " + own)
+              .setReason(
+                  "its data belong to cluster " + theirs + ", and the voters to " + clusterId.get())
               .build());
     }
     return quorum.admit(request);
+  }
+
+  @Override
+  public boolean isForeignTo(String theirs) {
+    String own = clusterId.get();
+    return own != null && !theirs.isEmpty() && !theirs.equals(own);
   }
 
   @Override

@@ -32,6 +32,11 @@ public interface VoterService {
    */
   MetadataLog log();
 
+  /** Whether this node belongs to another cluster, as far as it knows. */
+  default boolean isForeignTo(String clusterId) {
+    return false;
+  }
+
   /** Handles requests if it is active. */
   Controller controller();
 }

@@ -138,6 +138,14 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
       return CompletableFuture.completedFuture(
           Response.newBuilder().setRejected(wrongCertificate(broker.brokerId())));
     }
+    if (service.isForeignTo(call.getClusterId())) {
+      // The address of one of the sender's voters now belongs to this node. It tries the others.
+      return CompletableFuture.completedFuture(
+          unavailable(
+              new ControllerUnavailableException(
+                  "this voter does not belong to cluster " + call.getClusterId(),
+                  QuorumStatus.NO_LEADER)));
+    }
     if (lastRead - burstEnd < 0 && !(request instanceof Heartbeat)) {
       return CompletableFuture.completedFuture(
           unavailable(

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +39,7 @@ final class ControllerCalls {
   private final Voters voters;
   private final EventLoop loop;
   private final Clock clock;
+  private final Supplier<String> clusterId;
   private final IntSupplier hint;
   private final IntConsumer onAnswered;
   private volatile int controllerId = -1;
@@ -45,14 +47,21 @@ final class ControllerCalls {
   private long lastAnswer;
 
   /**
+   * @param clusterId of this node; empty while it is unknown
    * @param hint a voter that may lead, used if the controller is unknown
    * @param onAnswered called after each answer with the voter that is the active controller
    */
   ControllerCalls(
-      Voters voters, EventLoop loop, Clock clock, IntSupplier hint, IntConsumer onAnswered) {
+      Voters voters,
+      EventLoop loop,
+      Clock clock,
+      Supplier<String> clusterId,
+      IntSupplier hint,
+      IntConsumer onAnswered) {
     this.voters = voters;
     this.loop = loop;
     this.clock = clock;
+    this.clusterId = clusterId;
     this.hint = hint;
     this.onAnswered = onAnswered;
   }
@@ -134,13 +143,14 @@ final class ControllerCalls {
     }
   }
 
-  private static Request.Builder message(Call<?> call) {
+  private Request.Builder message(Call<?> call) {
     return Request.newBuilder()
         .setOperation(
             OperationCall.newBuilder()
                 .setNumber(Operations.number(call.request))
                 .setRequest(Operations.encode(call.request))
-                .setActor(call.actor));
+                .setActor(call.actor)
+                .setClusterId(clusterId.get()));
   }
 
   private int target() {

@@ -16,6 +16,7 @@ import io.millrace.metadata.request.DescribeQuorum;
 import io.millrace.metadata.request.RegisterBroker;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -70,7 +71,13 @@ public final class RemoteMetadataClient implements MetadataClient {
             network, loop, nodeId, voters, onVotersChanged, this::connectionBroken);
     this.follower = new ImageFollower(connections, loop, clock);
     this.calls =
-        new ControllerCalls(connections, loop, clock, follower::leaderHint, follower::followLeader);
+        new ControllerCalls(
+            connections,
+            loop,
+            clock,
+            () -> Objects.requireNonNullElse(follower.image().cluster().clusterId(), ""),
+            follower::leaderHint,
+            follower::followLeader);
     this.session =
         new SessionKeeper(calls, loop, clock, () -> follower.image().revision(), sessionTimeout);
   }

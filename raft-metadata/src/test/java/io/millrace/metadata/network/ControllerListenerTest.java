@@ -253,6 +253,18 @@ class ControllerListenerTest {
     }
   }
 
+  @Test
+  void requestFromAnotherCluster_isNotExecuted() throws Exception {
+    Request.Builder foreign = call(8);
+    foreign.getOperationBuilder().setClusterId("other");
+
+    try (VoterConnection connection = connect()) {
+      Response response = connection.call(foreign, 5_000_000_000L).get(10, TimeUnit.SECONDS);
+
+      assertThat(response.getUnavailable().getReason()).contains("cluster other");
+    }
+  }
+
   private static Request.Builder call(int operation) {
     return Request.newBuilder()
         .setOperation(
@@ -307,6 +319,11 @@ class ControllerListenerTest {
     @Override
     public CompletableFuture<JoinAnswer> admit(JoinRequest request) {
       return CompletableFuture.completedFuture(JoinAnswer.getDefaultInstance());
+    }
+
+    @Override
+    public boolean isForeignTo(String clusterId) {
+      return clusterId.equals("other");
     }
 
     @Override

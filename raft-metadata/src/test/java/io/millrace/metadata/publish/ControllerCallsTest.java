@@ -25,7 +25,7 @@ class ControllerCallsTest {
   private final EventLoop loop = time.loop("client");
   private final List<Integer> slowCalls = new ArrayList<>();
   private final ControllerCalls calls =
-      new ControllerCalls(new SlowVoters(), loop, time, () -> 2, answered -> {});
+      new ControllerCalls(new SlowVoters(), loop, time, () -> "", () -> 2, answered -> {});
 
   private boolean waiting = true;
 
@@ -73,7 +73,8 @@ class ControllerCallsTest {
   @Test
   void requestOfADisconnectedClient_isNotRepeated() {
     ActiveController voters = new ActiveController(List.of(1, 2), -1);
-    ControllerCalls client = new ControllerCalls(voters, loop, time, () -> -1, answered -> {});
+    ControllerCalls client =
+        new ControllerCalls(voters, loop, time, () -> "", () -> -1, answered -> {});
     CompletableFuture<Result> result = ask(client, 8);
     time.runFor(SECOND);
     assertThat(result).isNotDone();
@@ -88,7 +89,8 @@ class ControllerCallsTest {
   void requestThatMayBeLate_isRepeatedAtTheSameVoter() {
     ActiveController voters = new ActiveController(List.of(1, 2), 1);
     voters.suspicious = true;
-    ControllerCalls client = new ControllerCalls(voters, loop, time, () -> -1, answered -> {});
+    ControllerCalls client =
+        new ControllerCalls(voters, loop, time, () -> "", () -> -1, answered -> {});
     CompletableFuture<Result> result = ask(client, 8);
     time.runFor(SECOND);
 
@@ -99,7 +101,8 @@ class ControllerCallsTest {
   @Test
   void removedController_isReplacedByAnotherVoter() {
     ActiveController voters = new ActiveController(List.of(1, 2, 3), 3);
-    ControllerCalls client = new ControllerCalls(voters, loop, time, () -> 3, answered -> {});
+    ControllerCalls client =
+        new ControllerCalls(voters, loop, time, () -> "", () -> 3, answered -> {});
     CompletableFuture<Result> before = ask(client, 8);
     time.runFor(SECOND);
 
@@ -116,7 +119,8 @@ class ControllerCallsTest {
   @Test
   void simultaneousRequests_findTheControllerThatNoVoterNames() {
     ActiveController voters = new ActiveController(List.of(2, 1), 1);
-    ControllerCalls client = new ControllerCalls(voters, loop, time, () -> -1, answered -> {});
+    ControllerCalls client =
+        new ControllerCalls(voters, loop, time, () -> "", () -> -1, answered -> {});
     CompletableFuture<Result> first = ask(client, 8);
     CompletableFuture<Result> second = ask(client, 8);
     time.runFor(SECOND);
