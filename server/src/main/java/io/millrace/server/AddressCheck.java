@@ -7,10 +7,12 @@ import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.request.RegisterBroker;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
- * Refuses a new broker that lacks a listener, a public address or a rack that all others have. It
- * would get partitions at once, and their clients could not reach it (decision 174). Pure.
+ * Refuses a new broker that lacks a listener, a security protocol, a public address or a rack that
+ * all others have. It would get partitions at once, and their clients could not reach it (decision
+ * 174). Pure.
  */
 final class AddressCheck {
 
@@ -28,15 +30,7 @@ final class AddressCheck {
       return;
     }
     for (Endpoint endpoint : others.get(0).endpoints()) {
-      String name = endpoint.listener();
-      if (others.stream().allMatch(other -> other.endpoint(name) != null)
-          && joining.endpoints().stream().noneMatch(own -> own.listener().equals(name))) {
-        throw new NodeStartException(
-            "all other brokers have the listener "
-                + name
-                + ", and its clients could not reach the partitions of this one. Add it to"
-                + " listeners, or first remove it from one of the others.");
-      }
+      checkListener(endpoint, joining, others);
     }
     if (isLocal(joining.endpoints())
         && others.stream().noneMatch(other -> isLocal(other.endpoints()))) {
@@ -48,6 +42,37 @@ final class AddressCheck {
       throw new NodeStartException(
           "all other brokers have a rack, and this one would count as a rack of its own. Set"
               + " broker.rack.");
+    }
+  }
+
+  private static void checkListener(
+      Endpoint theirs, RegisterBroker joining, List<BrokerImage> others) {
+    String name = theirs.listener();
+    List<Endpoint> all =
+        others.stream().map(other -> other.endpoint(name)).filter(Objects::nonNull).toList();
+    if (all.size() < others.size()) {
+      return;
+    }
+    Endpoint own =
+        joining.endpoints().stream()
+            .filter(endpoint -> endpoint.listener().equals(name))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new NodeStartException(
+                        "all other brokers have the listener "
+                            + name
+                            + ", and its clients could not reach the partitions of this one. Add it to"
+                            + " listeners, or first remove it from one of the others."));
+    if (all.stream().noneMatch(other -> other.securityProtocol().equals(own.securityProtocol()))) {
+      throw new NodeStartException(
+          "the listener "
+              + name
+              + " uses "
+              + own.securityProtocol()
+              + " here, but "
+              + theirs.securityProtocol()
+              + " on the other brokers. Change it in listener.security.protocol.map.");
     }
   }
 

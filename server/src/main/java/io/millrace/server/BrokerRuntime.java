@@ -207,7 +207,7 @@ final class BrokerRuntime {
 
   /** Fails if this broker's file lacks important settings that the others have. */
   CompletableFuture<Void> checkFileSettings() {
-    return new FileSettingsCheck(brokers, config.settings()).run();
+    return new FileSettingsCheck(brokers, config).run();
   }
 
   private static LogManager openLogs(

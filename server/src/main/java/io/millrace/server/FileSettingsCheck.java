@@ -38,6 +38,7 @@ final class FileSettingsCheck {
 
   private static final String MIN_IN_SYNC = "min.insync.replicas";
 
+  private static final String AUTHORIZER = "authorizer.class.name";
   private static final List<String> KEYS =
       List.of(
           "log.cleanup.policy",
@@ -50,6 +51,7 @@ final class FileSettingsCheck {
           "message.max.bytes",
           "offsets.retention.minutes",
           "delete.topic.enable",
+          AUTHORIZER,
           "allow.everyone.if.no.acl.found");
 
   private static final int BROKERS_ASKED = 3;
@@ -62,13 +64,12 @@ final class FileSettingsCheck {
 
   private final BrokerDialer brokers;
   private final Map<String, String> file;
+  private final boolean enforcesAcls;
 
-  /**
-   * @param file the settings of this node's file
-   */
-  FileSettingsCheck(BrokerDialer brokers, Map<String, String> file) {
+  FileSettingsCheck(BrokerDialer brokers, NodeConfig config) {
     this.brokers = brokers;
-    this.file = file;
+    this.file = config.settings();
+    this.enforcesAcls = config.acls().enabled();
   }
 
   /**
@@ -125,6 +126,10 @@ final class FileSettingsCheck {
 
   /** The settings of the other file that would have another value here. */
   private Map<String, String> missing(DescribeConfigsResult other) {
+    boolean lacksAcls = !enforcesAcls && !file.containsKey(AUTHORIZER);
+    if (lacksAcls && other.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code()) {
+      return Map.of(AUTHORIZER, "standard");
+    }
     if (other.errorCode() != ErrorCode.NONE.code()) {
       throw new IllegalStateException(ErrorCode.forCode(other.errorCode()).name());
     }
@@ -144,6 +149,9 @@ final class FileSettingsCheck {
           && !key.parse(inFile).equals(key.parse(builtIn))) {
         missing.put(key.name(), inFile);
       }
+    }
+    if (!lacksAcls || "none".equals(missing.get(AUTHORIZER))) {
+      missing.remove(AUTHORIZER);
     }
     return missing;
   }

@@ -15,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that know only the addresses of {@code controller.quorum.bootstrap.servers}. */
 class BootstrapServersTest {
@@ -131,6 +133,43 @@ class BootstrapServersTest {
       addListener.accept(two.get(1));
       assertThatThrownBy(() -> TestNodes.start(two.get(1))).hasMessageContaining("broker.rack");
       assertThat(one.image().cluster().broker(2)).isNull();
+    }
+  }
+
+  @Test
+  void newBroker_needsTheSecurityProtocolOfTheOthers() {
+    List<Properties> two = joiningTheFirst(2);
+    for (int i = 0; i < 2; i++) {
+      Properties one = two.get(i);
+      one.setProperty("listeners", one.get("listeners") + ",OUTSIDE://localhost:0");
+      one.setProperty(
+          "listener.security.protocol.map",
+          "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,OUTSIDE:"
+              + (i == 0 ? "SASL_PLAINTEXT" : "PLAINTEXT"));
+    }
+
+    try (Node one = TestNodes.start(two.get(0))) {
+      assertThatThrownBy(() -> TestNodes.start(two.get(1)))
+          .hasMessageContaining("OUTSIDE uses PLAINTEXT here, but SASL_PLAINTEXT");
+      assertThat(one.image().cluster().broker(2)).isNull();
+    }
+  }
+
+  /** The second user keeps the new broker from reading the settings of the other. */
+  @ParameterizedTest
+  @ValueSource(strings = {"User:ANONYMOUS", "User:admin"})
+  void newBroker_isRefusedUntilItEnforcesAclsLikeTheOthers(String superUser) {
+    List<Properties> two = joiningTheFirst(2);
+    two.get(0).setProperty("authorizer.class.name", "standard");
+    two.get(0).setProperty("super.users", superUser);
+
+    try (Node one = TestNodes.start(two.get(0))) {
+      assertThatThrownBy(() -> TestNodes.start(two.get(1)))
+          .hasMessageEndingWith("authorizer.class.name=standard");
+      assertThat(one.image().cluster().broker(2)).isNull();
+
+      two.get(1).setProperty("authorizer.class.name", "standard");
+      TestNodes.start(two.get(1)).close();
     }
   }
 
