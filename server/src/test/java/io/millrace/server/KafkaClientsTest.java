@@ -22,6 +22,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -313,6 +314,22 @@ class KafkaClientsTest {
     }
     assertThat(readAll(topic, 1).get(0).value()).isEqualTo(value);
     assertThat(size > 50_000).isEqualTo(wanted.equals("uncompressed"));
+  }
+
+  @Test
+  void validatingANewTopic_returnsTheConfigsThatItWouldHave() throws Exception {
+    try (Admin admin = Admin.create(client())) {
+      NewTopic topic = new NewTopic("planned", 1, (short) 1).configs(Map.of("retention.ms", "7"));
+
+      Config config =
+          admin
+              .createTopics(List.of(topic), new CreateTopicsOptions().validateOnly(true))
+              .config("planned")
+              .get();
+
+      assertThat(config.get("retention.ms").value()).isEqualTo("7");
+      assertThat(config.get("segment.ms").isDefault()).isTrue();
+    }
   }
 
   @Test

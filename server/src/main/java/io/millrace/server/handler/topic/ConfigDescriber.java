@@ -15,6 +15,7 @@ import io.millrace.server.coordinator.group.membership.GroupSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,9 +79,19 @@ final class ConfigDescriber {
   }
 
   List<Entry> topic(MetadataImage image, String topic) {
+    return topic(
+        image, image.configs().of(ConfigResource.topic(topic))::get, replicas(image, topic));
+  }
+
+  /**
+   * The configs of a topic that need not exist.
+   *
+   * @param given the topic's own value of a config; null if it has none
+   */
+  List<Entry> topic(MetadataImage image, Function<String, @Nullable String> given, int replicas) {
     List<Entry> entries = new ArrayList<>();
     for (TopicConfigKey key : TopicConfigs.all()) {
-      String own = image.configs().get(ConfigResource.topic(topic), key.name());
+      String own = given.apply(key.name());
       if (own == null && key.name().startsWith(INTERNAL_PREFIX)) {
         continue;
       }
@@ -93,7 +104,7 @@ final class ConfigDescriber {
       add(
           synonyms,
           nodeKey == null ? key.name() : nodeKey.name(),
-          TopicConfigs.defaultText(key.key(), replicas(image, topic)),
+          TopicConfigs.defaultText(key.key(), replicas),
           Source.DEFAULT);
       entries.add(new Entry(key.name(), key.key(), false, synonyms));
     }

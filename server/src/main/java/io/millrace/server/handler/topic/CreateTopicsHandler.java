@@ -27,12 +27,12 @@ import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import io.millrace.server.quota.Allowance;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -69,7 +69,7 @@ final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequest> {
   @Override
   public CompletableFuture<Reply> handle(RequestContext context, CreateTopicsRequest request) {
     Map<String, CreatableTopicResult> refused = new LinkedHashMap<>();
-    List<NewTopic> good = new ArrayList<>();
+    Map<String, NewTopic> good = new LinkedHashMap<>();
     Set<String> twice = duplicates(request);
     Allowance quota = request.validateOnly() ? Allowance.UNLIMITED : context.peer().allowance();
     for (CreatableTopic topic : request.topics()) {
@@ -86,7 +86,7 @@ final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequest> {
       if (problem != null) {
         refused.put(topic.name(), failed(topic.name(), problem));
       } else {
-        good.add(newTopic(topic));
+        good.put(topic.name(), newTopic(topic));
       }
     }
     if (good.isEmpty()) {
@@ -95,16 +95,23 @@ final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequest> {
     return controller
         .send(
             context,
-            new CreateTopics(good, request.validateOnly()),
+            new CreateTopics(List.copyOf(good.values()), request.validateOnly()),
             request.timeoutMs(),
             response -> {
               response
                   .topics()
-                  .forEach(created -> refused.put(created.name(), result(context, created)));
+                  .forEach(
+                      created ->
+                          refused.put(
+                              created.name(),
+                              result(
+                                  context,
+                                  Objects.requireNonNull(good.get(created.name())),
+                                  created)));
               return refused;
             },
             failure -> {
-              good.forEach(topic -> refused.put(topic.name(), failed(topic.name(), failure)));
+              good.keySet().forEach(name -> refused.put(name, failed(name, failure)));
               return refused;
             })
         // The client may use the topic at once, so wait until this node is ready for it.
@@ -209,7 +216,8 @@ final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequest> {
     return new NewTopic(topic.name(), partitions, factor, assignments, given);
   }
 
-  private CreatableTopicResult result(RequestContext context, CreatedTopic created) {
+  private CreatableTopicResult result(
+      RequestContext context, NewTopic wanted, CreatedTopic created) {
     if (!created.result().isOk()) {
       return failed(created.name(), withCollision(context, created));
     }
@@ -222,7 +230,7 @@ final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequest> {
       return result.topicConfigErrorCode(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code()).build();
     }
     List<CreatableTopicConfigs> described =
-        configs.topic(metadata.image(), created.name()).stream()
+        configs.topic(metadata.image(), wanted.configs()::get, created.replicationFactor()).stream()
             .map(
                 entry ->
                     new CreatableTopicConfigs(
