@@ -133,6 +133,11 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     return snapshot.isr().contains(nodeId);
   }
 
+  /** Whether a clean election can choose this replica. */
+  private boolean isCandidate() {
+    return isInSync() || eligible;
+  }
+
   @Override
   public TopicPartitionId id() {
     return log.id();
@@ -233,8 +238,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     }
     if (data.logStartOffset() == appendedEnd
         && log.lastStableOffset() < appendedEnd
-        && !isInSync()
-        && !eligible) {
+        && !isCandidate()) {
       // The leader has deleted the epochs that would show a divergence. Where this log has other
       // records, it may have had the marker of a transaction, which would then stay open here.
       restartAt(appendedEnd);
@@ -313,14 +317,14 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
       // Otherwise it would skip the new leader's records and, once elected, make the others delete
       // them.
       LOG.warn(
-          "emptying a log that diverges before its start partition={} logStart={} to={} leader={}"
+          "emptying a log that diverges before its start partition={} logStart={} divergesAt={} leader={}"
               + " leaderEpoch={}; expected only after an unclean leader election",
           log.id(),
           log.logStartOffset(),
           leaders.endOffset(),
           leaderId,
           leaderEpoch);
-      log.truncateFullyAndStartAt(leaders.endOffset());
+      log.truncateFullyAndStartAt(isCandidate() ? leaders.endOffset() : 0);
       appendedEnd = log.logEndOffset();
       return;
     }
@@ -360,7 +364,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
         leaderEpoch,
         leaders,
         local);
-    if (to > 0 && to == log.logStartOffset() && !isInSync() && !eligible) {
+    if (to > 0 && to == log.logStartOffset() && !isCandidate()) {
       // The logs may diverge even earlier, where this one has no records left to compare.
       log.truncateFullyAndStartAt(0);
     } else {
@@ -374,7 +378,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
    * in-sync or eligible replica keeps its records and asks again: it may be elected next.
    */
   private void restartAt(long leadersLogStart) {
-    if ((isInSync() || eligible) && leadersLogStart < appendedEnd) {
+    if (isCandidate() && leadersLogStart < appendedEnd) {
       refuse(
           "leader "
               + leaderId

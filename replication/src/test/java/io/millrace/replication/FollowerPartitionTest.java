@@ -246,8 +246,9 @@ class FollowerPartitionTest {
     assertThat(node.log.lastStableOffset()).isEqualTo(2);
   }
 
-  @Test
-  void logThatIsCutToItsStart_doesNotSkipEarlierRecordsOfTheLeader() {
+  @ParameterizedTest
+  @CsvSource({"9", "1"})
+  void logThatIsCutToItsStart_doesNotSkipEarlierRecordsOfTheLeader(long epochEnd) {
     FetchTarget target = follow(2, 3, 0);
     target.take(data(batch(0, 3, "a", "b"), 2), listener);
     node.runAll();
@@ -257,7 +258,7 @@ class FollowerPartitionTest {
 
     follow(3, 4, 1, 3)
         .take(
-            new FetchedData(last(), MemoryRecords.EMPTY, 9, 0, new EpochEnd(2, 9), false),
+            new FetchedData(last(), MemoryRecords.EMPTY, 9, 0, new EpochEnd(2, epochEnd), false),
             listener);
     node.runAll();
 
@@ -303,7 +304,7 @@ class FollowerPartitionTest {
   }
 
   @Test
-  void logThatDivergesBeforeItsStart_continuesWhereItDiverges() {
+  void logThatDivergesBeforeItsStart_isCopiedAgain() {
     follow(2, 3, 0)
         .take(
             new FetchedData(last(), batch(0, 3, "a", "b", "c", "d"), 4, 3, null, false), listener);
@@ -315,8 +316,8 @@ class FollowerPartitionTest {
         new FetchedData(last(), MemoryRecords.EMPTY, -1, -1, new EpochEnd(3, 1), false), listener);
     node.runAll();
 
-    assertThat(last().fetchOffset()).isEqualTo(1);
-    assertThat(node.log.logStartOffset()).isEqualTo(1);
+    assertThat(last().fetchOffset()).isZero();
+    assertThat(node.log.logStartOffset()).isZero();
   }
 
   @Test
