@@ -141,7 +141,7 @@ final class ClassicJoin {
         && claimsPartitionsOfAnother(turn, group, member, request)) {
       rebalance.removeMember(
           turn, group, member, "member " + memberId + " claims partitions of another member");
-      error = ErrorCode.UNKNOWN_MEMBER_ID; // makes the client give up all its partitions
+      error = client.partitionsLostError();
     }
     if (error != ErrorCode.NONE || member == null) {
       turn.answer(answer, ClassicResponses.joinError(memberId, error));

@@ -38,7 +38,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class EmulatedMembers {
   private static final short FIRST_WITH_REQUIRED_MEMBER_ID = 4;
-  private static final String FRANZ_GO = "kgo";
 
   private final GroupConfig config;
   private final ConsumerGroups groups;
@@ -125,15 +124,14 @@ final class EmulatedMembers {
 
   /**
    * The error for a member that was removed without knowing it, and still reads its old partitions.
-   * Apache's client gives them up after UNKNOWN_MEMBER_ID, and librdkafka after the
-   * MEMBER_ID_REQUIRED that follows. franz-go keeps them after both.
+   * librdkafka gives them up only after the MEMBER_ID_REQUIRED that follows UNKNOWN_MEMBER_ID.
    */
   private static ErrorCode partitionsLost(GroupClient client, String memberId) {
-    if (client.software().equals(FRANZ_GO)) {
-      return ErrorCode.ILLEGAL_GENERATION;
-    }
+    ErrorCode error = client.partitionsLostError();
     boolean isSecondTry = memberId.isEmpty() && client.version() >= FIRST_WITH_REQUIRED_MEMBER_ID;
-    return isSecondTry ? ErrorCode.MEMBER_ID_REQUIRED : ErrorCode.UNKNOWN_MEMBER_ID;
+    return isSecondTry && error == ErrorCode.UNKNOWN_MEMBER_ID
+        ? ErrorCode.MEMBER_ID_REQUIRED
+        : error;
   }
 
   private ErrorCode checkJoin(

@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.group.membership;
 
+import io.millrace.protocol.ErrorCode;
 import io.millrace.server.acl.Permissions;
 
 /**
@@ -31,5 +32,13 @@ public record GroupClient(
   /** A client without a known connection. */
   public GroupClient(short version, String clientId, String host) {
     this(version, clientId, host, UNKNOWN, 0);
+  }
+
+  /**
+   * The JoinGroup error that makes this client give up all its partitions. franz-go keeps them
+   * after UNKNOWN_MEMBER_ID, and Apache's client fails after ILLEGAL_GENERATION.
+   */
+  public ErrorCode partitionsLostError() {
+    return software.equals("kgo") ? ErrorCode.ILLEGAL_GENERATION : ErrorCode.UNKNOWN_MEMBER_ID;
   }
 }
