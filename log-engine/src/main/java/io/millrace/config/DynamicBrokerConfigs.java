@@ -162,11 +162,11 @@ public final class DynamicBrokerConfigs {
   }
 
   /**
-   * Whether the config is the state of a drain or a move. Tools that replace all configs of a
-   * broker do not know it, and must not reset it.
+   * Whether the config is the state of a cordon, a drain or a move. Tools that replace all configs
+   * of a broker do not know it, and must not reset it.
    */
   public static boolean belongsToAnOperation(ConfigKey<?> key) {
-    return key.equals(DRAIN) || key.equals(REASSIGNMENT_THROTTLED_RATE);
+    return key.equals(CORDONED) || key.equals(DRAIN) || key.equals(REASSIGNMENT_THROTTLED_RATE);
   }
 
   /** Whether the config can only be set for all brokers together. */
