@@ -45,6 +45,11 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
   /** Requests are rejected while more than this waits to be appended. */
   private static final long MAX_WAITING_BYTES = 32L << 20;
 
+  /**
+   * Limits the memory of a shard whose log stays unreadable. Missed events only delay a cleanup.
+   */
+  private static final int MAX_DEFERRED_EVENTS = 1_000;
+
   enum State {
     LOADING,
     ACTIVE,
@@ -152,13 +157,13 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
     }
   }
 
-  /** An event that a loading shard must not miss. It runs when the log has been loaded. */
+  /** Like {@link #tell}, but a loading shard gets the event when it is ready. */
   void tellWhenLoaded(BiConsumer<S, CoordinatorTurn<R>> event) {
     assert loop.owns("tellWhenLoaded");
-    if (state == State.LOADING) {
-      deferred.add(event);
-    } else {
+    if (state != State.LOADING) {
       tell(event);
+    } else if (deferred.size() < MAX_DEFERRED_EVENTS) {
+      deferred.add(event);
     }
   }
 
