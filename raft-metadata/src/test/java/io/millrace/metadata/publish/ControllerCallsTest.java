@@ -25,7 +25,7 @@ class ControllerCallsTest {
   private final EventLoop loop = time.loop("client");
   private final List<Integer> slowCalls = new ArrayList<>();
   private final ControllerCalls calls =
-      new ControllerCalls(new SlowVoters(), loop, time, () -> "", () -> 2, answered -> {});
+      new ControllerCalls(new SlowVoters(), loop, time, () -> "ours", () -> 2, answered -> {});
 
   private boolean waiting = true;
 
@@ -179,6 +179,7 @@ class ControllerCallsTest {
 
     @Override
     public CompletableFuture<Response> call(int voter, Request.Builder request, long timeoutNanos) {
+      assertThat(request.getOperation().getClusterId()).isEqualTo("ours");
       CompletableFuture<Response> answer = new CompletableFuture<>();
       UnregisterBroker slow = new UnregisterBroker(SLOW);
       boolean isSlow = request.getOperation().getRequest().equals(Operations.encode(slow));
