@@ -3,8 +3,8 @@ package io.millrace.config;
 import java.util.List;
 
 /**
- * Kafka's topic keys that have no effect here. Those that only tune Kafka's files take any value.
- * For the others, the default describes what happens, and other values are refused.
+ * Kafka's topic keys that have no effect here. Those that only tune Kafka's files accept any valid
+ * value. For the others, the default describes what happens, and other values are refused.
  */
 final class KafkaTopicKeys {
   private static final String SENTENCE = "Not implemented yet; only the default is accepted.";

@@ -62,7 +62,7 @@ final class AddressCheck {
                     new NodeStartException(
                         "all other brokers have the listener "
                             + name
-                            + ", and its clients could not reach the partitions of this one. Add it to"
+                            + ", so clients that use it could not reach this broker's partitions. Add it to"
                             + " listeners, or first remove it from one of the others."));
     if (all.stream().noneMatch(other -> other.securityProtocol().equals(own.securityProtocol()))) {
       throw new NodeStartException(

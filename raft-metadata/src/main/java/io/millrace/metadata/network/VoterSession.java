@@ -139,7 +139,8 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
           Response.newBuilder().setRejected(wrongCertificate(broker.brokerId())));
     }
     if (service.isForeignTo(call.getClusterId())) {
-      // The address of one of the sender's voters now belongs to this node. It tries the others.
+      // The address of one of the sender's voters now belongs to this node. The sender will try its
+      // other voters.
       return CompletableFuture.completedFuture(
           unavailable(
               new ControllerUnavailableException(

@@ -162,7 +162,8 @@ public sealed interface GroupRecord {
       implements ConsumerGroupRecord {}
 
   /**
-   * @param since when the partitions were assigned; those that it lacks get {@code epoch}
+   * @param since when the partitions were assigned; partitions missing from it default to {@code
+   *     epoch}
    */
   record CurrentValue(
       int epoch,
