@@ -189,10 +189,18 @@ class BadInputTest {
         .isTrue();
   }
 
+  /**
+   * librdkafka 2.3 and later ask for all topics with an array length of four bytes instead of one.
+   */
   @Test
-  void trailingBytes_closeTheConnection() throws IOException {
-    assertThat(isClosedAfter(request(ApiKey.API_VERSIONS.id(), (short) 0, out -> out.writeInt(1))))
-        .isTrue();
+  void bytesAfterARequest_areIgnored() throws IOException {
+    byte[] tagsTopicsFlagsAndTags = {0, 0, 0, 0, 0, 1, 0, 0};
+
+    ByteBuffer answer =
+        exchange(
+            request(ApiKey.METADATA.id(), (short) 12, out -> out.write(tagsTopicsFlagsAndTags)));
+
+    assertThat(answer.array()).asString(StandardCharsets.ISO_8859_1).contains("victim");
   }
 
   // ---- malformed batches

@@ -54,9 +54,7 @@ final class RequestDecoder {
     try {
       RequestHeader header = RequestHeader.read(in, apiKey.requestHeaderVersion(version));
       RequestMessage request = MessageRegistry.readRequest(apiKey, in, version);
-      if (in.remaining() > 0) {
-        throw new MalformedMessageException(in.remaining() + " bytes follow the request");
-      }
+      // Like Kafka, ignore bytes after the request. librdkafka sends some in several requests.
       return new Decoded(
           context(apiKey, version, false, header.correlationId(), header.clientId(), peer),
           request);
