@@ -48,7 +48,10 @@ final class RequestDecoder {
       throw new MalformedMessageException("unknown api key " + key);
     }
     if (!processor.accepts(apiKey, version)) {
-      return unsupported(apiKey, version, frame.getInt(start + 4), peer);
+      if (apiKey != ApiKey.API_VERSIONS) {
+        throw new MalformedMessageException(whyUnsupported(apiKey, version));
+      }
+      return unsupportedApiVersions(frame.getInt(start + 4), peer);
     }
     WireReader in = new WireReader(frame, limits);
     try {
@@ -66,12 +69,19 @@ final class RequestDecoder {
     }
   }
 
-  private Decoded unsupported(ApiKey apiKey, short version, int correlationId, Peer peer) {
-    if (apiKey != ApiKey.API_VERSIONS) {
-      throw new MalformedMessageException(apiKey + " version " + version + " is not supported");
-    }
+  private static String whyUnsupported(ApiKey apiKey, short version) {
+    String problem = apiKey + " version " + version + " is not supported";
+    return version < apiKey.lowestVersion()
+        ? problem
+            + "; the lowest is "
+            + apiKey.lowestVersion()
+            + ", as in Kafka 4. Upgrade the client, or set its Kafka version to 2.1 or later"
+        : problem;
+  }
+
+  private Decoded unsupportedApiVersions(int correlationId, Peer peer) {
     return new Decoded(
-        context(apiKey, (short) 0, true, correlationId, null, peer),
+        context(ApiKey.API_VERSIONS, (short) 0, true, correlationId, null, peer),
         ApiVersionsRequest.builder().build());
   }
 
