@@ -87,10 +87,16 @@ public interface PartitionLog {
   List<ProducerState> producers();
 
   /**
-   * Notes that a batch of an idempotent producer was refused and will be sent again, perhaps in
-   * parts. Later batches of the producer then wait for it.
+   * Notes that a batch of an idempotent producer was refused and will be sent again. Later batches
+   * of the producer then wait for it.
    */
   void appendRefused(long producerId, short producerEpoch, int baseSequence);
+
+  /**
+   * Notes that a batch of an idempotent producer got a permanent error. It may be sent again in
+   * parts, so the first attempt of a later batch must not overtake it.
+   */
+  void appendRejected(long producerId, short producerEpoch, int baseSequence);
 
   /**
    * Appends what a leader sent, offsets and epochs as they are. The caller keeps its reference.

@@ -116,6 +116,30 @@ final class ProducerSequenceTest {
   }
 
   @Test
+  void producerThatGivesUpARejectedBatch_beginsWithTheSecondAttemptOfItsNext() {
+    LogFixture fixture = new LogFixture();
+    fixture.clock.advanceMillis(10_000);
+
+    fixture.log.appendRejected(PRODUCER, (short) 0, 0);
+
+    assertThat(send(fixture, 0, 1, "second").error()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    assertThat(send(fixture, 0, 2, "third").error()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    assertThat(send(fixture, 0, 1, "second").error()).isEqualTo(ErrorCode.NONE);
+  }
+
+  @Test
+  void partOfARejectedBatch_isNotOvertaken_ifItIsRefusedToo() {
+    LogFixture fixture = new LogFixture();
+    fixture.clock.advanceMillis(10_000);
+    fixture.log.appendRejected(PRODUCER, (short) 0, 0);
+    assertThat(send(fixture, 0, 2, "later").error()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+
+    fixture.log.appendRefused(PRODUCER, (short) 0, 0);
+
+    assertThat(send(fixture, 0, 2, "later").error()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  }
+
+  @Test
   void refusedBatchOfOneProducer_doesNotDelayOthers() {
     LogFixture fixture = new LogFixture();
     fixture.clock.advanceMillis(10_000);

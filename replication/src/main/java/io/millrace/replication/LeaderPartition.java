@@ -354,8 +354,10 @@ final class LeaderPartition implements PartitionRole {
         answerNotAppended(outOfTurn, acks, deadlineNanos, done);
         return;
       }
+      log.appendRejected(batch.producerId(), batch.producerEpoch(), batch.baseSequence());
+    } else {
+      noteRefused(batch);
     }
-    noteRefused(batch);
     CompletableFuture<ProduceResult> inTurn = new CompletableFuture<>();
     inTurn.thenAccept(
         result ->

@@ -550,6 +550,12 @@ public final class SegmentedLog implements PartitionLog {
     state.refused.refused(producerId, producerEpoch, baseSequence, state.clock.monotonicNanos());
   }
 
+  @Override
+  public void appendRejected(long producerId, short producerEpoch, int baseSequence) {
+    assert appendLoop.owns("appendRejected");
+    state.refused.rejected(producerId, producerEpoch, baseSequence, state.clock.monotonicNanos());
+  }
+
   /** Neither offline nor deleted. */
   public boolean isServing() {
     return !state.isOffline() && !state.deleted;

@@ -33,8 +33,10 @@ public final class RefusedBatches {
    * The first batch of a producer that was refused.
    *
    * @param unseen how many batches had been refused unseen by then
+   * @param isRejected whether its error was permanent, so that it may never come again
    */
-  private record Refused(short producerEpoch, int baseSequence, long atNanos, int unseen) {}
+  private record Refused(
+      short producerEpoch, int baseSequence, long atNanos, int unseen, boolean isRejected) {}
 
   /** By producer id, the oldest refusal first. */
   private final Map<Long, Refused> byProducer = new LinkedHashMap<>();
@@ -55,13 +57,25 @@ public final class RefusedBatches {
     unseen.incrementAndGet();
   }
 
-  /** Notes that a batch of a producer was refused. */
+  /** Notes that a batch of a producer was refused with a retriable error. */
   public void refused(long producerId, short producerEpoch, int baseSequence, long nowNanos) {
-    Refused first = firstOf(producerId, producerEpoch, nowNanos);
-    if (first == null || !isAfter(baseSequence, first.baseSequence)) {
+    note(producerId, new Refused(producerEpoch, baseSequence, nowNanos, unseen.get(), false));
+  }
+
+  /**
+   * Notes that a batch got a permanent error. Its client sends it again in parts, or gives it up.
+   * So the next batch is refused once, and may begin if it comes again before any such part.
+   */
+  public void rejected(long producerId, short producerEpoch, int baseSequence, long nowNanos) {
+    note(producerId, new Refused(producerEpoch, baseSequence, nowNanos, unseen.get(), true));
+  }
+
+  private void note(long producerId, Refused batch) {
+    Refused first = firstOf(producerId, batch.producerEpoch, batch.atNanos);
+    if (first == null || first.isRejected || !isAfter(batch.baseSequence, first.baseSequence)) {
       byProducer.remove(producerId); // the new entry goes to the end
-      byProducer.put(producerId, new Refused(producerEpoch, baseSequence, nowNanos, unseen.get()));
-      removeOldest(nowNanos);
+      byProducer.put(producerId, batch);
+      removeOldest(batch.atNanos);
     }
   }
 
