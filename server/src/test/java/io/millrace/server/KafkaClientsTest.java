@@ -8,6 +8,8 @@ import io.millrace.protocol.message.AlterConfigsRequest;
 import io.millrace.protocol.message.AlterConfigsRequest.AlterConfigsResource;
 import io.millrace.protocol.message.AlterConfigsRequest.AlterableConfig;
 import io.millrace.protocol.message.AlterConfigsResponse;
+import io.millrace.protocol.message.MetadataRequest;
+import io.millrace.protocol.message.MetadataResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -330,6 +332,21 @@ class KafkaClientsTest {
       assertThat(config.get("retention.ms").value()).isEqualTo("7");
       assertThat(config.get("segment.ms").isDefault()).isTrue();
     }
+  }
+
+  @Test
+  void metadataOfAMissingTopic_hasTheAuthorizedOperations() {
+    MetadataRequest request =
+        MetadataRequest.builder()
+            .topics(List.of(MetadataRequest.MetadataRequestTopic.builder().name("missing").build()))
+            .allowAutoTopicCreation(false)
+            .includeTopicAuthorizedOperations(true)
+            .build();
+
+    var topic = ((MetadataResponse) GroupCalls.send(node, request)).topics().get(0);
+
+    assertThat(topic.errorCode()).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code());
+    assertThat(topic.topicAuthorizedOperations()).isPositive();
   }
 
   @Test

@@ -189,10 +189,13 @@ final class MetadataHandler implements RequestHandler<MetadataRequest> {
     if (TopicNames.problem(name) != null) {
       return failed(ErrorCode.INVALID_TOPIC_EXCEPTION, shown, Uuid.ZERO);
     }
-    return failed(
-        creationFailures.getOrDefault(shown, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION),
-        shown,
-        Uuid.ZERO);
+    // kafka-python needs the operations of a missing topic too.
+    return MetadataResponseTopic.builder()
+        .errorCode(
+            creationFailures.getOrDefault(shown, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION).code())
+        .name(shown)
+        .topicAuthorizedOperations(operations(context, shown, withOperations))
+        .build();
   }
 
   private static MetadataResponseTopic failed(ErrorCode error, @Nullable String name, Uuid id) {
@@ -221,10 +224,13 @@ final class MetadataHandler implements RequestHandler<MetadataRequest> {
         .topicId(topic.id())
         .isInternal(InternalTopics.isInternal(topic.name()))
         .partitions(partitions)
-        .topicAuthorizedOperations(
-            withOperations
-                ? AuthorizedOperations.of(context, Resource.topic(topic.name()))
-                : AuthorizedOperations.NOT_ASKED)
+        .topicAuthorizedOperations(operations(context, topic.name(), withOperations))
         .build();
+  }
+
+  private static int operations(RequestContext context, String topic, boolean isAsked) {
+    return isAsked
+        ? AuthorizedOperations.of(context, Resource.topic(topic))
+        : AuthorizedOperations.NOT_ASKED;
   }
 }
