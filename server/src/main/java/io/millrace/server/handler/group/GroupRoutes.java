@@ -88,11 +88,7 @@ public final class GroupRoutes {
             ApiKey.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
             StreamsGroupTopologyDescriptionUpdateRequest.class,
             (context, request) -> reply(groups.describeTopology(request))),
-        Route.of(
-            ApiKey.OFFSET_COMMIT,
-            OffsetCommitRequest.class,
-            (context, request) ->
-                reply(groups.commitOffsets(member(groups, context, request.groupId()), request))),
+        Route.of(ApiKey.OFFSET_COMMIT, OffsetCommitRequest.class, new OffsetCommitHandler(groups)),
         Route.of(ApiKey.OFFSET_FETCH, OffsetFetchRequest.class, new OffsetFetchHandler(groups)),
         Route.of(
             ApiKey.OFFSET_DELETE,

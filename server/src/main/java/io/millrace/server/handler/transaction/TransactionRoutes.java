@@ -24,6 +24,7 @@ import io.millrace.server.coordinator.transaction.TopicPartition;
 import io.millrace.server.coordinator.transaction.TransactionCoordinator;
 import io.millrace.server.coordinator.transaction.TransactionGuard;
 import io.millrace.server.handler.Route;
+import io.millrace.server.handler.SecondAttempt;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import java.util.List;
@@ -96,7 +97,7 @@ public final class TransactionRoutes {
   private CompletableFuture<Reply> addPartitions(
       RequestContext context, AddPartitionsToTxnRequest request) {
     return reply(
-        SecondAttempt.of(
+        SecondAttempt.forUnnamedClient(
             context.peer(),
             () -> transactions.addPartitions(context.version(), context.peer().id(), request),
             answer ->
@@ -108,7 +109,7 @@ public final class TransactionRoutes {
   }
 
   private CompletableFuture<Reply> endTxn(RequestContext context, EndTxnRequest request) {
-    return SecondAttempt.of(
+    return SecondAttempt.forUnnamedClient(
             context.peer(),
             () -> transactions.endTxn(context.version(), context.peer().id(), request),
             EndTxnResponse::errorCode)
@@ -145,7 +146,7 @@ public final class TransactionRoutes {
     }
     TopicPartition partition = new TopicPartition(offsets.topic(), offsets.partition());
     return reply(
-        SecondAttempt.of(
+        SecondAttempt.forUnnamedClient(
             context.peer(),
             () ->
                 transactions.addOffsets(context.version(), context.peer().id(), request, partition),
@@ -156,7 +157,7 @@ public final class TransactionRoutes {
       RequestContext context, TxnOffsetCommitRequest request) {
     boolean verifyOnly = context.version() < FIRST_ADDING_OFFSETS;
     return reply(
-        SecondAttempt.of(
+        SecondAttempt.forUnnamedClient(
             context.peer(),
             () ->
                 groups.commitInTransaction(

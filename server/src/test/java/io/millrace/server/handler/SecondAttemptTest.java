@@ -1,4 +1,4 @@
-package io.millrace.server.handler.transaction;
+package io.millrace.server.handler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,7 +20,7 @@ class SecondAttemptTest {
 
   private ErrorCode send(ErrorCode... inTurn) {
     answers.addAll(List.of(inTurn));
-    return SecondAttempt.of(
+    return SecondAttempt.forUnnamedClient(
             peer, () -> CompletableFuture.completedFuture(answers.remove()), error -> error.code())
         .orTimeout(30, TimeUnit.SECONDS)
         .join();

@@ -1,4 +1,4 @@
-package io.millrace.server.handler.transaction;
+package io.millrace.server.handler;
 
 import io.millrace.protocol.ErrorCode;
 import io.millrace.server.coordinator.LateRequests;
@@ -6,6 +6,7 @@ import io.millrace.server.network.Peer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -17,30 +18,41 @@ import java.util.function.Supplier;
  * the request is not repeated if the connection is closed after a short time. A retry by the client
  * is better evidence, because the close can be lost and arrive later.
  */
-final class SecondAttempt {
-  private static final int PAUSE_MILLIS = 100;
+public final class SecondAttempt {
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private SecondAttempt() {}
 
-  /** Sends a request once or twice. On the connection's loop. */
-  static <T> CompletableFuture<T> of(
+  /**
+   * Sends a transaction's request once, or twice for a client without a software name. On the
+   * connection's loop.
+   */
+  public static <T> CompletableFuture<T> forUnnamedClient(
       Peer peer, Supplier<CompletableFuture<T>> request, Function<T, Short> errorOf) {
-    if (!peer.software().isEmpty()) {
-      return request.get();
-    }
+    return peer.software().isEmpty()
+        ? of(peer, request, answer -> isTemporary(errorOf.apply(answer)))
+        : request.get();
+  }
+
+  /**
+   * Sends a request once or twice. On the connection's loop.
+   *
+   * @param shouldRepeat is asked about the first answer, before and after the pause
+   */
+  public static <T> CompletableFuture<T> of(
+      Peer peer, Supplier<CompletableFuture<T>> request, Predicate<T> shouldRepeat) {
     return request
         .get()
         .thenCompose(
-            answer ->
-                isTemporary(errorOf.apply(answer))
-                    ? CompletableFuture.supplyAsync(
-                            peer::isOpen,
-                            CompletableFuture.delayedExecutor(
-                                PAUSE_MILLIS, TimeUnit.MILLISECONDS, peer.loop()))
-                        .thenCompose(
-                            open ->
-                                open ? request.get() : CompletableFuture.completedFuture(answer))
-                    : CompletableFuture.completedFuture(answer));
+            answer -> {
+              CompletableFuture<T> first = CompletableFuture.completedFuture(answer);
+              if (!shouldRepeat.test(answer)) {
+                return first;
+              }
+              return first.thenComposeAsync(
+                  same -> peer.isOpen() && shouldRepeat.test(same) ? request.get() : first,
+                  task -> peer.loop().execute(() -> peer.loop().schedule(task, PAUSE_NANOS)));
+            });
   }
 
   /** Before version 2, TxnOffsetCommit has only the second code for both cases. */
