@@ -200,7 +200,7 @@ class BadInputTest {
         exchange(
             request(ApiKey.METADATA.id(), (short) 12, out -> out.write(tagsTopicsFlagsAndTags)));
 
-    assertThat(answer.array()).asString(StandardCharsets.ISO_8859_1).contains("victim");
+    assertThat(StandardCharsets.ISO_8859_1.decode(answer).toString()).contains("victim");
   }
 
   // ---- malformed batches
