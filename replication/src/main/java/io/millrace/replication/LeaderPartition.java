@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 final class LeaderPartition implements PartitionRole {
 
   /** {@code acks} of a producer that waits for every in-sync replica. */
+  private static final long MIN_FLUSH_WAIT_NANOS = TimeUnit.SECONDS.toNanos(20);
+
   private static final short ALL = -1;
 
   private final PartitionLog log;
@@ -411,7 +413,9 @@ final class LeaderPartition implements PartitionRole {
       done.complete(result);
       return;
     }
-    var pending = new PendingProduces.Pending(requiredEnd, deadlineNanos, result, done);
+    long deadline =
+        acks == 1 || inSync.size() == 1 ? deadlineOfFlush(deadlineNanos) : deadlineNanos;
+    var pending = new PendingProduces.Pending(requiredEnd, deadline, result, done);
     if (acks == 1) {
       awaitingDisk.add(pending);
       awaitingDisk.reached(log.durableEndOffset());
@@ -419,7 +423,13 @@ final class LeaderPartition implements PartitionRole {
       awaitingCommit.add(pending);
       answerCommitted();
     }
-    armDeadline(deadlineNanos);
+    armDeadline(deadline);
+  }
+
+  /** As in Kafka, a short timeout limits only the wait for other replicas, not the local write. */
+  private long deadlineOfFlush(long requestedNanos) {
+    long earliest = context.clock().monotonicNanos() + MIN_FLUSH_WAIT_NANOS;
+    return requestedNanos - earliest > 0 ? requestedNanos : earliest;
   }
 
   private void answerCommitted() {

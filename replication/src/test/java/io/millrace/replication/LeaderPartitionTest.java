@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaderPartitionTest {
 
@@ -209,6 +211,22 @@ class LeaderPartitionTest {
         .complete(new IsrAnswer(ErrorCode.NONE, 0, 2, List.of(1), List.of()));
     node.runAll();
     assertThat(node.log.highWatermark()).isEqualTo(2);
+    assertThat(produced.join().error()).isEqualTo(ErrorCode.NONE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(shorts = {1, -1})
+  void timeoutOfZero_doesNotEndTheWaitForTheLocalDisk(short acks) {
+    node.minInSync = 1;
+    node.state(1, 0, 0, 1);
+    CompletableFuture<ProduceResult> produced =
+        node.partition.append(Batches.of(1, "a"), acks, 0, -1);
+    node.runAppends();
+    node.clock.advanceMillis(100);
+    node.runAppends();
+
+    node.runAll();
+
     assertThat(produced.join().error()).isEqualTo(ErrorCode.NONE);
   }
 
