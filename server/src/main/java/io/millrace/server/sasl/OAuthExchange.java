@@ -63,6 +63,7 @@ final class OAuthExchange implements Exchange {
     processor.setJWSTypeVerifier(
         new DefaultJOSEObjectTypeVerifier<>(
             JOSEObjectType.JWT,
+            new JOSEObjectType("application/jwt"),
             new JOSEObjectType("at+jwt"),
             new JOSEObjectType("application/at+jwt"),
             null));
