@@ -6,9 +6,12 @@ import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatResponse;
 import io.millrace.server.coordinator.group.GroupCoordinator;
+import io.millrace.server.handler.QueueView;
 import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -43,6 +46,18 @@ final class ConsumerGroupHeartbeatHandler implements RequestHandler<ConsumerGrou
               .errorCode(ErrorCode.INVALID_REQUEST.code())
               .errorMessage("MemberId can't be empty.")
               .build());
+    }
+    for (String topic :
+        Objects.requireNonNullElse(request.subscribedTopicNames(), List.<String>of())) {
+      if (QueueView.parse(topic) != null) {
+        return GroupRoutes.now(
+            ConsumerGroupHeartbeatResponse.builder()
+                .errorCode(ErrorCode.INVALID_REQUEST.code())
+                .errorMessage(
+                    topic
+                        + " is a view of a queue. To read it, set group.protocol=classic or assign its partitions.")
+                .build());
+      }
     }
     return GroupRoutes.reply(
         groups.consumerGroupHeartbeat(

@@ -64,6 +64,7 @@ class ConsumerGroupHandlersTest extends GroupApiFixture {
             first("m").instanceId("i".repeat(32_000)),
             first("m").rackId("r".repeat(32_000)),
             first("m").subscribedTopicNames(null),
+            first("m").subscribedTopicNames(List.of("__queue.orders")),
             first("m").subscribedTopicNames(manyTopics))) {
       ConsumerGroupHeartbeatResponse answer = heartbeat(1, nonsense);
       assertThat(ErrorCode.forCode(answer.errorCode())).isEqualTo(ErrorCode.INVALID_REQUEST);
