@@ -134,11 +134,9 @@ public final class GroupAdministration {
   public DeletableGroupResult deleteGroup(CoordinatorTurn<GroupRecord> turn, String groupId) {
     Group group = groups.get(groupId);
     ErrorCode error =
-        groupId.isEmpty()
-            ? ErrorCode.INVALID_GROUP_ID
-            : group == null || !group.storesOffsets()
-                ? ErrorCode.GROUP_ID_NOT_FOUND
-                : group.isEmpty() ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP;
+        group == null || !group.storesOffsets()
+            ? ErrorCode.GROUP_ID_NOT_FOUND
+            : group.isEmpty() ? ErrorCode.NONE : ErrorCode.NON_EMPTY_GROUP;
     if (error == ErrorCode.NONE && group != null) {
       offsets.deleteAll(turn, groupId);
       group.delete(turn);
@@ -149,12 +147,8 @@ public final class GroupAdministration {
   public OffsetDeleteResponse deleteOffsets(
       CoordinatorTurn<GroupRecord> turn, OffsetDeleteRequest request) {
     Group group = groups.get(request.groupId());
-    if (request.groupId().isEmpty() || group == null) {
-      ErrorCode error =
-          group == null && !request.groupId().isEmpty()
-              ? ErrorCode.GROUP_ID_NOT_FOUND
-              : ErrorCode.INVALID_GROUP_ID;
-      return OffsetDeleteResponse.builder().errorCode(error.code()).build();
+    if (group == null) {
+      return OffsetDeleteResponse.builder().errorCode(ErrorCode.GROUP_ID_NOT_FOUND.code()).build();
     }
     Set<String> subscribed = group.subscribedTopics(turn.image());
     if (subscribed == null) { // not consumers, so the topics are unknown

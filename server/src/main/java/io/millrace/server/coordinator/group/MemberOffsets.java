@@ -58,9 +58,6 @@ final class MemberOffsets {
 
   private static ErrorCode checkCommit(
       @Nullable Group group, short version, OffsetCommitRequest request, MetadataImage image) {
-    if (request.groupId().isEmpty()) {
-      return ErrorCode.INVALID_GROUP_ID;
-    }
     if (group != null) {
       return group.checkCommit(version, request, image);
     }
@@ -78,12 +75,10 @@ final class MemberOffsets {
       short version,
       boolean requireStable) {
     Group group = groups.get(request.groupId());
-    ErrorCode error = ErrorCode.NONE;
-    if (request.groupId().isEmpty()) {
-      error = ErrorCode.INVALID_GROUP_ID;
-    } else if (group != null) {
-      error = group.checkFetch(request.memberId(), request.memberEpoch());
-    }
+    ErrorCode error =
+        group == null
+            ? ErrorCode.NONE
+            : group.checkFetch(request.memberId(), request.memberEpoch());
     if (error != ErrorCode.NONE) {
       return new OffsetFetchResponseGroup(request.groupId(), List.of(), error.code());
     }

@@ -98,7 +98,7 @@ class GroupAdministrationHandlersTest extends GroupApiFixture {
             ErrorCode.NONE,
             ErrorCode.NON_EMPTY_GROUP,
             ErrorCode.GROUP_ID_NOT_FOUND,
-            ErrorCode.INVALID_GROUP_ID);
+            ErrorCode.GROUP_ID_NOT_FOUND);
     assertThat(listed(5)).containsExactly("busy");
   }
 

@@ -52,9 +52,14 @@ class OffsetHandlersTest extends GroupApiFixture {
   }
 
   @Test
+  void emptyGroupId_canHaveOffsets() {
+    assertThat(commitError(9, commit(9, Uuid.ZERO, "orders", 0).toBuilder().groupId("")))
+        .isEqualTo(ErrorCode.NONE);
+  }
+
+  @Test
   void invalidCommit_isRejected() {
     OffsetCommitRequest valid = commit(9, Uuid.ZERO, "orders", 0);
-    assertThat(commitError(9, valid.toBuilder().groupId(""))).isEqualTo(ErrorCode.INVALID_GROUP_ID);
     assertThat(commitError(9, valid.toBuilder().generationIdOrMemberEpoch(7)))
         .isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
     assertThat(commitError(8, valid.toBuilder().generationIdOrMemberEpoch(7)))
@@ -163,7 +168,7 @@ class OffsetHandlersTest extends GroupApiFixture {
         .isEqualTo(version >= 10 ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.NONE);
     assertThat(answer.groups().get(1).topics()).isEmpty();
     assertThat(answer.groups().get(1).errorCode()).isZero();
-    assertThat(answer.groups().get(2).errorCode()).isEqualTo(ErrorCode.INVALID_GROUP_ID.code());
+    assertThat(answer.groups().get(2).errorCode()).as("the empty group id").isZero();
   }
 
   private static OffsetFetchRequestTopics fetching(
