@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
 final class LeaderPartition implements PartitionRole {
 
   /** {@code acks} of a producer that waits for every in-sync replica. */
-  private static final long MIN_FLUSH_WAIT_NANOS = TimeUnit.SECONDS.toNanos(20);
-
   private static final short ALL = -1;
+
+  private static final long MIN_FLUSH_WAIT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   private final PartitionLog log;
   private final EventLoop loop;
@@ -284,8 +284,9 @@ final class LeaderPartition implements PartitionRole {
       AppendResult result,
       MemoryRecords records,
       short acks,
-      long deadlineNanos,
+      long requestedDeadlineNanos,
       CompletableFuture<ProduceResult> done) {
+    long deadlineNanos = deadlineOfProduce(acks, requestedDeadlineNanos);
     if (result instanceof AppendResult.Appended appended) {
       answerAppended(appended, records.sizeInBytes(), acks, deadlineNanos, done);
     } else if (result instanceof AppendResult.Rejected rejected && !rejected.code().isRetriable()) {
@@ -333,7 +334,7 @@ final class LeaderPartition implements PartitionRole {
     if (refusedForWantOfReplicas(acks, done)) {
       noteRefused(batch);
     } else {
-      rejectInTurn(rejection, batch, acks, deadlineNanos, done);
+      rejectInTurn(rejection, batch, acks, deadlineOfProduce(acks, deadlineNanos), done);
     }
   }
 
@@ -413,9 +414,7 @@ final class LeaderPartition implements PartitionRole {
       done.complete(result);
       return;
     }
-    long deadline =
-        acks == 1 || inSync.size() == 1 ? deadlineOfFlush(deadlineNanos) : deadlineNanos;
-    var pending = new PendingProduces.Pending(requiredEnd, deadline, result, done);
+    var pending = new PendingProduces.Pending(requiredEnd, deadlineNanos, result, done);
     if (acks == 1) {
       awaitingDisk.add(pending);
       awaitingDisk.reached(log.durableEndOffset());
@@ -423,11 +422,14 @@ final class LeaderPartition implements PartitionRole {
       awaitingCommit.add(pending);
       answerCommitted();
     }
-    armDeadline(deadline);
+    armDeadline(deadlineNanos);
   }
 
   /** As in Kafka, a short timeout limits only the wait for other replicas, not the local write. */
-  private long deadlineOfFlush(long requestedNanos) {
+  private long deadlineOfProduce(short acks, long requestedNanos) {
+    if (acks == ALL && inSync.size() > 1) {
+      return requestedNanos;
+    }
     long earliest = context.clock().monotonicNanos() + MIN_FLUSH_WAIT_NANOS;
     return requestedNanos - earliest > 0 ? requestedNanos : earliest;
   }

@@ -231,6 +231,22 @@ class LeaderPartitionTest {
   }
 
   @Test
+  void producerWhoseFirstBatchIsInvalid_continuesAfterOneRetry() {
+    node.minInSync = 1;
+    node.state(1, 0, 0, 1);
+    node.reject(ErrorCode.MESSAGE_TOO_LARGE, new BatchId(7, (short) 0, 0, 1), 30_000);
+    node.runAll();
+
+    CompletableFuture<ProduceResult> next = node.produce(Batches.ofProducer(7, 0, 1, 1, "b"));
+    node.runAll();
+    CompletableFuture<ProduceResult> again = node.produce(Batches.ofProducer(7, 0, 1, 1, "b"));
+    node.runAll();
+
+    assertThat(next.join().error()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    assertThat(again.join().error()).isEqualTo(ErrorCode.NONE);
+  }
+
+  @Test
   void acksAll_noAnswerInTime_timesOut() {
     node.state(1, 0, 0, 1, 2, 3);
     CompletableFuture<ProduceResult> produced = node.produce(-1, "a");
