@@ -126,8 +126,9 @@ final class FileSettingsCheck {
 
   /** The settings of the other file that would have another value here. */
   private Map<String, String> missing(DescribeConfigsResult other) {
-    boolean lacksAcls = !enforcesAcls && !file.containsKey(AUTHORIZER);
-    if (lacksAcls && other.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code()) {
+    if (!enforcesAcls
+        && !file.containsKey(AUTHORIZER)
+        && other.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code()) {
       return Map.of(AUTHORIZER, "standard");
     }
     if (other.errorCode() != ErrorCode.NONE.code()) {
@@ -150,8 +151,9 @@ final class FileSettingsCheck {
         missing.put(key.name(), inFile);
       }
     }
-    if (!lacksAcls || "none".equals(missing.get(AUTHORIZER))) {
-      missing.remove(AUTHORIZER);
+    boolean otherEnforcesAcls = !"none".equals(missing.get(AUTHORIZER));
+    if (otherEnforcesAcls == enforcesAcls) {
+      missing.remove(AUTHORIZER); // the default has the same effect here
     }
     return missing;
   }

@@ -155,7 +155,7 @@ class BootstrapServersTest {
     }
   }
 
-  /** The second user keeps the new broker from reading the settings of the other. */
+  /** With User:admin, the new broker may not read the other's settings. */
   @ParameterizedTest
   @ValueSource(strings = {"User:ANONYMOUS", "User:admin"})
   void newBroker_isRefusedUntilItEnforcesAclsLikeTheOthers(String superUser) {
@@ -170,6 +170,24 @@ class BootstrapServersTest {
 
       two.get(1).setProperty("authorizer.class.name", "standard");
       TestNodes.start(two.get(1)).close();
+    }
+  }
+
+  @Test
+  void newBroker_isRefusedIfOnlyItWouldEnforceAcls() {
+    List<Properties> two = joiningTheFirst(2);
+    for (Properties one : two) {
+      one.setProperty("listeners", one.get("listeners") + ",OUTSIDE://localhost:0");
+      one.setProperty(
+          "listener.security.protocol.map",
+          "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,OUTSIDE:SASL_PLAINTEXT");
+    }
+    two.get(0).setProperty("authorizer.class.name", "none");
+
+    try (Node one = TestNodes.start(two.get(0))) {
+      assertThatThrownBy(() -> TestNodes.start(two.get(1)))
+          .hasMessageEndingWith("authorizer.class.name=none");
+      assertThat(one.image().cluster().broker(2)).isNull();
     }
   }
 
