@@ -35,10 +35,11 @@ final class OffsetCommitHandler implements RequestHandler<OffsetCommitRequest> {
   public CompletableFuture<Reply> handle(RequestContext context, OffsetCommitRequest request) {
     Peer peer = context.peer();
     GroupClient client = GroupRoutes.member(groups, context, request.groupId());
+    Sender sender = new Sender(peer.id(), request.groupId());
     if (retriesItself(peer.software(), request.generationIdOrMemberEpoch() >= 0)) {
+      newest.remove(sender);
       return GroupRoutes.reply(groups.commitOffsets(client, request));
     }
-    Sender sender = new Sender(peer.id(), request.groupId());
     Object commit = new Object();
     newest.put(sender, commit);
     return GroupRoutes.reply(
