@@ -64,7 +64,7 @@ public final class RefusedBatches {
 
   /**
    * Notes that a batch got a permanent error. Its client sends it again in parts, or gives it up.
-   * So the next batch is refused once, and may begin if it comes again before any such part.
+   * So the next batch is refused once, and is accepted if it is sent again before any part arrives.
    */
   public void rejected(long producerId, short producerEpoch, int baseSequence, long nowNanos) {
     note(producerId, new Refused(producerEpoch, baseSequence, nowNanos, unseen.get(), true));
