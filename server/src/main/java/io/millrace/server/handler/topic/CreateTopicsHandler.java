@@ -98,16 +98,10 @@ final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequest> {
             new CreateTopics(List.copyOf(good.values()), request.validateOnly()),
             request.timeoutMs(),
             response -> {
-              response
-                  .topics()
-                  .forEach(
-                      created ->
-                          refused.put(
-                              created.name(),
-                              result(
-                                  context,
-                                  Objects.requireNonNull(good.get(created.name())),
-                                  created)));
+              for (CreatedTopic created : response.topics()) {
+                NewTopic wanted = Objects.requireNonNull(good.get(created.name()));
+                refused.put(created.name(), result(context, wanted, created));
+              }
               return refused;
             },
             failure -> {
