@@ -116,7 +116,7 @@ final class ProducerSequenceTest {
   }
 
   @Test
-  void producerThatGivesUpARejectedBatch_beginsWithTheSecondAttemptOfItsNext() {
+  void batchAfterARejectedOne_isAcceptedOnItsSecondAttempt() {
     LogFixture fixture = new LogFixture();
     fixture.clock.advanceMillis(10_000);
 

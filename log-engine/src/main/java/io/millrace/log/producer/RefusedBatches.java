@@ -63,7 +63,7 @@ public final class RefusedBatches {
   }
 
   /**
-   * Notes that a batch got a permanent error. Its client sends it again in parts, or gives it up.
+   * Notes that a batch got a permanent error. The client either splits it and retries, or drops it.
    * So the next batch is refused once, and is accepted if it is sent again before any part arrives.
    */
   public void rejected(long producerId, short producerEpoch, int baseSequence, long nowNanos) {

@@ -24,8 +24,8 @@ public final class SecondAttempt {
   private SecondAttempt() {}
 
   /**
-   * Sends a transaction's request once, or twice for a client without a software name. On the
-   * connection's loop.
+   * Sends a transactional request, and retries it once if the client has sent no software name. On
+   * the connection's loop.
    */
   public static <T> CompletableFuture<T> forUnnamedClient(
       Peer peer, Supplier<CompletableFuture<T>> request, Function<T, Short> errorOf) {

@@ -57,7 +57,7 @@ final class RequestDecoder {
     try {
       RequestHeader header = RequestHeader.read(in, apiKey.requestHeaderVersion(version));
       RequestMessage request = MessageRegistry.readRequest(apiKey, in, version);
-      // Like Kafka, ignore bytes after the request. librdkafka sends some in several requests.
+      // Like Kafka, ignore trailing bytes. librdkafka appends them to several request types.
       return new Decoded(
           context(apiKey, version, false, header.correlationId(), header.clientId(), peer),
           request);
