@@ -10,7 +10,10 @@ import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.network.ConnectionException;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
@@ -20,8 +23,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The client's connections, at most one per broker address and use. Opened when needed. After a
- * failure, requests to the broker fail at once until the backoff has passed. All futures complete
- * on the client's loop and fail only with {@link MillraceException}.
+ * failure, requests to the broker fail at once until the backoff has passed. The requests of one
+ * connection are written in the order of the calls, even if it is not open yet. All futures
+ * complete on the client's loop and fail only with {@link MillraceException}.
  */
 @ConfinedTo("the client's loop")
 public final class BrokerPool {
@@ -63,57 +67,14 @@ public final class BrokerPool {
   public CompletableFuture<ResponseMessage> send(
       BrokerInfo broker, LinkUse use, RequestMessage request, short maxVersion, long timeoutNanos) {
     assert loop.owns("send");
-    CompletableFuture<ResponseMessage> answer = new CompletableFuture<>();
     if (closed) {
-      answer.completeExceptionally(Failures.closed());
-      return answer;
+      return CompletableFuture.failedFuture(Failures.closed());
     }
-    Slot slot =
-        slots.computeIfAbsent(new Slot.Key(broker.host(), broker.port(), use), key -> new Slot());
-    CompletableFuture<BrokerLink> connecting = slot.link(broker);
-    long deadline = clock.monotonicNanos() + timeoutNanos;
-    if (!connecting.isDone()) {
-      EventLoop.Timer patience =
-          loop.schedule(
-              () ->
-                  answer.completeExceptionally(
-                      notConnected(broker, request, timeoutNanos, slot.lastFailure)),
-              timeoutNanos);
-      connecting.whenComplete((link, failure) -> patience.cancel());
-    }
-    onLoop(
-        connecting,
-        (link, connectFailure) -> {
-          if (answer.isDone()) {
-            return; // it took too long
-          }
-          if (link == null) {
-            answer.completeExceptionally(Failures.of(connectFailure, broker, request));
-            return;
-          }
-          long left = Math.max(1, deadline - clock.monotonicNanos());
-          onLoop(
-              sendOver(link, request, maxVersion, left),
-              (response, failure) -> {
-                if (failure != null) {
-                  slot.noteFailure(link);
-                  answer.completeExceptionally(Failures.of(failure, broker, request));
-                } else {
-                  answer.complete(response);
-                }
-              });
-        });
-    return answer;
-  }
-
-  private static MillraceException notConnected(
-      BrokerInfo broker, RequestMessage request, long timeoutNanos, String lastFailure) {
-    return Failures.of(
-        new ConnectionException(
-            ConnectionException.Kind.NOT_CONNECTED,
-            "no connection within " + timeoutNanos / 1_000_000 + " ms" + lastFailure),
-        broker,
-        request);
+    Call call = new Call(broker, request, maxVersion, timeoutNanos);
+    slots
+        .computeIfAbsent(new Slot.Key(broker.host(), broker.port(), use), key -> new Slot())
+        .send(call);
+    return call.answer;
   }
 
   /** A request that cannot be encoded fails permanently. */
@@ -156,12 +117,41 @@ public final class BrokerPool {
         });
   }
 
+  /** A request and its answer. */
+  private final class Call {
+    private final BrokerInfo broker;
+    private final RequestMessage request;
+    private final short maxVersion;
+    private final long timeoutNanos;
+    private final long startNanos = clock.monotonicNanos();
+    private final CompletableFuture<ResponseMessage> answer = new CompletableFuture<>();
+
+    Call(BrokerInfo broker, RequestMessage request, short maxVersion, long timeoutNanos) {
+      this.broker = broker;
+      this.request = request;
+      this.maxVersion = maxVersion;
+      this.timeoutNanos = timeoutNanos;
+    }
+
+    long leftNanos() {
+      return Math.max(1, timeoutNanos - (clock.monotonicNanos() - startNanos));
+    }
+
+    void fail(Throwable failure) {
+      answer.completeExceptionally(Failures.of(failure, broker, request));
+    }
+  }
+
   /** One connection of the pool: disconnected, connecting, or connected. */
   private final class Slot {
 
     private record Key(String host, int port, LinkUse use) {}
 
-    private @Nullable CompletableFuture<BrokerLink> current;
+    /** The calls that wait for the connection, oldest first, with the timers that fail them. */
+    private final Map<Call, EventLoop.Timer> waiting = new LinkedHashMap<>();
+
+    private @Nullable BrokerLink current;
+    private boolean connecting;
     private int failures;
     private long notBeforeNanos;
 
@@ -169,88 +159,108 @@ public final class BrokerPool {
     private String lastFailure = "";
 
     boolean isBackingOff(long nowNanos) {
-      return current == null && failures > 0 && notBeforeNanos - nowNanos > 0;
+      return !connecting && failures > 0 && notBeforeNanos - nowNanos > 0;
     }
 
-    CompletableFuture<BrokerLink> link(BrokerInfo broker) {
-      CompletableFuture<BrokerLink> existing = current;
-      if (existing != null && isUsable(existing)) {
-        return existing;
+    void send(Call call) {
+      if (connecting) {
+        enqueue(call);
+      } else if (current != null && current.isOpen()) {
+        write(call, current);
+      } else if (isBackingOff(clock.monotonicNanos())) {
+        call.fail(notConnected("after " + failures + " attempts; waiting before the next one"));
+      } else {
+        enqueue(call);
+        connect(call.broker);
       }
+    }
+
+    private void enqueue(Call call) {
+      Runnable giveUp =
+          () -> {
+            waiting.remove(call);
+            call.fail(notConnected("within " + call.timeoutNanos / 1_000_000 + " ms"));
+          };
+      waiting.put(call, loop.schedule(giveUp, call.timeoutNanos));
+    }
+
+    private List<Call> takeWaiting() {
+      List<Call> calls = List.copyOf(waiting.keySet());
+      waiting.values().forEach(EventLoop.Timer::cancel);
+      waiting.clear();
+      return calls;
+    }
+
+    private ConnectionException notConnected(String when) {
+      return new ConnectionException(
+          ConnectionException.Kind.NOT_CONNECTED, "no connection " + when + lastFailure);
+    }
+
+    private void connect(BrokerInfo broker) {
       current = null;
-      if (isBackingOff(clock.monotonicNanos())) {
-        return CompletableFuture.failedFuture(
-            new ConnectionException(
-                ConnectionException.Kind.NOT_CONNECTED,
-                "no connection after "
-                    + failures
-                    + " attempts; waiting before the next one"
-                    + lastFailure));
-      }
-      CompletableFuture<BrokerLink> connecting = new CompletableFuture<>();
-      current = connecting;
+      connecting = true;
       firstContact.connecting(broker);
       onLoop(
           links.connect(broker.host(), broker.port()),
-          (link, failure) -> connected(broker, connecting, link, failure));
-      return connecting;
+          (link, failure) -> {
+            if (link == null) {
+              connectFailed(broker, Objects.requireNonNull(failure));
+            } else if (closed) {
+              link.close();
+            } else {
+              connected(broker, link);
+            }
+          });
     }
 
-    private void connected(
-        BrokerInfo broker,
-        CompletableFuture<BrokerLink> connecting,
-        @Nullable BrokerLink link,
-        @Nullable Throwable failure) {
-      if (link != null) {
-        if (closed) {
-          link.close();
-          connecting.completeExceptionally(Failures.closed());
-          return;
-        }
-        LOG.debug("connected broker={}", broker);
-        firstContact.end();
-        failures = 0;
-        lastFailure = "";
-        connecting.complete(link);
-        return;
+    private void connected(BrokerInfo broker, BrokerLink link) {
+      LOG.debug("connected broker={}", broker);
+      firstContact.end();
+      failures = 0;
+      lastFailure = "";
+      current = link;
+      // A call that completes at once can cause new calls. They queue up behind the others.
+      while (!waiting.isEmpty()) {
+        takeWaiting().forEach(call -> write(call, link));
       }
+      connecting = false;
+    }
+
+    private void connectFailed(BrokerInfo broker, Throwable failure) {
+      connecting = false;
+      backOff();
+      LOG.debug("cannot connect broker={} failures={}", broker, failures, failure);
+      lastFailure = " (last attempt: " + Failures.of(failure).getMessage() + ")";
+      firstContact.failed(broker, failure);
+      takeWaiting().forEach(call -> call.fail(failure));
+    }
+
+    private void write(Call call, BrokerLink link) {
+      onLoop(
+          sendOver(link, call.request, call.maxVersion, call.leftNanos()),
+          (response, failure) -> {
+            if (failure == null) {
+              call.answer.complete(response);
+              return;
+            }
+            // A link that breaks at its first request also causes a backoff.
+            if (link == current && !link.isOpen()) {
+              current = null;
+              backOff();
+            }
+            call.fail(failure);
+          });
+    }
+
+    private void backOff() {
       failures++;
       notBeforeNanos = clock.monotonicNanos() + reconnectBackoff.nanosAfter(failures);
-      current = null;
-      LOG.debug("cannot connect broker={} failures={}", broker, failures, failure);
-      Throwable reason = failure == null ? Failures.closed() : failure;
-      lastFailure = " (last attempt: " + Failures.of(reason).getMessage() + ")";
-      firstContact.failed(broker, reason);
-      connecting.completeExceptionally(reason);
-    }
-
-    private boolean isUsable(CompletableFuture<BrokerLink> candidate) {
-      return !candidate.isDone()
-          || (!candidate.isCompletedExceptionally() && candidate.join().isOpen());
-    }
-
-    /** A link that breaks at its first request also causes a backoff. */
-    void noteFailure(BrokerLink link) {
-      CompletableFuture<BrokerLink> now = current;
-      boolean isCurrent =
-          now != null && now.isDone() && !now.isCompletedExceptionally() && now.join() == link;
-      if (isCurrent && !link.isOpen()) {
-        current = null;
-        failures++;
-        notBeforeNanos = clock.monotonicNanos() + reconnectBackoff.nanosAfter(failures);
-      }
     }
 
     void close() {
-      CompletableFuture<BrokerLink> now = current;
-      current = null;
-      if (now != null) {
-        now.whenComplete(
-            (link, failure) -> {
-              if (link != null) {
-                link.close();
-              }
-            });
+      takeWaiting().forEach(call -> call.fail(Failures.closed()));
+      if (current != null) {
+        current.close();
       }
     }
   }

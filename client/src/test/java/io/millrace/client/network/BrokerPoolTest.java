@@ -7,9 +7,12 @@ import io.millrace.client.MillraceException;
 import io.millrace.concurrent.ManualLoop;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.HeartbeatRequest;
+import io.millrace.protocol.message.HeartbeatResponse;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -117,6 +120,47 @@ class BrokerPoolTest {
     // then: from here on, the connection enforces the timeout
     assertThat(timeout.get()).isEqualTo(SECOND);
     assertThat(answer).isNotDone();
+  }
+
+  @Test
+  void requestsThatWaitForAConnection_areSentInOrder() {
+    // given: the answer to the first request causes a fourth one
+    List<String> sent = new ArrayList<>();
+    loop.run(
+        () -> {
+          heartbeat("first").thenRun(() -> heartbeat("fourth"));
+          heartbeat("second");
+          heartbeat("third");
+        });
+
+    // when
+    connection.complete(
+        new OpenLink() {
+          @Override
+          public CompletableFuture<ResponseMessage> send(
+              RequestMessage request, short maxVersion, long timeoutNanos) {
+            sent.add(((HeartbeatRequest) request).groupId());
+            return CompletableFuture.completedFuture(HeartbeatResponse.builder().build());
+          }
+        });
+    loop.run();
+
+    // then
+    assertThat(sent).containsExactly("first", "second", "third", "fourth");
+  }
+
+  @Test
+  void close_failsTheRequestsThatWaitForAConnection() {
+    CompletableFuture<ResponseMessage> answer = send(SECOND);
+
+    loop.run(pool::close);
+
+    assertThat(answer).isCompletedExceptionally();
+  }
+
+  private CompletableFuture<ResponseMessage> heartbeat(String group) {
+    HeartbeatRequest request = HeartbeatRequest.builder().groupId(group).build();
+    return pool.send(BROKER, LinkUse.REQUESTS, request, SECOND);
   }
 
   @Test
