@@ -142,9 +142,14 @@ final class AnyBroker {
     }
 
     private void askAnother() {
+      if (answer.isDone() || leftNanos() <= 0) {
+        return;
+      }
       BrokerInfo another = chooseBeside(asked);
-      if (another != null && !answer.isDone() && leftNanos() > 0) {
+      if (another != null) {
         ask(another);
+      } else {
+        loop.schedule(this::askAnother, SILENCE_NANOS); // a broker may come back
       }
     }
 

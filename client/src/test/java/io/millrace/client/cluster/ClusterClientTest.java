@@ -108,6 +108,25 @@ class ClusterClientTest {
   }
 
   @Test
+  void brokerThatRespondsAgain_isAskedWhileTheOthersHang() {
+    // given: all brokers are silent, and one will answer late
+    CompletableFuture<ResponseMessage> late = new CompletableFuture<>();
+    said.addAll(List.of(late, new CompletableFuture<>(), new CompletableFuture<>()));
+    ask();
+    loop.advanceNanos(4 * SECOND);
+    said.add(new CompletableFuture<>());
+    CompletableFuture<ResponseMessage> answer = ask();
+    loop.advanceNanos(2 * SECOND);
+
+    // when
+    late.complete(DescribeClusterResponse.builder().build());
+    loop.advanceNanos(2 * SECOND);
+
+    // then
+    assertThat(answer).isCompleted();
+  }
+
+  @Test
   void requestWithoutTimeLeft_completes() {
     // given
     hanging.addAll(List.of(9090, 9091, 9092));
