@@ -82,8 +82,9 @@ class ReassignmentTest {
 
   @Test
   void partition_movesWithItsRecords_andTheFormerReplicaIsDeleted() throws Exception {
-    move(2, 3);
     limitMoves();
+    assertThat(defaultsOfBrokers()).hasSize(1);
+    move(2, 3);
     TestNodes.awaitTrue(() -> moving().isEmpty());
 
     TestNodes.awaitTrue(() -> defaultsOfBrokers().isEmpty());

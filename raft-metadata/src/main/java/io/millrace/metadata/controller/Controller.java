@@ -83,6 +83,7 @@ public final class Controller implements AutoCloseable {
   private MetadataLog.@Nullable Subscription subscription;
   private EventLoop.@Nullable Timer sessionTimer;
   private EventLoop.@Nullable Timer rebalanceTimer;
+  private EventLoop.@Nullable Timer throttleTimer;
 
   /**
    * @param random the seed of ids and placement
@@ -332,7 +333,7 @@ public final class Controller implements AutoCloseable {
     nameCluster();
     applyUncleanElection();
     replaceFencedLeaders();
-    endMoveThrottle();
+    endMoveThrottleLater();
     scheduleSessionCheck();
     if (!config.rebalanceInterval().isZero()) {
       rebalanceTimer = loop.schedule(this::rebalance, config.rebalanceInterval().toNanos());
@@ -355,6 +356,9 @@ public final class Controller implements AutoCloseable {
     }
     if (rebalanceTimer != null) {
       rebalanceTimer.cancel();
+    }
+    if (throttleTimer != null) {
+      throttleTimer.cancel();
     }
     writer.deactivate(unavailable("the controller changed before the answer"));
   }
@@ -412,6 +416,13 @@ public final class Controller implements AutoCloseable {
               return new ControlDecision<>(changes, changes.size());
             })
         .whenComplete((reply, failure) -> retry(failure, this::replaceFencedLeaders));
+  }
+
+  private void endMoveThrottleLater() {
+    if (throttleTimer != null) {
+      throttleTimer.cancel();
+    }
+    throttleTimer = loop.schedule(this::endMoveThrottle, MoveThrottle.KEPT_WITHOUT_MOVES.toNanos());
   }
 
   /** Removes the limit for moving partitions if none is being moved. */
@@ -559,8 +570,10 @@ public final class Controller implements AutoCloseable {
       ReassignmentLog.report(step.delta());
     }
     writer.onImage(image);
-    if (active && MoveThrottle.mayHaveEnded(step.delta())) {
+    if (active && MoveThrottle.endsAMove(step.delta())) {
       endMoveThrottle();
+    } else if (active && MoveThrottle.mayHaveBeenSet(step.delta())) {
+      endMoveThrottleLater();
     }
   }
 

@@ -9,24 +9,30 @@ import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.RecordKey;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rule for the limit that an operator sets for moving partitions: it is removed when no
- * partition is being moved. Several commands can move partitions at once, and none of them has to
- * stay until the end. Pure.
+ * The rule for the limit that an operator sets for moving partitions: it is removed when the last
+ * move has ended. Several commands can move partitions at once, and none of them has to stay until
+ * the end. Pure.
  */
 final class MoveThrottle {
 
+  /** How long a limit is kept that was set in advance, so that it applies from the first byte. */
+  static final Duration KEPT_WITHOUT_MOVES = Duration.ofMinutes(1);
+
   private MoveThrottle() {}
 
-  /** Whether a change may have ended the last move, or set the limit after it. */
-  static boolean mayHaveEnded(MetadataDelta delta) {
+  static boolean mayHaveBeenSet(MetadataDelta delta) {
     return delta.configs().stream()
-            .anyMatch(resource -> resource.type() == ConfigResource.Type.BROKER)
-        || delta.partitions().stream().anyMatch(MoveThrottle::isEndOfMove);
+        .anyMatch(resource -> resource.type() == ConfigResource.Type.BROKER);
+  }
+
+  static boolean endsAMove(MetadataDelta delta) {
+    return delta.partitions().stream().anyMatch(MoveThrottle::isEndOfMove);
   }
 
   private static boolean isEndOfMove(PartitionChange change) {

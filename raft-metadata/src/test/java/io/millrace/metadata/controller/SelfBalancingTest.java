@@ -74,6 +74,25 @@ class SelfBalancingTest {
   }
 
   @Test
+  void throttleWithoutMoves_isKeptForAMinute_evenIfTheControllerChanges() {
+    SimulatedControllers cluster = cluster(1, 11, 12, 13);
+    ConfigResource all = ConfigResource.BROKER_DEFAULT;
+    String key = MetadataImage.REASSIGNMENT_RATE;
+    var set = new AlterConfigs.Change(key, AlterConfigs.Operation.SET, "1000");
+    cluster.await(
+        new AlterConfigs(
+            List.of(new AlterConfigs.ResourceChange(all, List.of(set), false)), false));
+
+    cluster.time.runFor(20 * SECOND);
+    cluster.quorum.elect(2);
+    cluster.time.runFor(20 * SECOND);
+    assertThat(cluster.image().configs().get(all, key)).isEqualTo("1000");
+
+    cluster.time.runFor(45 * SECOND);
+    assertThat(cluster.image().configs().get(all, key)).isNull();
+  }
+
+  @Test
   void movesToABroker_startInGroups() {
     SimulatedControllers cluster = cluster(1, 11, 12, 13);
     cluster.await(new CreateTopics(List.of(new NewTopic("u", 60, FACTOR)), false));

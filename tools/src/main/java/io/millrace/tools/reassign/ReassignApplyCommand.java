@@ -104,8 +104,11 @@ final class ReassignApplyCommand implements Callable<Integer> {
       console.say(report.summary());
       Map<TopicPartition, Optional<List<Integer>>> requests = new TreeMap<>();
       targets.forEach((partition, target) -> requests.put(partition, Optional.of(target)));
-      Map<TopicPartition, String> refused = MoveRequests.send(cluster, admin, requests);
       setThrottle(admin);
+      Map<TopicPartition, String> refused = MoveRequests.send(cluster, admin, requests);
+      if (throttle != null && !cluster.await(admin.listPartitionReassignments()).isEmpty()) {
+        setThrottle(admin); // it was removed if other moves ended just before these began
+      }
       MoveRequests.print(console, refused);
       if (refused.size() < targets.size() && !noWait) {
         Set<TopicPartition> all = new HashSet<>(targets.keySet());

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limit for all moves of the cluster. The controller removes it when no partition is being
- * moved, so set it after a move has begun.
+ * The limit for all moves of the cluster. The controller removes it when the last move has ended,
+ * or after a minute if none has begun.
  */
 final class Throttle {
 
