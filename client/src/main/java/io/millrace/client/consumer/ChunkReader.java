@@ -32,11 +32,14 @@ final class ChunkReader {
   private List<Record> records = List.of();
   private int at;
   private long position;
+  private int leaderEpoch;
   private @Nullable RecordReadException broken;
 
-  ChunkReader(Fetched chunk, long position, IsolationLevel isolation, boolean checkCrcs) {
+  ChunkReader(
+      Fetched chunk, long position, int leaderEpoch, IsolationLevel isolation, boolean checkCrcs) {
     this.chunk = chunk;
     this.position = position;
+    this.leaderEpoch = leaderEpoch;
     this.isolation = isolation;
     this.checkCrcs = checkCrcs;
     this.batches = chunk.records().batches().iterator();
@@ -49,6 +52,11 @@ final class ChunkReader {
   /** The next offset to read, after the last returned record and skipped ones. */
   long position() {
     return position;
+  }
+
+  /** The leader epoch of the offset before {@link #position}; -1 if it is unknown. */
+  int leaderEpoch() {
+    return leaderEpoch;
   }
 
   /** The batch of the record that {@link #peek} returns. */
@@ -78,7 +86,7 @@ final class ChunkReader {
         at++;
       }
       if (batch != null) {
-        position = Math.max(position, batch.nextOffset());
+        advanceTo(batch.nextOffset());
         batch = null;
         records = List.of();
         at = 0;
@@ -91,8 +99,15 @@ final class ChunkReader {
 
   /** Advances past the record from {@link #peek}. */
   void take(Record record) {
-    position = record.offset() + 1;
+    advanceTo(record.offset() + 1);
     at++;
+  }
+
+  private void advanceTo(long offset) {
+    if (offset > position) {
+      position = offset;
+      leaderEpoch = batch().partitionLeaderEpoch();
+    }
   }
 
   private boolean openNextBatch() {
@@ -137,7 +152,8 @@ final class ChunkReader {
         nextAborted++;
       }
       if (next.isControl()) {
-        if (ControlRecords.typeOf(next.recordList().get(0).key()) == ControlRecords.Type.ABORT) {
+        ControlRecords.Marker marker = ControlRecords.markerOf(next);
+        if (marker != null && marker.type() == ControlRecords.Type.ABORT) {
           abortedProducers.remove(next.producerId());
         }
         return false;

@@ -51,6 +51,12 @@ final class PartitionCursor {
     return position != UNSETTLED;
   }
 
+  /** Takes the position that a reader has reached. */
+  void follow(ChunkReader chunk) {
+    position = chunk.position();
+    leaderEpoch = chunk.leaderEpoch();
+  }
+
   /** The offsets of all returned records were committed. */
   void transactionCommitted() {
     restart = position;

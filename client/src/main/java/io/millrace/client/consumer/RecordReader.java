@@ -99,16 +99,17 @@ final class RecordReader<K, V> {
           }
           return null;
         }
-        reader = new ChunkReader(chunk, cursor.position, config.isolation(), config.checkCrcs());
+        reader =
+            new ChunkReader(
+                chunk, cursor.position, cursor.leaderEpoch, config.isolation(), config.checkCrcs());
         cursor.reader = reader;
       }
       Record record = reader.peek();
-      cursor.position = reader.position();
+      cursor.follow(reader);
       if (record != null) {
         ConsumerRecord<K, V> decoded = decoder.decode(cursor.partition, reader.batch(), record);
         reader.take(record);
-        cursor.position = reader.position();
-        cursor.leaderEpoch = decoded.leaderEpoch();
+        cursor.follow(reader);
         cursor.hasReturned = true;
         return decoded;
       }
