@@ -24,7 +24,8 @@ public interface Transaction<K, V> {
   /**
    * Adds the offsets of all records that the consumer has returned from {@link Consumer#poll}. If
    * the transaction is aborted, the consumer rewinds, so that the next polls return these records
-   * again. Call this first, so that the consumer also rewinds if a later statement fails.
+   * again, even after a seek. Call this first, so that the consumer also rewinds if a later
+   * statement fails.
    *
    * <p>The consumer cannot poll until the transaction has ended. It must be in a group, and be
    * built with {@code autoCommit(false)}. Does not wait for brokers; {@link #commit} reports

@@ -59,7 +59,7 @@ final class Assignment {
   void change(Collection<TopicPartition> gone, Collection<TopicPartition> added) {
     for (TopicPartition partition : gone) {
       PartitionCursor cursor = cursors.remove(partition);
-      lostReturned |= cursor != null && cursor.hasReturned;
+      lostReturned |= cursor != null && cursor.hasMoved();
     }
     added.forEach(this::begin);
     publish();
@@ -92,8 +92,7 @@ final class Assignment {
       PartitionCursor before = require(partition);
       long generation = ++generations;
       PartitionCursor cursor = new PartitionCursor(partition, generation, to, before.paused);
-      cursor.revoking = before.revoking;
-      cursor.hasReturned = true; // so that a transaction commits the new position
+      cursor.seekFrom(before);
       cursors.put(partition, cursor);
       FetchTarget target = target(partition, generation, to, before.paused);
       toLoop(() -> fetcher.seek(target));
@@ -106,7 +105,7 @@ final class Assignment {
     PartitionCursor fresh = require(cursor.partition);
     fresh.leaderEpoch = to.leaderEpoch();
     fresh.committed = cursor.committed;
-    fresh.hasReturned = false;
+    fresh.restartAt(to.offset());
   }
 
   void setPaused(Collection<TopicPartition> partitions, boolean paused) {

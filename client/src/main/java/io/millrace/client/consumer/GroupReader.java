@@ -318,7 +318,7 @@ final class GroupReader {
     Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
     for (PartitionCursor cursor : assignment.cursors()) {
       OffsetAndMetadata offset = progress.of(cursor);
-      if (offset != null && (cursor.hasReturned || offset.offset() != cursor.restart)) {
+      if (offset != null && (cursor.hasMoved() || offset.offset() != cursor.restart)) {
         offsets.put(cursor.partition, offset);
       }
     }
@@ -341,8 +341,7 @@ final class GroupReader {
     for (PartitionCursor cursor : assignment.cursors()) {
       OffsetAndMetadata offset = offsets.get(cursor.partition);
       if (offset != null) {
-        cursor.restart = offset.offset();
-        cursor.hasReturned &= cursor.position != cursor.restart;
+        cursor.restartAt(offset.offset());
       }
     }
   }
@@ -350,7 +349,7 @@ final class GroupReader {
   /** Rewinds to the first records after the last committed transaction. */
   private void rewind() {
     for (PartitionCursor cursor : List.copyOf(assignment.cursors())) {
-      if (cursor.isSettled() && cursor.position != cursor.restart) {
+      if ((cursor.isSettled() || cursor.hasReturned) && cursor.position != cursor.restart) {
         assignment.rewind(cursor, new OffsetAndMetadata(cursor.restart));
       }
     }

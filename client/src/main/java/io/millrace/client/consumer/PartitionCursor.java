@@ -26,8 +26,11 @@ final class PartitionCursor {
   /** Where reading continues if the next transaction is aborted. */
   long restart;
 
-  /** Whether records were returned, or the position was changed, since {@link #restart} was set. */
+  /** Whether records were returned since {@link #restart} was set. */
   boolean hasReturned;
+
+  /** Whether the application has changed the position since the last commit or abort. */
+  boolean hasSought;
 
   boolean paused;
   boolean revoking;
@@ -51,6 +54,11 @@ final class PartitionCursor {
     return position != UNSETTLED;
   }
 
+  /** Whether the next transaction must commit the position. */
+  boolean hasMoved() {
+    return hasReturned || hasSought;
+  }
+
   /** Takes the position that a reader has reached. */
   void follow(ChunkReader chunk) {
     position = chunk.position();
@@ -59,8 +67,24 @@ final class PartitionCursor {
 
   /** The offsets of all returned records were committed. */
   void transactionCommitted() {
-    restart = position;
-    hasReturned = false;
+    restartAt(position);
+  }
+
+  /** If the next transaction is aborted, reading continues at this offset. */
+  void restartAt(long offset) {
+    restart = offset;
+    hasReturned &= position != offset;
+    hasSought &= position != offset;
+  }
+
+  /** Replaces the cursor from before a seek. Its uncommitted records return after an abort. */
+  void seekFrom(PartitionCursor before) {
+    revoking = before.revoking;
+    hasSought = true;
+    hasReturned = before.hasReturned;
+    if (hasReturned) {
+      restart = isSettled() ? Math.min(before.restart, position) : before.restart;
+    }
   }
 
   /** Events take effect in order, after the earlier chunks. */
@@ -87,7 +111,7 @@ final class PartitionCursor {
 
   private void goTo(Settled settled) {
     position = settled.offset();
-    restart = restart == UNSETTLED || !hasReturned ? position : Math.min(restart, position);
+    restart = restart == UNSETTLED || !hasMoved() ? position : Math.min(restart, position);
     leaderEpoch = settled.leaderEpoch();
     if (settled.committed()) {
       committed = settled.offset();

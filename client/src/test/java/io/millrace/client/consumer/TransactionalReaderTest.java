@@ -7,6 +7,7 @@ import io.millrace.client.ConsumerRecord;
 import io.millrace.client.ConsumerRecords;
 import io.millrace.client.MillraceException;
 import io.millrace.client.OffsetAndMetadata;
+import io.millrace.client.TopicPartition;
 import io.millrace.client.consumer.GroupHarness.Member;
 import io.millrace.protocol.ErrorCode;
 import java.time.Duration;
@@ -14,6 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A consumer whose offsets are committed by transactions, in simulated time. */
 @Timeout(60)
@@ -75,6 +78,45 @@ class TransactionalReaderTest {
     assertThat(first.offsets()).hasSize(2);
     assertThat(first.member().get()).isEqualTo(member.consumer().memberIdentity());
     assertThat(second.offsets()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void abortAfterASeek_returnsTheUncommittedRecordsAgain(boolean toEnd) {
+    // given
+    harness.brokers.produce(20);
+    Member member = harness.member(builder -> builder.autoCommit(false).maxPollRecords(4));
+    TopicPartition partition = GroupHarness.partition(0);
+    member.consumer().assign(List.of(partition));
+    List<String> first = poll(member);
+
+    // when
+    if (toEnd) {
+      member.consumer().seekToEnd(List.of(partition));
+    } else {
+      member.consumer().seek(partition, 2);
+    }
+    reader(member).joinTransaction();
+    reader(member).transactionEnded(false);
+
+    // then
+    assertThat(poll(member)).startsWith(first.get(0));
+  }
+
+  @Test
+  void abortAfterASeekAtTheStart_returnsToThatOffset() {
+    harness.brokers.produce(20);
+    Member member = harness.member(builder -> builder.autoCommit(false).maxPollRecords(4));
+    TopicPartition partition = GroupHarness.partition(0);
+    member.consumer().assign(List.of(partition));
+    member.consumer().seek(partition, 1);
+    member.consumer().seek(partition, 5);
+    poll(member);
+
+    reader(member).joinTransaction();
+    reader(member).transactionEnded(false);
+
+    assertThat(member.consumer().position(partition)).isEqualTo(5);
   }
 
   @Test
