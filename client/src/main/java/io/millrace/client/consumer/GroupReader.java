@@ -222,10 +222,6 @@ final class GroupReader {
     return assignment;
   }
 
-  void acknowledge(long ofRound) {
-    group.reconciled(ofRound);
-  }
-
   /** Runs the listener without the lock. The step reports its exceptions. */
   void tell(Consumer<RebalanceListener> call) {
     listenerThread = Thread.currentThread();

@@ -61,7 +61,7 @@ final class RebalanceRound {
     if (!added.isEmpty()) {
       reader.tell(listener -> listener.onAssigned(added));
     }
-    reader.acknowledge(wanted.round());
+    reader.group().reconciled(wanted.round(), revoked, begunNanos + commitNanos() - reader.now());
     return true;
   }
 
@@ -83,7 +83,7 @@ final class RebalanceRound {
       return true;
     }
     CompletableFuture<Void> under = commit;
-    long most = reader.rebalanceNanos() * 3 / 4;
+    long most = commitNanos();
     if (under == null) {
       long left = begunNanos + most - reader.now();
       under = reader.commit(reader.news(revoked), left);
@@ -97,6 +97,10 @@ final class RebalanceRound {
       LOG.warn("partitions revoked without a commit partitions={}", revoked);
     }
     return true;
+  }
+
+  private long commitNanos() {
+    return reader.rebalanceNanos() * 3 / 4;
   }
 
   private boolean isOver(CompletableFuture<Void> under, long mostNanos, String what) {

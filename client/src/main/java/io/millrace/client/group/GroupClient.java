@@ -14,6 +14,7 @@ import io.millrace.protocol.Uuid;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -109,9 +110,13 @@ public final class GroupClient {
     return lost;
   }
 
-  /** The application has completed a round. */
-  public void reconciled(long round) {
-    onLoop(() -> membership.reconciled(round));
+  /**
+   * The application has completed a round. The revoked partitions are released when their pending
+   * commits have ended, or after the timeout.
+   */
+  public void reconciled(long round, Set<TopicPartition> revoked, long timeoutNanos) {
+    onLoop(
+        () -> committer.afterCommitsOf(revoked, timeoutNanos, () -> membership.reconciled(round)));
   }
 
   /** Confirms that the application was notified of the lost partitions. */

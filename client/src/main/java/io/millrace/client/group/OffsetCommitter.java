@@ -7,17 +7,21 @@ import io.millrace.client.cluster.ClusterClient;
 import io.millrace.client.cluster.CoordinatorLookup;
 import io.millrace.client.network.Failures;
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.concurrent.EventLoop;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.OffsetCommitResponse;
 import io.millrace.protocol.message.ResponseMessage;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +50,15 @@ final class OffsetCommitter {
   private record Commit(
       Map<TopicPartition, OffsetAndMetadata> offsets,
       long deadlineNanos,
-      CompletableFuture<Void> result) {}
+      CompletableFuture<Void> result) {
+
+    /** The others are committed, perhaps with newer offsets that a retry would overwrite. */
+    Commit only(Set<TopicPartition> failed) {
+      Map<TopicPartition, OffsetAndMetadata> rest = new LinkedHashMap<>(offsets);
+      rest.keySet().retainAll(failed);
+      return new Commit(rest, deadlineNanos, result);
+    }
+  }
 
   /**
    * @param identity supplies the current member id and epoch; throws when no commit is allowed
@@ -80,6 +92,40 @@ final class OffsetCommitter {
     long deadline = cluster.clock().monotonicNanos() + timeoutNanos;
     waiting.add(new Commit(Map.copyOf(offsets), deadline, result));
     next();
+  }
+
+  /**
+   * Runs an action when the pending commits of these partitions have ended. After the timeout they
+   * fail and are not retried, because they could overwrite the offsets of the next owner.
+   */
+  void afterCommitsOf(Set<TopicPartition> partitions, long timeoutNanos, Runnable action) {
+    CompletableFuture<?>[] results =
+        Stream.concat(underWay.stream(), waiting.stream())
+            .filter(commit -> !Collections.disjoint(commit.offsets().keySet(), partitions))
+            .map(Commit::result)
+            .toArray(CompletableFuture<?>[]::new);
+    if (results.length == 0) {
+      action.run();
+      return;
+    }
+    EventLoop.Timer patience =
+        cluster.loop().schedule(() -> abandon(List.of(results)), Math.max(0, timeoutNanos));
+    CompletableFuture.allOf(results)
+        .whenCompleteAsync(
+            (none, failure) -> {
+              patience.cancel();
+              action.run();
+            },
+            cluster.loop());
+  }
+
+  private void abandon(List<CompletableFuture<?>> results) {
+    waiting.removeIf(commit -> results.contains(commit.result()));
+    MillraceException reason =
+        new MillraceException(
+            ErrorCode.REBALANCE_IN_PROGRESS,
+            "partitions were revoked before the commit of their offsets was answered");
+    results.forEach(result -> result.completeExceptionally(reason));
   }
 
   /** Fails all pending commits without retrying them, because their membership has ended. */
@@ -180,10 +226,14 @@ final class OffsetCommitter {
     for (Commit commit : underWay) {
       MillraceException reason = worstOf(commit, failed);
       isDoubtful |= reason != null && isAboutTheMember(reason);
-      if (reason == null) {
+      if (commit.offsets().isEmpty() && !again.isEmpty()) {
+        again.add(commit); // it only waits for the earlier ones
+      } else if (reason == null) {
         commit.result().complete(null);
-      } else if (mayPass(reason) && now + pause - commit.deadlineNanos() < 0) {
-        again.add(commit);
+      } else if (mayPass(reason)
+          && now + pause - commit.deadlineNanos() < 0
+          && !commit.result().isDone()) {
+        again.add(commit.only(failed.keySet()));
       } else {
         commit.result().completeExceptionally(reason);
       }

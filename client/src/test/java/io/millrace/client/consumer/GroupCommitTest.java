@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.OffsetAndMetadata;
+import io.millrace.client.TopicPartition;
 import io.millrace.client.consumer.GroupHarness.Member;
 import io.millrace.client.simulated.FakeBrokers;
 import io.millrace.client.simulated.FakeGroup;
@@ -11,7 +12,9 @@ import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.OffsetCommitRequest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,6 +49,72 @@ class GroupCommitTest {
     assertThat(older).isCompleted();
     assertThat(newer).isCompleted();
     assertThat(group.offsets).hasEntrySatisfying(0, last -> assertThat(last.offset()).isEqualTo(5));
+  }
+
+  @Test
+  void retryOfAPartlyFailedCommit_doesNotOverwriteANewerOffset() {
+    // given: the two commits are combined, because a third one is in flight
+    Member member = harness.alone();
+    GroupHarness.commit(member, 1);
+    OffsetAndMetadata three = new OffsetAndMetadata(3);
+    member
+        .consumer()
+        .commitAsync(
+            Map.of(GroupHarness.partition(0), three, new TopicPartition("unknown", 0), three));
+    CompletableFuture<Void> newer = GroupHarness.commit(member, 5);
+
+    // when
+    harness.loop.advanceNanos(5 * GroupHarness.SECOND);
+
+    // then
+    assertThat(newer).isCompleted();
+    assertThat(group.offsets).hasEntrySatisfying(0, last -> assertThat(last.offset()).isEqualTo(5));
+  }
+
+  @Test
+  void revokedPartition_isReleasedAfterItsPendingCommit() {
+    // given
+    Member one = ownerWithPendingCommit(5);
+
+    // when
+    Member two = harness.subscribed(builder -> builder.autoCommit(false));
+    harness.pollUntil(() -> two.consumer().assignment().size() == 2, 20, one, two);
+
+    // then
+    assertThat(group.offsets.values()).hasSize(4).allMatch(each -> each.offset() == 7);
+  }
+
+  @Test
+  void commitThatOutlastsTheRebalance_isNotSentAgain() {
+    // given
+    Member one = ownerWithPendingCommit(Integer.MAX_VALUE);
+    Member two = harness.subscribed(builder -> builder.autoCommit(false));
+    harness.pollUntil(() -> two.consumer().assignment().size() == 2, 20, one, two);
+
+    // when
+    refuseCommits(0, ErrorCode.NONE);
+    harness.loop.advanceNanos(3 * GroupHarness.SECOND);
+
+    // then
+    assertThat(group.offsets).isEmpty();
+  }
+
+  /** A member with all partitions that starts a commit when some are revoked. */
+  private Member ownerWithPendingCommit(int refusals) {
+    Member member =
+        harness.member(builder -> builder.autoCommit(false).maxPollInterval(Duration.ofSeconds(8)));
+    Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+    for (int partition = 0; partition < 4; partition++) {
+      offsets.put(GroupHarness.partition(partition), new OffsetAndMetadata(7));
+    }
+    member
+        .consumer()
+        .subscribe(
+            List.of(GroupHarness.partition(0).topic()),
+            GroupHarness.onRevoked(() -> member.consumer().commitAsync(offsets)));
+    harness.pollUntil(() -> member.consumer().assignment().size() == 4, 20, member);
+    refuseCommits(refusals, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+    return member;
   }
 
   @Test
