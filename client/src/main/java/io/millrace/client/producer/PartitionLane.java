@@ -244,9 +244,10 @@ final class PartitionLane {
     return head == null || !head.isNumbered() || !isBefore(head, batch);
   }
 
-  /** Compares by sequence number, allowing for wraparound. */
   private static boolean isBefore(ProducerBatch one, ProducerBatch other) {
-    return one.isNumbered() && other.isNumbered() && one.baseSequence() - other.baseSequence() < 0;
+    return one.isNumbered()
+        && other.isNumbered()
+        && SequenceChain.compare(one.baseSequence(), other.baseSequence()) < 0;
   }
 
   /** A batch that lost its number comes after all numbered ones, like a new batch. */
@@ -261,7 +262,7 @@ final class PartitionLane {
       again.add(waiting.removeFirst());
     }
     if (rules.idempotent()) {
-      again.sort((one, other) -> Integer.compare(one.baseSequence() - other.baseSequence(), 0));
+      again.sort(Comparator.comparing(ProducerBatch::baseSequence, SequenceChain::compare));
     } else {
       again.sort(Comparator.comparingLong(ProducerBatch::createdNanos));
     }

@@ -21,6 +21,11 @@ final class SequenceChain {
   private short epoch;
   private int next;
 
+  /** Compares two sequence numbers that are close to each other. 0 follows 2^31 - 1. */
+  static int compare(int one, int other) {
+    return Integer.signum((one - other) << 1);
+  }
+
   /** Whether there is a producer id, so that sequences can be assigned. */
   boolean hasIdentity() {
     return identity != null;

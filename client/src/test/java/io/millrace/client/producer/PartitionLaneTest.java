@@ -84,4 +84,11 @@ class PartitionLaneTest {
     lane.failed(expired, ErrorCode.REQUEST_TIMED_OUT, "no response", DELIVERY_NANOS, 0);
     assertThat(lane.readyAtNanos(true)).isEqualTo(DELIVERY_NANOS);
   }
+
+  @Test
+  void sequenceZero_comesAfterTheHighestOne() {
+    assertThat(SequenceChain.compare(Integer.MAX_VALUE - 9, 0)).isNegative();
+    assertThat(SequenceChain.compare(0, Integer.MAX_VALUE - 9)).isPositive();
+    assertThat(SequenceChain.compare(3, 4)).isNegative();
+  }
 }
