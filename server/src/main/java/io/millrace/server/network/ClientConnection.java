@@ -22,6 +22,8 @@ import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -32,7 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The connection of a client. Passes on its requests as they arrive, and sends the answers in the
- * order of the requests.
+ * order of the requests. Requests that follow an administrative change wait for its answer, so that
+ * they see its effect and cannot overtake it.
  *
  * <p>It stops reading while too many requests wait for answers, the node's memory for requests is
  * used up, the client has exceeded a quota, or the peer does not read its answers. TCP then slows
@@ -49,16 +52,43 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   private static final int LARGE_FETCH_BYTES = 1 << 20;
   private static final int PROGRESS_SECONDS = 5;
 
+  /** Requests that take effect later, on a path that does not keep them in order. */
+  private static final Set<ApiKey> BARRIERS =
+      EnumSet.of(
+          ApiKey.CREATE_TOPICS,
+          ApiKey.DELETE_TOPICS,
+          ApiKey.CREATE_PARTITIONS,
+          ApiKey.DELETE_RECORDS,
+          ApiKey.ALTER_CONFIGS,
+          ApiKey.INCREMENTAL_ALTER_CONFIGS,
+          ApiKey.CREATE_ACLS,
+          ApiKey.DELETE_ACLS,
+          ApiKey.ALTER_CLIENT_QUOTAS,
+          ApiKey.ALTER_USER_SCRAM_CREDENTIALS,
+          ApiKey.ALTER_PARTITION_REASSIGNMENTS,
+          ApiKey.ELECT_LEADERS,
+          ApiKey.UPDATE_FEATURES,
+          ApiKey.UNREGISTER_BROKER,
+          ApiKey.ADD_RAFT_VOTER,
+          ApiKey.REMOVE_RAFT_VOTER,
+          ApiKey.ALTER_SHARE_GROUP_OFFSETS,
+          ApiKey.DELETE_SHARE_GROUP_OFFSETS,
+          ApiKey.TXN_OFFSET_COMMIT);
+
   private final ListenerContext shared;
   private final RequestDecoder decoder;
   private final FrameDecoder frames;
   private final ResponseSequencer sequencer = new ResponseSequencer();
 
-  /** Frames that had already been read when the connection reached a limit. */
+  /** Frames that were read while the connection was at a limit, or behind a barrier. */
   private final ArrayDeque<ByteBuf> held = new ArrayDeque<>();
 
   private final Peer peer;
   private final ReadPause pause;
+
+  /** Whether the last request is one of the {@link #BARRIERS}, and has no answer yet. */
+  private boolean atBarrier;
+
   private boolean reading;
   private boolean handlingHeld;
   private boolean unflushed;
@@ -103,11 +133,15 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     ByteBuf frame = (ByteBuf) message;
     if (closed) {
       frame.release();
-    } else if (held.isEmpty() && hasRoom(ctx)) {
+    } else if (held.isEmpty() && mayHandle(ctx)) {
       handle(ctx, frame);
     } else {
       held.add(frame);
     }
+  }
+
+  private boolean mayHandle(ChannelHandlerContext ctx) {
+    return !atBarrier && hasRoom(ctx);
   }
 
   /** Whether there is room for another answer. */
@@ -126,7 +160,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   private void handleHeld(ChannelHandlerContext ctx) {
     handlingHeld = true;
     try {
-      while (!held.isEmpty() && (closed || hasRoom(ctx))) {
+      while (!held.isEmpty() && (closed || mayHandle(ctx))) {
         short api = apiOf(held.getFirst());
         SaslSession login = peer.sasl();
         String objection = login == null ? null : login.objectionToLogin(ApiKey.forId(api));
@@ -172,6 +206,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     peer.fetchSentAfter(sequencer.size() == 0 ? fetchAnsweredNanos : Peer.NEVER);
     peer.wasSilentFor(now - lastArrivalNanos);
     lastArrivalNanos = now;
+    atBarrier = BARRIERS.contains(context.apiKey());
     Slot slot = sequencer.open(context, bytes, now);
     slot.allowance =
         shared
@@ -247,6 +282,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
       reply.release();
       return;
     }
+    atBarrier = atBarrier && !BARRIERS.contains(slot.context.apiKey());
     sequencer.complete(slot, reply);
     sequencer.drain((ready, answer) -> send(ctx, ready, answer));
     // During a read, all responses are flushed when the read completes.
@@ -374,7 +410,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     // A throttled client must not hold reserved memory, so such a frame is read to its end.
     boolean throttled = pause.isActive() && reserved == 0;
     boolean memory = !throttled && mustWaitForMemory(ctx);
-    boolean read = !throttled && !memory && hasRoom(ctx);
+    boolean read = !throttled && !memory && held.isEmpty() && hasRoom(ctx);
     if (ctx.channel().config().isAutoRead() != read) {
       ctx.channel().config().setAutoRead(read);
       if (read && reserved > 0) {

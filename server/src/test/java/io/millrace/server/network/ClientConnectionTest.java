@@ -11,6 +11,7 @@ import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.codec.FrameLimits;
 import io.millrace.protocol.codec.WireWriter;
 import io.millrace.protocol.message.AddPartitionsToTxnRequest;
+import io.millrace.protocol.message.CreateTopicsRequest;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.ProduceRequest;
 import io.millrace.protocol.message.RequestHeader;
@@ -129,6 +130,22 @@ class ClientConnectionTest {
     client.runPendingTasks();
     assertThat(answers).as("they may have acks=0").hasSize(150);
     assertThat(budget.used()).isZero();
+  }
+
+  @Test
+  void requestsAfterAnAdministrativeChange_waitForItsAnswer() {
+    EmbeddedChannel client = connect();
+    CreateTopicsRequest create = CreateTopicsRequest.builder().build();
+
+    client.writeInbound(fetch(), frame(create, (short) 7), fetch(), fetch());
+    answers.get(0).complete(Reply.NONE);
+    client.runPendingTasks();
+    assertThat(answers).hasSize(2);
+    assertThat(client.config().isAutoRead()).isFalse();
+
+    answers.get(1).complete(Reply.NONE);
+    client.runPendingTasks();
+    assertThat(answers).hasSize(4);
   }
 
   @Test
