@@ -90,7 +90,14 @@ final class VoterConnections implements ControllerCalls.Voters {
 
   @Override
   public CompletableFuture<Response> call(int voter, Request.Builder request, long timeoutNanos) {
-    return to(voter).thenCompose(connection -> connection.call(request, timeoutNanos));
+    CompletableFuture<VoterConnection> ready = to(voter).copy();
+    if (!ready.isDone()) {
+      // A name lookup has no time limit. A request that is sent late could undo a newer one.
+      loop.schedule(
+          () -> ready.completeExceptionally(new IOException("no connection in time")),
+          Math.min(timeoutNanos, 2 * CONNECT_TIMEOUT.toNanos()));
+    }
+    return ready.thenCompose(connection -> connection.call(request, timeoutNanos));
   }
 
   /** The connection to a voter; completes on a network thread. */
