@@ -13,6 +13,7 @@ import io.millrace.metadata.request.Operations;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
@@ -122,7 +123,9 @@ final class ControllerCalls {
         .call(target, message(call), left)
         .whenComplete(
             (response, error) -> {
-              if (!loop.tryExecute(() -> answered(call, attempt, target, response, error))) {
+              try {
+                loop.execute(() -> answered(call, attempt, target, response, error));
+              } catch (RejectedExecutionException closed) {
                 call.answer.completeExceptionally(
                     new IllegalStateException("the metadata client is closed or overloaded"));
               }
