@@ -331,10 +331,18 @@ final class LeaderPartition implements PartitionRole {
       long deadlineNanos,
       CompletableFuture<ProduceResult> done) {
     assert loop.owns("reject");
-    if (refusedForWantOfReplicas(acks, done)) {
-      noteRefused(batch);
+    Runnable reject =
+        () -> {
+          if (refusedForWantOfReplicas(acks, done)) {
+            noteRefused(batch);
+          } else {
+            rejectInTurn(rejection, batch, acks, deadlineOfProduce(acks, deadlineNanos), done);
+          }
+        };
+    if (batch == null) {
+      reject.run();
     } else {
-      rejectInTurn(rejection, batch, acks, deadlineOfProduce(acks, deadlineNanos), done);
+      transactionStarts.reject(batch, reject, done);
     }
   }
 

@@ -25,11 +25,14 @@ import java.util.concurrent.CompletableFuture;
 @ConfinedTo("the append loop of the partition's log")
 final class TransactionStarts {
 
+  /**
+   * @param records released after {@code proceed}
+   * @param proceed appends or rejects the batch
+   */
   private record Waiting(
       BatchId batch,
       MemoryRecords records,
-      short acks,
-      long deadlineNanos,
+      Runnable proceed,
       CompletableFuture<ProduceResult> done) {}
 
   /** A request to the coordinator, and the batches that wait for its answer. */
@@ -64,9 +67,10 @@ final class TransactionStarts {
       long deadlineNanos,
       TransactionStart start,
       CompletableFuture<ProduceResult> done) {
+    Runnable append = () -> leader.append(records, acks, deadlineNanos, done);
     Question asked = questions.get(batch.producerId());
     if (asked != null && asked.producerEpoch == batch.producerEpoch()) {
-      asked.waiting.add(new Waiting(batch, records.retain(), acks, deadlineNanos, done));
+      asked.waiting.add(new Waiting(batch, records.retain(), append, done));
       return;
     }
     if (asked != null && asked.producerEpoch > batch.producerEpoch()) {
@@ -82,7 +86,7 @@ final class TransactionStarts {
       return;
     }
     if (log.isInTransaction(batch.producerId(), batch.producerEpoch())) {
-      leader.append(records, acks, deadlineNanos, done);
+      append.run();
       return;
     }
     // First: a producer with an old epoch must learn that it is fenced, not that its transaction
@@ -100,13 +104,25 @@ final class TransactionStarts {
       return;
     }
     Question question = new Question(batch.producerEpoch());
-    question.waiting.add(new Waiting(batch, records.retain(), acks, deadlineNanos, done));
+    question.waiting.add(new Waiting(batch, records.retain(), append, done));
     questions.put(batch.producerId(), question);
     unanswered.add(question);
     start
         .confirm(log.id(), batch)
         .thenAccept(
             error -> log.appendLoop().execute(() -> answered(batch.producerId(), question, error)));
+  }
+
+  /**
+   * Rejects an invalid batch after the earlier batches of its producer, now or after the answer.
+   */
+  void reject(BatchId batch, Runnable reject, CompletableFuture<ProduceResult> done) {
+    Question asked = questions.get(batch.producerId());
+    if (asked != null && asked.producerEpoch == batch.producerEpoch()) {
+      asked.waiting.add(new Waiting(batch, MemoryRecords.EMPTY, reject, done));
+    } else {
+      reject.run();
+    }
   }
 
   private void answered(long producerId, Question question, ErrorCode error) {
@@ -123,7 +139,7 @@ final class TransactionStarts {
               ErrorCode.NOT_ENOUGH_REPLICAS, // which every client retries
               "a transaction of the producer has ended meanwhile; retry");
         } else {
-          leader.append(next.records, next.acks, next.deadlineNanos, next.done);
+          next.proceed.run();
         }
       } finally {
         next.records.release();

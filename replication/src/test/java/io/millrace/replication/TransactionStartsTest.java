@@ -79,6 +79,26 @@ class TransactionStartsTest {
   }
 
   @Test
+  void invalidBatchBehindTheFirst_getsItsOwnError() {
+    produce(0, 0);
+    answer(ErrorCode.NONE);
+    end(0, false);
+    CompletableFuture<ProduceResult> first = produce(0, 1);
+    CompletableFuture<ProduceResult> tooLarge =
+        node.partition.reject(
+            ProduceResult.failed(ErrorCode.MESSAGE_TOO_LARGE, "too large"),
+            new BatchId(7, (short) 0, 2, 1, true),
+            (short) -1,
+            1_000);
+    node.runAll();
+
+    answer(ErrorCode.NONE);
+
+    assertThat(first.join().error()).isEqualTo(ErrorCode.NONE);
+    assertThat(tooLarge.join().error()).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
+  }
+
+  @Test
   void markerDuringVerification_invalidatesTheAnswer() {
     CompletableFuture<ProduceResult> late = produce(0, 0);
     assertThat(end(0, false)).isEqualTo(ErrorCode.NONE);
