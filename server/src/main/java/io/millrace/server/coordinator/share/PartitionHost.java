@@ -12,14 +12,14 @@ import io.millrace.server.coordinator.share.state.SharePartitionKey;
 import io.millrace.server.coordinator.share.state.StateRecord;
 import io.millrace.server.coordinator.share.state.StateStore;
 import io.millrace.server.coordinator.share.state.StoredState;
+import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,8 +64,8 @@ final class PartitionHost {
   /** The failure for futures that are still pending when this host is closed. */
   private final Set<Consumer<Throwable>> promises = new LinkedHashSet<>();
 
-  /** Completes when the state is IDLE or RUNNING. */
-  private CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
+  /** Administrative operations that wait until the state is IDLE or RUNNING, oldest first. */
+  private final Queue<CompletableFuture<Void>> turns = new ArrayDeque<>();
 
   private State state = State.IDLE;
   private @Nullable Journal journal;
@@ -120,35 +120,34 @@ final class PartitionHost {
     load();
   }
 
-  /** Like {@link #start}, and waits for it. */
-  CompletableFuture<RunningPartition> whenRunning() {
-    start();
-    return whenSettled(() -> CompletableFuture.completedFuture(Objects.requireNonNull(running)));
+  /**
+   * Loads the state, and completes when it is the caller's turn to use it. Turns are given in the
+   * order of the calls. {@link #running} is null then if there is no state.
+   *
+   * @param create whether to create a missing state
+   */
+  CompletableFuture<Void> awaitTurn(boolean create) {
+    CompletableFuture<Void> turn = promise();
+    turns.add(turn);
+    if (create) {
+      start();
+    } else {
+      load();
+    }
+    giveTurns();
+    return turn;
   }
 
-  /** Runs an operation if the share partition has a state. */
-  <T> CompletableFuture<T> ifStarted(
-      T otherwise, Function<RunningPartition, CompletableFuture<T>> operation) {
-    load();
-    return whenSettled(
-        () ->
-            running == null
-                ? CompletableFuture.completedFuture(otherwise)
-                : operation.apply(running));
-  }
-
-  private <T> CompletableFuture<T> whenSettled(Supplier<CompletableFuture<T>> operation) {
-    return switch (state) {
-      case IDLE, RUNNING -> operation.get();
-      case LOADING, STARTING -> settled.thenCompose(done -> whenSettled(operation));
-      case CLOSED -> promise();
-    };
+  /** An operation can change the state; then the others wait again. */
+  private void giveTurns() {
+    while ((state == State.IDLE || state == State.RUNNING) && !turns.isEmpty()) {
+      turns.remove().complete(null);
+    }
   }
 
   private void load() {
     if (state == State.IDLE) {
       state = State.LOADING;
-      settled = promise();
       loadBeganMillis = group.nowMillis();
       sendLoad();
     }
@@ -174,7 +173,7 @@ final class PartitionHost {
       resume(stored);
     } else if (!create) {
       state = State.IDLE;
-      settled.complete(null);
+      giveTurns();
     } else if (stored == null) {
       sendLoad();
     } else {
@@ -261,7 +260,7 @@ final class PartitionHost {
     state = State.RUNNING;
     running = new RunningPartition(group, this);
     running.touch();
-    settled.complete(null);
+    giveTurns();
   }
 
   // ---- write
@@ -342,7 +341,6 @@ final class PartitionHost {
     }
     long offset = Math.max(logStart, Math.min(wanted, end));
     stopRunning();
-    settled = promise();
     loadBeganMillis = group.nowMillis();
     journal().record(new Change.Start(offset));
     runAfterCommit();
@@ -350,25 +348,21 @@ final class PartitionHost {
   }
 
   CompletableFuture<Void> delete() {
-    load();
-    return whenSettled(
-        () -> {
-          if (journal == null) {
-            return CompletableFuture.completedFuture(null);
+    if (journal == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    close("its state is deleted");
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    group.store(
+        List.of(journal().deletion()),
+        results -> {
+          if (results.get(0).error() == ErrorCode.NONE) {
+            done.complete(null);
+          } else {
+            done.completeExceptionally(LocalGroup.refusal(ErrorCode.REQUEST_TIMED_OUT));
           }
-          close("its state is deleted");
-          CompletableFuture<Void> done = new CompletableFuture<>();
-          group.store(
-              List.of(journal().deletion()),
-              results -> {
-                if (results.get(0).error() == ErrorCode.NONE) {
-                  done.complete(null);
-                } else {
-                  done.completeExceptionally(LocalGroup.refusal(ErrorCode.REQUEST_TIMED_OUT));
-                }
-              });
-          return done;
         });
+    return done;
   }
 
   // ---- waiting fetches

@@ -6,9 +6,11 @@ import io.millrace.server.coordinator.CoordinatorException;
 import io.millrace.server.coordinator.CoordinatorRuntime;
 import io.millrace.server.coordinator.share.partition.OpenRecord;
 import io.millrace.server.coordinator.share.partition.Redrive;
+import io.millrace.server.coordinator.share.partition.SharePartition;
 import io.millrace.server.coordinator.share.state.SharePartitionKey;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,6 +25,12 @@ import java.util.function.IntFunction;
 public final class SharePartitions implements SharePartitionAdmin {
   private static final int MAX_PEEK = 10_000;
   private static final long ADMIN_TIMEOUT_MS = 20_000;
+
+  /**
+   * An operation that has waited this long for the state does not begin. This is less than the 10 s
+   * after which the group's coordinator reports a failure and lets members join again.
+   */
+  private static final long MAX_WAIT_MS = 8_000;
 
   private final ShareContext context;
   private final IntFunction<EventLoop> loops;
@@ -67,67 +75,88 @@ public final class SharePartitions implements SharePartitionAdmin {
 
   @Override
   public CompletableFuture<Long> initialize(SharePartitionKey key) {
-    return administer(
-        key, host -> host.whenRunning().thenApply(run -> run.partition().status().startOffset()));
+    return change(
+        key, host -> CompletableFuture.completedFuture(partitionOf(host).status().startOffset()));
   }
 
   @Override
   public CompletableFuture<Optional<Description>> describe(SharePartitionKey key) {
-    return administer(
-        key,
-        host ->
-            host.ifStarted(
-                Optional.<Description>empty(), run -> run.describe().thenApply(Optional::of)));
+    return read(key, Optional.empty(), run -> run.describe().thenApply(Optional::of));
   }
 
   @Override
   public CompletableFuture<List<OpenRecord>> peek(
       SharePartitionKey key, long fromOffset, int maxRecords) {
     int most = Math.min(maxRecords, MAX_PEEK);
-    return administer(
+    return read(
         key,
-        host ->
-            host.ifStarted(
-                List.<OpenRecord>of(),
-                run -> run.whenScanned().thenApply(partition -> partition.peek(fromOffset, most))));
+        List.of(),
+        run -> run.whenScanned().thenApply(partition -> partition.peek(fromOffset, most)));
   }
 
   @Override
   public CompletableFuture<Long> reset(SharePartitionKey key, long startOffset) {
-    return administer(key, host -> host.whenRunning().thenCompose(run -> host.reset(startOffset)));
+    return change(key, host -> host.reset(startOffset));
   }
 
   @Override
   public CompletableFuture<Void> delete(SharePartitionKey key) {
-    return administer(key, PartitionHost::delete);
+    return administer(key, false, PartitionHost::delete);
   }
 
   @Override
   public CompletableFuture<Redrive.Outcome> redrive(SharePartitionKey key, Redrive redrive) {
+    return change(key, host -> host.afterCommit(partitionOf(host).redrive(redrive)));
+  }
+
+  private static SharePartition partitionOf(PartitionHost host) {
+    return Objects.requireNonNull(host.running()).partition();
+  }
+
+  /** Runs an operation on a running partition, whose state is created if necessary. */
+  private <T> CompletableFuture<T> change(
+      SharePartitionKey key, Function<PartitionHost, CompletableFuture<T>> operation) {
+    return administer(key, true, operation);
+  }
+
+  /** Runs an operation if the share partition has a state. */
+  private <T> CompletableFuture<T> read(
+      SharePartitionKey key,
+      T otherwise,
+      Function<RunningPartition, CompletableFuture<T>> operation) {
     return administer(
         key,
-        host ->
-            host.whenRunning()
-                .thenCompose(run -> host.afterCommit(run.partition().redrive(redrive))));
+        false,
+        host -> {
+          RunningPartition running = host.running();
+          return running == null
+              ? CompletableFuture.completedFuture(otherwise)
+              : operation.apply(running);
+        });
   }
 
   private <T> CompletableFuture<T> administer(
-      SharePartitionKey key, Function<PartitionHost, CompletableFuture<T>> operation) {
+      SharePartitionKey key,
+      boolean create,
+      Function<PartitionHost, CompletableFuture<T>> operation) {
     CompletableFuture<T> done = new CompletableFuture<>();
-    Runnable giveUp =
-        () ->
-            done.completeExceptionally(
-                new CoordinatorException(
-                    ErrorCode.REQUEST_TIMED_OUT,
-                    "the state of share partition " + key + " is not available"));
+    Runnable giveUp = () -> done.completeExceptionally(unavailable(key));
     boolean submitted =
         submit(
             key.groupId(),
             group -> {
               EventLoop.Timer timeout = group.schedule(giveUp, ADMIN_TIMEOUT_MS);
+              long latestMillis = group.nowMillis() + MAX_WAIT_MS;
               CompletableFuture.completedFuture(key)
                   .thenApply(group::host)
-                  .thenCompose(operation)
+                  .thenCompose(
+                      host ->
+                          host.awaitTurn(create)
+                              .thenCompose(
+                                  turn ->
+                                      group.nowMillis() > latestMillis
+                                          ? CompletableFuture.<T>failedFuture(unavailable(key))
+                                          : operation.apply(host)))
                   .whenComplete(
                       (result, failure) -> {
                         timeout.cancel();
@@ -142,5 +171,10 @@ public final class SharePartitions implements SharePartitionAdmin {
       giveUp.run();
     }
     return done;
+  }
+
+  private static CoordinatorException unavailable(SharePartitionKey key) {
+    return new CoordinatorException(
+        ErrorCode.REQUEST_TIMED_OUT, "the state of share partition " + key + " is not available");
   }
 }

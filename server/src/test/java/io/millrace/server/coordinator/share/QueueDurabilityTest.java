@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -229,6 +230,31 @@ class QueueDurabilityTest extends QueueFixture {
     world.await(world.admin().delete(KEY));
     assertThat(world.await(world.admin().describe(KEY))).isEmpty();
     assertThat(restart().drain()).hasSize(3);
+  }
+
+  @Test
+  void resetsDuringALoad_runInOrder() {
+    log.send(3);
+
+    world.admin().reset(KEY, 1);
+    world.await(world.admin().reset(KEY, 2));
+
+    assertThat(ann.drain()).containsExactly(2L);
+  }
+
+  @Test
+  void resetThatTimedOut_doesNotRunLater() {
+    log.send(3);
+    CompletableFuture<Void> outage = new CompletableFuture<>();
+    world.network = records -> outage.thenCompose(over -> world.coordinator.send(records));
+    CompletableFuture<Long> purge = world.admin().reset(KEY, SharePartitionAdmin.END);
+    world.loop.advanceNanos(TimeUnit.SECONDS.toNanos(11));
+
+    outage.complete(null);
+    world.loop.advanceUntil(purge::isDone, 30);
+
+    assertThat(purge).isCompletedExceptionally();
+    assertThat(ann.drain()).hasSize(3);
   }
 
   @Test
