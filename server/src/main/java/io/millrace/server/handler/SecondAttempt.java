@@ -29,9 +29,9 @@ public final class SecondAttempt {
    */
   public static <T> CompletableFuture<T> forUnnamedClient(
       Peer peer, Supplier<CompletableFuture<T>> request, Function<T, Short> errorOf) {
-    return peer.software().isEmpty()
-        ? of(peer, request, answer -> isTemporary(errorOf.apply(answer)))
-        : request.get();
+    return peer.software().retriesTransactionRequests()
+        ? request.get()
+        : of(peer, request, answer -> isTemporary(errorOf.apply(answer)));
   }
 
   /**

@@ -36,7 +36,7 @@ public final class Peer {
   private final Map<Object, Runnable> watches = new LinkedHashMap<>();
   private @Nullable Consumer<ApiKey> onNextRequest;
   private Identity identity;
-  private String software = "";
+  private ClientSoftware software = ClientSoftware.UNNAMED;
   private @Nullable SaslSession sasl;
   private long fetchSentAfterNanos = NEVER;
   private long fetchEndedNanos = NEVER;
@@ -100,13 +100,12 @@ public final class Peer {
     identity = proven;
   }
 
-  /** The client's name in ApiVersions (KIP-511); empty if unknown. */
-  public String software() {
+  public ClientSoftware software() {
     return software;
   }
 
   public void callsItself(String name) {
-    software = name;
+    software = ClientSoftware.named(name);
   }
 
   /** The logins of the connection; null if it needs none. */

@@ -11,6 +11,7 @@ import io.millrace.protocol.message.ApiVersionsResponse.SupportedFeatureKey;
 import io.millrace.protocol.sasl.ClientLogin;
 import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.handler.Route;
+import io.millrace.server.network.ClientSoftware;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import java.util.ArrayList;
@@ -79,7 +80,7 @@ final class ApiVersionsHandler implements RequestHandler<ApiVersionsRequest> {
         finalized.add(new FinalizedFeatureKey(feature.key(), level, level));
       }
     }
-    if (context.peer().sasl() != null && context.peer().software().equals("millrace")) {
+    if (context.peer().sasl() != null && context.peer().software() == ClientSoftware.MILLRACE) {
       supported.add(new SupportedFeatureKey(ClientLogin.REQUIRED_FEATURE, (short) 1, (short) 1));
     }
     return ApiVersionsResponse.builder()

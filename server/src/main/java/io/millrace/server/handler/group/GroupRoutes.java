@@ -142,9 +142,9 @@ public final class GroupRoutes {
         context.version(),
         id.length() > CLIENT_ID_CHARS ? id.substring(0, CLIENT_ID_CHARS) : id,
         hostOf(context.remote()),
-        context.peer().software(),
+        context.peer().software().partitionsLostError(),
         connection,
-        HeartbeatPatience.millisOf(context.peer().software()),
+        context.peer().software().heartbeatPatienceMs(),
         context.permissions());
   }
 

@@ -1,10 +1,13 @@
 package io.millrace.server.handler.group;
 
+import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.message.HeartbeatRequest;
 import io.millrace.protocol.message.HeartbeatResponse;
 import io.millrace.server.coordinator.group.GroupCoordinator;
 import io.millrace.server.coordinator.group.membership.GroupClient;
+import io.millrace.server.coordinator.group.membership.HeartbeatRelease;
 import io.millrace.server.handler.RequestHandler;
+import io.millrace.server.network.ClientSoftware;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import java.util.concurrent.CompletableFuture;
@@ -26,13 +29,22 @@ final class HeartbeatHandler implements RequestHandler<HeartbeatRequest> {
     GroupClient client = GroupRoutes.member(groups, context, request.groupId());
     CompletableFuture<HeartbeatResponse> answer = groups.heartbeat(client, request);
     if (client.patienceMs() > 0 && !answer.isDone()) {
-      String software = context.peer().software();
+      ClientSoftware software = context.peer().software();
       context
           .peer()
           .whenNextRequestArrives(
-              asked ->
-                  groups.releaseHeartbeat(request, HeartbeatPatience.release(software, asked)));
+              asked -> groups.releaseHeartbeat(request, release(software, asked)));
     }
     return GroupRoutes.reply(answer);
+  }
+
+  /** How to answer a held heartbeat when the client sends another request. */
+  private static HeartbeatRelease release(ClientSoftware software, ApiKey asked) {
+    return switch (asked) {
+      case HEARTBEAT -> HeartbeatRelease.HEARTBEAT_FOLLOWS;
+      case OFFSET_COMMIT, OFFSET_FETCH ->
+          software.retriesHeartbeatsEarly() ? HeartbeatRelease.ASK_AGAIN : HeartbeatRelease.FOR_NOW;
+      default -> HeartbeatRelease.FOR_NOW;
+    };
   }
 }

@@ -36,7 +36,7 @@ final class OffsetCommitHandler implements RequestHandler<OffsetCommitRequest> {
     Peer peer = context.peer();
     GroupClient client = GroupRoutes.member(groups, context, request.groupId());
     Sender sender = new Sender(peer.id(), request.groupId());
-    if (retriesItself(peer.software(), request.generationIdOrMemberEpoch() >= 0)) {
+    if (peer.software().retriesCommits(request.generationIdOrMemberEpoch() >= 0)) {
       newest.remove(sender);
       return GroupRoutes.reply(groups.commitOffsets(client, request));
     }
@@ -48,15 +48,6 @@ final class OffsetCommitHandler implements RequestHandler<OffsetCommitRequest> {
                 () -> groups.commitOffsets(client, request),
                 answer -> asksForARetry(answer) && commit.equals(newest.get(sender)))
             .whenComplete((answer, failure) -> newest.remove(sender, commit)));
-  }
-
-  /** Most clients retry the commits of a member, but not those of their admin API. */
-  private static boolean retriesItself(String software, boolean isMember) {
-    return switch (software) {
-      case "apache-kafka-java", "millrace" -> true;
-      case "", "sarama" -> false;
-      default -> isMember;
-    };
   }
 
   private static boolean asksForARetry(OffsetCommitResponse answer) {

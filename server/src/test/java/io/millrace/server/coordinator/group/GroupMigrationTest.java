@@ -24,6 +24,7 @@ import io.millrace.server.coordinator.group.record.ConsumerProtocol;
 import io.millrace.server.coordinator.group.record.GroupType;
 import io.millrace.server.coordinator.group.record.PartitionSet;
 import io.millrace.server.coordinator.group.record.TestSubscriptions;
+import io.millrace.server.network.ClientSoftware;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -202,7 +203,13 @@ class GroupMigrationTest {
     fixture.beat(first("new").build());
     GroupClient client =
         new GroupClient(
-            (short) 9, "client", "/10.0.0.1", software, GroupClient.UNKNOWN, 0, Permissions.all());
+            (short) 9,
+            "client",
+            "/10.0.0.1",
+            ClientSoftware.named(software).partitionsLostError(),
+            GroupClient.UNKNOWN,
+            0,
+            Permissions.all());
 
     JoinGroupResponse answer =
         fixture.now(fixture.groups.joinGroup(client, joining("removed", ALL).build()));

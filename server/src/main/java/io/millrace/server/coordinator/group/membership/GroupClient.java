@@ -8,7 +8,7 @@ import io.millrace.server.acl.Permissions;
  *
  * @param version of the request
  * @param host the client's address as shown in descriptions: {@code /10.0.0.7}
- * @param software its name in ApiVersions (KIP-511); empty if it has sent none
+ * @param partitionsLostError the JoinGroup error that makes this client give up all its partitions
  * @param connection the number of the connection, ascending on this broker; {@link #UNKNOWN} if
  *     there is none
  * @param patienceMs how long a heartbeat of this client may be held; 0 for not at all
@@ -18,7 +18,7 @@ public record GroupClient(
     short version,
     String clientId,
     String host,
-    String software,
+    ErrorCode partitionsLostError,
     long connection,
     int patienceMs,
     Permissions permissions) {
@@ -26,19 +26,18 @@ public record GroupClient(
 
   /** A client that sees all topics. */
   public GroupClient(short version, String clientId, String host, long connection, int patienceMs) {
-    this(version, clientId, host, "", connection, patienceMs, Permissions.all());
+    this(
+        version,
+        clientId,
+        host,
+        ErrorCode.UNKNOWN_MEMBER_ID,
+        connection,
+        patienceMs,
+        Permissions.all());
   }
 
   /** A client without a known connection. */
   public GroupClient(short version, String clientId, String host) {
     this(version, clientId, host, UNKNOWN, 0);
-  }
-
-  /**
-   * The JoinGroup error that makes this client give up all its partitions. franz-go keeps them
-   * after UNKNOWN_MEMBER_ID, and Apache's client fails after ILLEGAL_GENERATION.
-   */
-  public ErrorCode partitionsLostError() {
-    return software.equals("kgo") ? ErrorCode.ILLEGAL_GENERATION : ErrorCode.UNKNOWN_MEMBER_ID;
   }
 }

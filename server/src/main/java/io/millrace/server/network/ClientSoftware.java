@@ -1,0 +1,74 @@
+package io.millrace.server.network;
+
+import io.millrace.protocol.ErrorCode;
+
+/**
+ * What a client library does differently from others, by its name in ApiVersions (KIP-511). All
+ * behaviour of the broker that depends on that name is decided here.
+ */
+public enum ClientSoftware {
+  APACHE_JAVA,
+  MILLRACE,
+  /** Includes Confluent's clients for Python, Go and .NET. */
+  LIBRDKAFKA,
+  SARAMA,
+  FRANZ_GO,
+  /** A client that has sent no name, such as kafkajs. */
+  UNNAMED,
+  OTHER;
+
+  public static ClientSoftware named(String name) {
+    return switch (name) {
+      case "apache-kafka-java" -> APACHE_JAVA;
+      case "millrace" -> MILLRACE;
+      case "librdkafka", "confluent-kafka-python", "confluent-kafka-go", "confluent-kafka-dotnet" ->
+          LIBRDKAFKA;
+      case "sarama" -> SARAMA;
+      case "kgo" -> FRANZ_GO;
+      case "" -> UNNAMED;
+      default -> OTHER;
+    };
+  }
+
+  /**
+   * How long the answer to a heartbeat of a classic group may be held; 0 for not at all. Only
+   * clients that send heartbeats in the background tolerate that. kafkajs waits for the answer
+   * while it processes records, and kafka-python while it holds a lock.
+   */
+  public int heartbeatPatienceMs() {
+    return switch (this) {
+      // It sends one every 3 s, even without an answer. So there is always one to answer.
+      case APACHE_JAVA -> 3_500;
+      // It skips the next heartbeat, which is due after 3 s, while it waits.
+      case LIBRDKAFKA -> 2_900;
+      default -> 0;
+    };
+  }
+
+  /** Whether a retriable error makes it send the next heartbeat after {@code retry.backoff.ms}. */
+  public boolean retriesHeartbeatsEarly() {
+    return this == APACHE_JAVA;
+  }
+
+  /** Most clients retry the offset commits of a member, but not those of their admin API. */
+  public boolean retriesCommits(boolean asMember) {
+    return switch (this) {
+      case APACHE_JAVA, MILLRACE -> true;
+      case SARAMA, UNNAMED -> false;
+      default -> asMember;
+    };
+  }
+
+  /** kafkajs abandons its producer if the coordinator of its transaction is not ready. */
+  public boolean retriesTransactionRequests() {
+    return this != UNNAMED;
+  }
+
+  /**
+   * The JoinGroup error that makes it give up all its partitions. franz-go keeps them after
+   * UNKNOWN_MEMBER_ID, and Apache's client fails after ILLEGAL_GENERATION.
+   */
+  public ErrorCode partitionsLostError() {
+    return this == FRANZ_GO ? ErrorCode.ILLEGAL_GENERATION : ErrorCode.UNKNOWN_MEMBER_ID;
+  }
+}
