@@ -8,10 +8,10 @@ import io.millrace.client.LogDirectory;
 import io.millrace.client.PartitionDescription;
 import io.millrace.client.QuorumDescription;
 import io.millrace.client.TopicDescription;
-import io.millrace.client.TopicListing;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.ListedTopics;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -38,10 +38,7 @@ final class BrokerSurvey {
 
   static BrokerSurvey read(ClusterOptions cluster, Admin admin) {
     BrokerSurvey survey = new BrokerSurvey(cluster.await(admin.describeCluster()).brokers());
-    List<String> names =
-        cluster.await(admin.listTopics()).stream().map(TopicListing::name).toList();
-    for (var answer : admin.describeTopics(names).values()) {
-      TopicDescription topic = cluster.await(answer);
+    for (TopicDescription topic : ListedTopics.all(cluster, admin)) {
       for (PartitionDescription partition : topic.partitions()) {
         for (int id : partition.replicas()) {
           survey.replicas.merge(id, 1, Integer::sum);

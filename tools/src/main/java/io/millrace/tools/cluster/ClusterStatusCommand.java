@@ -7,10 +7,10 @@ import io.millrace.client.LogDirectory;
 import io.millrace.client.PartitionDescription;
 import io.millrace.client.QuorumDescription;
 import io.millrace.client.TopicDescription;
-import io.millrace.client.TopicListing;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.ListedTopics;
 import io.millrace.tools.output.Table;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -163,14 +162,9 @@ final class ClusterStatusCommand implements Callable<Integer> {
 
   /** Internal topics come last, so that their many partitions do not hide the others. */
   private List<TopicDescription> describeAll(Admin admin) {
-    List<String> names =
-        cluster.await(admin.listTopics()).stream()
-            .sorted(Comparator.comparing(TopicListing::internal).thenComparing(TopicListing::name))
-            .map(TopicListing::name)
-            .toList();
-    Map<String, CompletableFuture<TopicDescription>> answers =
-        names.isEmpty() ? Map.of() : admin.describeTopics(names);
-    return names.stream().map(answers::get).map(cluster::await).toList();
+    return ListedTopics.all(cluster, admin).stream()
+        .sorted(Comparator.comparing(TopicDescription::internal))
+        .toList();
   }
 
   /** The number of partitions that a broker leads, and of its replicas. */

@@ -6,12 +6,12 @@ import io.millrace.client.MillraceException;
 import io.millrace.client.PartitionDescription;
 import io.millrace.client.PartitionReassignment;
 import io.millrace.client.TopicDescription;
-import io.millrace.client.TopicListing;
 import io.millrace.client.TopicPartition;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.ListedTopics;
 import io.millrace.tools.cli.TopicArguments;
 import io.millrace.tools.output.ByteCount;
 import io.millrace.tools.output.Table;
@@ -103,16 +103,11 @@ final class LeadersElectCommand implements Callable<Integer> {
   }
 
   private Map<TopicPartition, PartitionDescription> due(Admin admin) {
-    List<String> names =
-        topics.names().isEmpty()
-            ? cluster.await(admin.listTopics()).stream().map(TopicListing::name).sorted().toList()
-            : topics.names();
-    Map<String, CompletableFuture<TopicDescription>> answers = admin.describeTopics(names);
     Map<TopicPartition, PartitionDescription> due = new LinkedHashMap<>();
-    for (String name : names) {
-      for (PartitionDescription one : cluster.await(answers.get(name)).partitions()) {
+    for (TopicDescription topic : ListedTopics.namedOrAll(cluster, admin, topics.names())) {
+      for (PartitionDescription one : topic.partitions()) {
         if (kind.preferred ? one.leader() != one.replicas().get(0) : !one.hasLeader()) {
-          due.put(new TopicPartition(name, one.partition()), one);
+          due.put(new TopicPartition(topic.name(), one.partition()), one);
         }
       }
     }

@@ -5,17 +5,16 @@ import io.millrace.client.BrokerInfo;
 import io.millrace.client.LogDirectory;
 import io.millrace.client.PartitionDescription;
 import io.millrace.client.TopicDescription;
-import io.millrace.client.TopicListing;
 import io.millrace.client.TopicPartition;
 import io.millrace.metadata.placement.Replicas;
 import io.millrace.tools.cli.ClusterOptions;
+import io.millrace.tools.cli.ListedTopics;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -34,22 +33,25 @@ record ClusterView(
   private static final int ANSWER_SECONDS = 3;
 
   /**
-   * @param topics the topics to look at; empty for all
+   * @param topics the topics to look at, if they still exist; empty for all
    */
   static ClusterView read(ClusterOptions cluster, Admin admin, Collection<String> topics) {
     List<BrokerInfo> brokers = cluster.await(admin.describeCluster()).brokers();
-    Collection<String> names =
+    List<TopicDescription> found =
         topics.isEmpty()
-            ? cluster.await(admin.listTopics()).stream().map(TopicListing::name).toList()
-            : topics;
+            ? ListedTopics.all(cluster, admin)
+            : ListedTopics.describe(cluster, admin, topics);
+    return new ClusterView(brokers, partitionsOf(found), sizes(cluster, admin, brokers));
+  }
+
+  static Map<TopicPartition, PartitionDescription> partitionsOf(List<TopicDescription> topics) {
     Map<TopicPartition, PartitionDescription> partitions = new TreeMap<>();
-    for (CompletableFuture<TopicDescription> answer : admin.describeTopics(names).values()) {
-      TopicDescription topic = cluster.await(answer);
+    for (TopicDescription topic : topics) {
       for (PartitionDescription partition : topic.partitions()) {
         partitions.put(new TopicPartition(topic.name(), partition.partition()), partition);
       }
     }
-    return new ClusterView(brokers, partitions, sizes(cluster, admin, brokers));
+    return partitions;
   }
 
   static Map<Integer, Map<TopicPartition, Long>> sizes(

@@ -6,12 +6,12 @@ import io.millrace.client.TopicListing;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.ListedTopics;
 import io.millrace.tools.output.Table;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -53,9 +53,7 @@ final class TopicsListCommand implements Callable<Integer> {
         names.forEach(console::say);
         return ExitCode.OK;
       }
-      Map<String, CompletableFuture<TopicDescription>> answers =
-          names.isEmpty() ? Map.of() : admin.describeTopics(names);
-      print(names.stream().map(answers::get).map(cluster::await).toList());
+      print(ListedTopics.describe(cluster, admin, names));
       return ExitCode.OK;
     }
   }
