@@ -74,15 +74,15 @@ final class ReassignApplyCommand implements Callable<Integer> {
     }
     Map<TopicPartition, List<Integer>> fromFile = file == null ? null : read(file);
     try (Admin admin = cluster.admin()) {
-      ClusterView view =
-          ClusterView.read(
+      PlanInput input =
+          PlanInput.read(
               cluster,
               admin,
               fromFile == null
                   ? options.topics()
                   : new TreeSet<>(fromFile.keySet().stream().map(TopicPartition::topic).toList()));
-      Map<TopicPartition, PartitionReassignment> moving =
-          cluster.await(admin.listPartitionReassignments());
+      ClusterView view = input.view();
+      Map<TopicPartition, PartitionReassignment> moving = input.moving();
       if (throttle != null && file == null && !options.areGiven() && !moving.isEmpty()) {
         // A new plan could undo the moves in progress.
         return awaitEarlier(admin, moving.keySet());

@@ -34,9 +34,9 @@ final class ReassignPlanCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (Admin admin = cluster.admin()) {
-      ClusterView view = ClusterView.read(cluster, admin, options.topics());
-      Map<TopicPartition, List<Integer>> targets =
-          options.plan(view, cluster.await(admin.listPartitionReassignments()));
+      PlanInput input = PlanInput.read(cluster, admin, options.topics());
+      ClusterView view = input.view();
+      Map<TopicPartition, List<Integer>> targets = options.plan(view, input.moving());
       if (console.json()) {
         console.printJson(PlanFile.json(targets));
       } else if (targets.isEmpty()) {
