@@ -55,7 +55,9 @@ final class BrokerDrainCommand implements Callable<Integer> {
       cluster.await(admin.describeQuorum()); // a missing permission is reported before the drain
       BrokerSurvey.configure(
           cluster, admin, id, List.of(ConfigChange.set("broker.drain.enable", "true")));
-      int total = survey.replicas(id);
+      int before = survey.replicas(id);
+      survey = BrokerSurvey.read(cluster, admin); // it could get new replicas until now
+      int total = Math.max(before, survey.replicas(id));
       DrainWatch watch = new DrainWatch();
       CommandFailure failure = null;
       for (int looks = 0; !noWait && failure == null && survey.replicas(id) > 0; looks++) {
