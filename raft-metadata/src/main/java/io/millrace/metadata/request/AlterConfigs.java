@@ -187,7 +187,9 @@ public record AlterConfigs(List<ResourceChange> resources, boolean validateOnly)
         if (!valid.isOk()) {
           return valid;
         }
-        if (one.key().equals(MetadataImage.DRAIN) && Boolean.parseBoolean(value.trim())) {
+        if (one.key().equals(MetadataImage.DRAIN)
+            && isTrue(value)
+            && !isTrue(present.get(one.key()))) {
           Result possible = checkDrain(image, resource);
           if (!possible.isOk()) {
             return possible;
@@ -200,6 +202,10 @@ public record AlterConfigs(List<ResourceChange> resources, boolean validateOnly)
         .entrySet()
         .removeIf(entry -> Objects.equals(entry.getValue(), present.get(entry.getKey())));
     return Result.OK;
+  }
+
+  private static boolean isTrue(@Nullable String value) {
+    return value != null && Boolean.parseBoolean(value.trim());
   }
 
   private static Result checkDrain(MetadataImage image, ConfigResource resource) {
