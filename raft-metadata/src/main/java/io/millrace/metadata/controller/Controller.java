@@ -570,9 +570,9 @@ public final class Controller implements AutoCloseable {
       ReassignmentLog.report(step.delta());
     }
     writer.onImage(image);
-    if (active && MoveThrottle.endsAMove(step.delta())) {
+    if (active && MoveThrottle.endsManualMove(step.delta())) {
       endMoveThrottle();
-    } else if (active && MoveThrottle.mayHaveBeenSet(step.delta())) {
+    } else if (active && MoveThrottle.mayBeNeededSoon(step.delta())) {
       endMoveThrottleLater();
     }
   }

@@ -21,22 +21,26 @@ import org.jspecify.annotations.Nullable;
  */
 final class MoveThrottle {
 
-  /** How long a limit is kept that was set in advance, so that it applies from the first byte. */
+  /** How long to keep a limit before the first move, or between groups of automatic moves. */
   static final Duration KEPT_WITHOUT_MOVES = Duration.ofMinutes(1);
 
   private MoveThrottle() {}
 
-  static boolean mayHaveBeenSet(MetadataDelta delta) {
+  /** Whether an operator's move has ended. If it was the last one, the limit is removed at once. */
+  static boolean endsManualMove(MetadataDelta delta) {
+    return delta.partitions().stream().anyMatch(change -> endsMove(change, false));
+  }
+
+  /** Whether the limit may have been set, or the next moves of a drain or rebuild may follow. */
+  static boolean mayBeNeededSoon(MetadataDelta delta) {
     return delta.configs().stream()
-        .anyMatch(resource -> resource.type() == ConfigResource.Type.BROKER);
+            .anyMatch(resource -> resource.type() == ConfigResource.Type.BROKER)
+        || delta.partitions().stream().anyMatch(change -> endsMove(change, true));
   }
 
-  static boolean endsAMove(MetadataDelta delta) {
-    return delta.partitions().stream().anyMatch(MoveThrottle::isEndOfMove);
-  }
-
-  private static boolean isEndOfMove(PartitionChange change) {
-    return isMoving(change.before()) && !isMoving(change.after());
+  private static boolean endsMove(PartitionChange change, boolean automatic) {
+    var move = change.before() == null ? null : change.before().reassignment();
+    return move != null && (move.reason() != null) == automatic && !isMoving(change.after());
   }
 
   private static boolean isMoving(@Nullable PartitionImage state) {

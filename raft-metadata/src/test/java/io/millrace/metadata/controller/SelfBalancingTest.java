@@ -32,6 +32,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -76,20 +77,61 @@ class SelfBalancingTest {
   @Test
   void throttleWithoutMoves_isKeptForAMinute_evenIfTheControllerChanges() {
     SimulatedControllers cluster = cluster(1, 11, 12, 13);
-    ConfigResource all = ConfigResource.BROKER_DEFAULT;
-    String key = MetadataImage.REASSIGNMENT_RATE;
-    var set = new AlterConfigs.Change(key, AlterConfigs.Operation.SET, "1000");
-    cluster.await(
-        new AlterConfigs(
-            List.of(new AlterConfigs.ResourceChange(all, List.of(set), false)), false));
+    setThrottle(cluster);
 
     cluster.time.runFor(20 * SECOND);
     cluster.quorum.elect(2);
     cluster.time.runFor(20 * SECOND);
-    assertThat(cluster.image().configs().get(all, key)).isEqualTo("1000");
+    assertThat(throttle(cluster)).isEqualTo("1000");
 
     cluster.time.runFor(45 * SECOND);
-    assertThat(cluster.image().configs().get(all, key)).isNull();
+    assertThat(throttle(cluster)).isNull();
+  }
+
+  @Test
+  void throttle_lastsForAWholeDrain() {
+    SimulatedControllers cluster = cluster(1, 11, 12, 13, 14);
+    setThrottle(cluster);
+    drain(cluster, 14, true);
+    cluster.time.runFor(20 * SECOND);
+
+    catchUp(cluster);
+    cluster.time.runFor(5 * SECOND);
+    assertThat(throttle(cluster)).isEqualTo("1000");
+
+    settle(cluster);
+    cluster.time.runFor(61 * SECOND);
+    assertThat(throttle(cluster)).isNull();
+  }
+
+  @Test
+  void drainInProgress_canBeRequestedAgainWhileAnotherBrokerIsDown() {
+    SimulatedControllers cluster = cluster(1, 11, 12, 13, 14);
+    drain(cluster, 14, true);
+    stopAndAwaitFencing(cluster, 12);
+
+    assertThat(configure(cluster, ConfigResource.broker(14), MetadataImage.DRAIN, "true")).isTrue();
+  }
+
+  private static void setThrottle(SimulatedControllers cluster) {
+    configure(cluster, ConfigResource.BROKER_DEFAULT, MetadataImage.REASSIGNMENT_RATE, "1000");
+  }
+
+  private static @Nullable String throttle(SimulatedControllers cluster) {
+    return cluster
+        .image()
+        .configs()
+        .get(ConfigResource.BROKER_DEFAULT, MetadataImage.REASSIGNMENT_RATE);
+  }
+
+  /** Returns whether the change was accepted. */
+  private static boolean configure(
+      SimulatedControllers cluster, ConfigResource resource, String key, String value) {
+    var set = new AlterConfigs.Change(key, AlterConfigs.Operation.SET, value);
+    var request =
+        new AlterConfigs(
+            List.of(new AlterConfigs.ResourceChange(resource, List.of(set), false)), false);
+    return cluster.await(request).resources().get(0).result().isOk();
   }
 
   @Test

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The limit for all moves of the cluster. The controller removes it when the last move has ended,
- * or after a minute if none has begun.
+ * or after a minute without any.
  */
 final class Throttle {
 
