@@ -180,6 +180,14 @@ class BrokerFailureIT {
       // The probe's leader cannot be confirmed, so it stops when the controller's lease expires.
       Await.until("the probe is refused", LIMIT, () -> refusesAsNotLeader(producer, "probe"));
       Await.until("the idle partition is writable", LIMIT, () -> accepts(producer, "orders"));
+      // A broker without a controller does not present its old metadata as healthy.
+      List<String> list =
+          List.of(
+              "broker", "list", "-b", "localhost:" + Objects.requireNonNull(brokers.get(2)).port());
+      Await.until(
+          "a broker is shown as fenced",
+          LIMIT,
+          () -> CommandNode.execute(list).out().contains("fenced"));
     }
   }
 

@@ -51,7 +51,7 @@ public final class ClusterRoutes {
         Route.of(
             ApiKey.DESCRIBE_CLUSTER,
             DescribeClusterRequest.class,
-            new DescribeClusterHandler(metadata)));
+            new DescribeClusterHandler(nodeId, metadata)));
     routes.add(
         Route.of(
             ApiKey.DESCRIBE_LOG_DIRS,

@@ -30,9 +30,11 @@ final class DescribeClusterHandler implements RequestHandler<DescribeClusterRequ
   private static final byte BROKERS = 1;
   private static final byte CONTROLLERS = 2;
 
+  private final int nodeId;
   private final MetadataClient metadata;
 
-  DescribeClusterHandler(MetadataClient metadata) {
+  DescribeClusterHandler(int nodeId, MetadataClient metadata) {
+    this.nodeId = nodeId;
     this.metadata = metadata;
   }
 
@@ -69,7 +71,7 @@ final class DescribeClusterHandler implements RequestHandler<DescribeClusterRequ
                 .host(endpoint.host())
                 .port(endpoint.port())
                 .rack(broker.rack())
-                .isFenced(broker.fenced() && context.version() >= 2)
+                .isFenced(request.includeFencedBrokers() && isFenced(broker))
                 .condition(condition(image, broker))
                 .replicaCount(replicas.getOrDefault(broker.id(), showsReplicas ? 0 : -1))
                 .build());
@@ -86,6 +88,11 @@ final class DescribeClusterHandler implements RequestHandler<DescribeClusterRequ
                 ? AuthorizedOperations.of(context, Resource.CLUSTER)
                 : AuthorizedOperations.NOT_ASKED)
         .build();
+  }
+
+  /** A broker that is cut off keeps its last image, which must not pass for a healthy cluster. */
+  private boolean isFenced(BrokerImage broker) {
+    return broker.fenced() || (broker.id() == nodeId && !metadata.leaseValid());
   }
 
   private static Map<Integer, Integer> replicaCounts(MetadataImage image) {
