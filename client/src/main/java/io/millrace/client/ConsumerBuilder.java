@@ -72,7 +72,7 @@ public final class ConsumerBuilder<K, V> extends ClientBuilder<ConsumerBuilder<K
     return this;
   }
 
-  /** Memory for prefetched records. Default: 64 MiB. */
+  /** Memory for prefetched records. Those of paused partitions can exceed it. Default: 64 MiB. */
   public ConsumerBuilder<K, V> fetchBufferMemory(long bytes) {
     fetchBufferMemory = bytes;
     return this;

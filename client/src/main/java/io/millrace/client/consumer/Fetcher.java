@@ -179,8 +179,12 @@ final class Fetcher {
     positions.settle(targets.values(), view, now);
     Map<Integer, List<FetchTarget>> byBroker = new HashMap<>();
     boolean isLeaderMissing = false;
+    boolean hasMemory = hasMemory();
     for (FetchTarget target : targets.values()) {
-      if (target.state == State.FETCHING && hasRoom(target) && target.notBeforeNanos <= now) {
+      if (target.state == State.FETCHING
+          && hasMemory
+          && hasRoom(target)
+          && target.notBeforeNanos <= now) {
         BrokerInfo broker = brokerFor(target, view);
         if (broker == null) {
           isLeaderMissing = true;
@@ -207,8 +211,13 @@ final class Fetcher {
 
   private boolean hasRoom(FetchTarget target) {
     return !target.paused
-        && target.bufferedBytes < 2L * Math.max(1, config.maxPartitionFetchBytes())
-        && bufferedBytes < config.fetchBufferMemory();
+        && target.bufferedBytes < 2L * Math.max(1, config.maxPartitionFetchBytes());
+  }
+
+  /** The records of paused partitions may fill the buffer, and must not hold up the others. */
+  private boolean hasMemory() {
+    return bufferedBytes < config.fetchBufferMemory()
+        || targets.values().stream().allMatch(target -> target.paused || target.bufferedBytes == 0);
   }
 
   private static @Nullable BrokerInfo brokerFor(FetchTarget target, ClusterView view) {
