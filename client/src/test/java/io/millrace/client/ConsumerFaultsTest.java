@@ -210,6 +210,29 @@ class ConsumerFaultsTest {
   }
 
   @Test
+  void errorInADeserializer_doesNotSkipTheRecordsBeforeIt() {
+    fill(20, 1_000);
+    Deserializer<String> broken =
+        (topic, data) -> {
+          if (new String(data, StandardCharsets.UTF_8).equals("value-6")) {
+            throw new NoClassDefFoundError("of the test");
+          }
+          return "";
+        };
+    try (Consumer<String, String> consumer =
+        Consumer.builder(Deserializers.string(), broken)
+            .bootstrapServers(cluster.bootstrap())
+            .offsetReset(OffsetReset.EARLIEST)
+            .build()) {
+      consumer.assign(List.of(FIRST));
+
+      assertThat(consumer.poll(Duration.ofSeconds(10)).count()).isEqualTo(3);
+      assertThatThrownBy(() -> consumer.poll(Duration.ofSeconds(10)))
+          .isInstanceOf(NoClassDefFoundError.class);
+    }
+  }
+
+  @Test
   void wakeup_endsAPoll_andASecondThreadIsRejected() throws Exception {
     try (Consumer<String, String> consumer = consumer(OffsetReset.EARLIEST)) {
       consumer.assign(List.of(FIRST));

@@ -139,6 +139,15 @@ final class ChunkReader {
               String.valueOf(corrupt.getMessage()),
               corrupt);
       throw broken;
+    } catch (RuntimeException | Error failure) { // for example, a codec cannot be loaded
+      broken =
+          new RecordReadException(
+              ErrorCode.UNKNOWN_SERVER_ERROR,
+              partition,
+              position,
+              "the batch cannot be decoded: " + failure,
+              failure);
+      throw broken;
     }
   }
 

@@ -97,6 +97,10 @@ final class Readers<K, V> {
         reader.reported(failure);
         throw failure;
       } // otherwise the next poll hits the failure again before any record
+    } catch (Error failure) {
+      if (count == 0) {
+        throw failure;
+      } // the same; the positions are already past the records that were found
     } finally {
       reader.rotate();
     }

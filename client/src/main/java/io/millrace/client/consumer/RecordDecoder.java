@@ -57,9 +57,9 @@ public record RecordDecoder<K, V>(Deserializer<K> keys, Deserializer<V> values) 
     if (data == null) {
       return null;
     }
-    try {
+    try { // deserializers in Kotlin or Scala can throw checked exceptions
       return deserializer.deserialize(partition.topic(), data);
-    } catch (RuntimeException refused) {
+    } catch (Exception refused) {
       throw new RecordReadException(
           ErrorCode.INVALID_RECORD,
           partition,
