@@ -112,7 +112,7 @@ final class RecordProcessing<K, V> implements Processing, Progress {
       }
       host.attend();
       fill(filled);
-    } catch (RuntimeException unreadable) {
+    } catch (RuntimeException | Error unreadable) {
       failed(unreadable);
     } finally {
       host.unlock();
@@ -126,6 +126,9 @@ final class RecordProcessing<K, V> implements Processing, Progress {
       lanes.values().removeIf(lane -> lane.quiet().isDone() && !current.contains(lane.cursor));
     }
     for (PartitionCursor cursor : List.copyOf(host.cursors())) {
+      if (cursor.isOpen() && !cursor.isSettled() && cursor.failure != null) {
+        host.next(cursor); // throws the reason why it has no position
+      }
       ProcessingLane<K, V> lane = cursor.isOpen() && cursor.isSettled() ? laneOf(cursor) : null;
       while (lane != null && lane.hasRoom() && host.mayRead()) {
         ConsumerRecord<K, V> record = host.next(cursor);

@@ -105,7 +105,9 @@ final class RecordSubscription<K, V> implements Flow.Subscription {
     try {
       executor.execute(this::run);
     } catch (RejectedExecutionException refused) {
-      cancel();
+      if (!cancelled.get()) {
+        end(completed ? null : refused);
+      }
     }
   }
 
@@ -145,7 +147,7 @@ final class RecordSubscription<K, V> implements Flow.Subscription {
           return left;
         }
         record = source.next();
-      } catch (MillraceException unreadable) {
+      } catch (RuntimeException | Error unreadable) {
         end(unreadable);
         return left;
       }
@@ -154,7 +156,12 @@ final class RecordSubscription<K, V> implements Flow.Subscription {
       }
       demand.decrementAndGet();
       left--;
-      subscriber.onNext(record);
+      try {
+        subscriber.onNext(record);
+      } catch (RuntimeException | Error thrown) {
+        cancel(); // rule 2.13 of Reactive Streams
+        throw thrown;
+      }
     }
     return cancelled.get() ? Math.max(left, 1) : left;
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.client.ConsumerRecord;
+import io.millrace.client.OffsetReset;
 import io.millrace.client.Processing;
 import io.millrace.client.TopicPartition;
 import io.millrace.client.consumer.GroupHarness.Member;
@@ -17,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.RejectedExecutionException;
@@ -281,6 +283,41 @@ class ProcessingRulesTest {
     // then
     assertThat(signals).containsExactly("complete");
     assertThat(committed()).isEqualTo(handled.size());
+  }
+
+  @Test
+  void partitionWithoutAPosition_failsTheProcessing() {
+    Member member = harness.subscribed(builder -> builder.offsetReset(OffsetReset.NONE));
+
+    CompletableFuture<Void> ended = member.consumer().process(executor, 3, handled::add).ended();
+    runUntil(ended::isDone, 10);
+
+    assertThat(ended).isCompletedExceptionally();
+  }
+
+  @Test
+  void executorThatIsShutDown_failsTheStream() {
+    Member member = harness.subscribed(builder -> builder);
+    List<String> signals = new ArrayList<>();
+    executor.refuses = true;
+
+    member.consumer().publisher(executor).subscribe(subscriber(signals));
+
+    assertThat(signals).singleElement().asString().contains("shut down");
+  }
+
+  @Test
+  void pausedPartitionThatFillsTheBuffer_doesNotHoldUpTheOthers() {
+    brokers.produce(800);
+    Member member = harness.member(builder -> builder.fetchBufferMemory(1024).maxPollRecords(1));
+    TopicPartition paused = GroupHarness.partition(0);
+    member.consumer().assign(List.of(paused));
+    harness.loop.advanceNanos(GroupHarness.SECOND);
+    member.consumer().pause(List.of(paused));
+
+    member.consumer().assign(List.of(paused, GroupHarness.partition(1)));
+
+    assertThat(member.consumer().poll(Duration.ofSeconds(5)).count()).isOne();
   }
 
   private Flow.Subscriber<ConsumerRecord<String, String>> subscriber(List<String> signals) {
