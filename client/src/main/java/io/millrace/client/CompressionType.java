@@ -1,5 +1,8 @@
 package io.millrace.client;
 
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.record.Compression;
+import io.millrace.protocol.record.RecordBatchBuilder;
 import java.util.Arrays;
 import java.util.Locale;
 
@@ -23,5 +26,21 @@ public enum CompressionType {
             + text
             + "', must be one of "
             + Arrays.toString(values()).toLowerCase(Locale.ROOT));
+  }
+
+  /** Compresses one record. A native library that fails later would fail on the client's loop. */
+  void checkAvailable() {
+    try {
+      new RecordBatchBuilder(Compression.valueOf(name()), Compression.DEFAULT_LEVEL, 1_000)
+          .append(0, null, new byte[1])
+          .build();
+    } catch (Error missing) { // Snappy has its own subclass
+      throw new MillraceException(
+          ErrorCode.UNSUPPORTED_COMPRESSION_TYPE,
+          "cannot load the library for compression.type="
+              + name().toLowerCase(Locale.ROOT)
+              + ". The process must be able to write and execute files in java.io.tmpdir",
+          missing);
+    }
   }
 }

@@ -174,6 +174,7 @@ public final class ProducerBuilder<K, V> extends ClientBuilder<ProducerBuilder<K
    */
   public Producer<K, V> build() {
     ProducerConfig config = config();
+    compression.checkAvailable();
     return config.transactionalId() == null
         ? BatchingProducer.start(config, keySerializer, valueSerializer)
         : TransactionalProducer.start(config, keySerializer, valueSerializer);
