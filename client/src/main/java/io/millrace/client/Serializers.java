@@ -8,9 +8,9 @@ public final class Serializers {
 
   private Serializers() {}
 
-  /** Byte arrays. */
+  /** Byte arrays. They are copied, so the caller can reuse them when {@code send} has returned. */
   public static Serializer<byte[]> bytes() {
-    return (topic, data) -> data;
+    return (topic, data) -> data.clone();
   }
 
   /** Text in UTF-8. */
