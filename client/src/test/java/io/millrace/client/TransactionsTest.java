@@ -150,6 +150,20 @@ class TransactionsTest {
   }
 
   @Test
+  void recordAfterAFailedOne_failsWithoutWaitingForItsTimeout() {
+    new FakeTransactions(cluster, true);
+    cluster.locked(() -> cluster.maxBatchRecords = 0);
+    try (Producer<String, String> producer = producer()) {
+      Transaction<String, String> transaction = producer.beginTransaction();
+      assertThatThrownBy(transaction.send(record(0, "large"))::join);
+
+      assertThatThrownBy(() -> transaction.send(record(0, "next")).join())
+          .hasMessageContaining("an earlier record");
+      transaction.abort();
+    }
+  }
+
+  @Test
   void recordThatWasCancelledBeforeItWasSent_abortsTheTransaction() {
     // given
     new FakeTransactions(cluster, true);

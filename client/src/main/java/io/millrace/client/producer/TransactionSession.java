@@ -214,10 +214,31 @@ final class TransactionSession implements IdentitySource {
       return null;
     }
     if (!partitions.add(partition)) {
-      return null; // a batch has failed, so the transaction will be aborted
+      failLaterRecords(partition);
+      return null;
     }
     begun = true;
     return identity.join();
+  }
+
+  /** A batch has failed, so the transaction will be aborted. Its other records need not wait. */
+  private void failLaterRecords(TopicPartition partition) {
+    long of = number;
+    MillraceException reason =
+        new MillraceException(
+            ErrorCode.TRANSACTION_ABORTABLE,
+            "an earlier record for "
+                + partition
+                + " has failed, so the transaction must be aborted");
+    cluster
+        .loop()
+        .schedule(
+            () -> {
+              if (of == number) {
+                sender.failAll(reason);
+              }
+            },
+            0);
   }
 
   /** The end of the transaction shows whether the producer was fenced. */
