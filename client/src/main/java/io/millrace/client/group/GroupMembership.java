@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -141,25 +142,28 @@ final class GroupMembership {
 
   private CompletableFuture<Void> sayFarewell(
       ConsumerGroupHeartbeatRequest farewell, long timeoutNanos) {
+    AtomicInteger attempts = new AtomicInteger();
     return Attempts.run(
             cluster,
             "leave group '" + config.groupId() + "'",
             timeoutNanos,
             () ->
-                coordinators
-                    .send(
-                        config.groupId(),
-                        farewell,
-                        Short.MAX_VALUE,
-                        Math.min(timeoutNanos, heartbeatTimeout()))
-                    .thenAccept(
-                        answer -> {
-                          ErrorCode error = errorOf(answer);
-                          coordinators.note(config.groupId(), error);
-                          if (error.isRetriable()) {
-                            throw new MillraceException(error, error.message());
-                          }
-                        }))
+                attempts.getAndIncrement() > 0 && state.isBeating()
+                    ? CompletableFuture.<Void>completedFuture(null) // it has joined again
+                    : coordinators
+                        .send(
+                            config.groupId(),
+                            farewell,
+                            Short.MAX_VALUE,
+                            Math.min(timeoutNanos, heartbeatTimeout()))
+                        .thenAccept(
+                            answer -> {
+                              ErrorCode error = errorOf(answer);
+                              coordinators.note(config.groupId(), error);
+                              if (error.isRetriable()) {
+                                throw new MillraceException(error, error.message());
+                              }
+                            }))
         .handle(
             (done, failure) -> {
               if (failure == null) {

@@ -9,6 +9,7 @@ import io.millrace.client.simulated.FakeBrokers;
 import io.millrace.client.simulated.FakeGroup;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
+import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.network.ConnectionException;
 import java.time.Duration;
 import java.util.List;
@@ -293,6 +294,31 @@ class GroupMembershipTest {
     harness.pollUntil(() -> lazy.consumer().assignment().size() == 4, 10, lazy);
     assertThat(harness.journal)
         .containsSubsequence("leave -1", "lost [0, 1, 2, 3]", "join", "assigned [0, 1, 2, 3]");
+  }
+
+  @Test
+  void leaveThatFailed_isNotRepeatedAfterTheMemberHasRejoined() {
+    // given
+    Member lazy = harness.subscribed(builder -> builder.maxPollInterval(Duration.ofSeconds(3)));
+    harness.pollUntil(() -> lazy.consumer().assignment().size() == 4, 10, lazy);
+    CompletableFuture<ResponseMessage> refusal = new CompletableFuture<>();
+    brokers.fault =
+        (port, request) ->
+            request instanceof ConsumerGroupHeartbeatRequest beat
+                    && beat.memberEpoch() < 0
+                    && !refusal.isDone()
+                ? refusal
+                : null;
+    harness.loop.advanceNanos(3 * GroupHarness.SECOND + 600_000_000);
+    harness.journal.clear();
+    harness.pollUntil(() -> harness.journal.contains("join"), 10, lazy);
+
+    // when
+    refusal.complete(FakeGroup.error(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS));
+    harness.loop.advanceNanos(GroupHarness.SECOND);
+
+    // then
+    assertThat(harness.journal).doesNotContain("leave -1");
   }
 
   @Test
