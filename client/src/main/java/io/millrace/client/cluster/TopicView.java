@@ -47,8 +47,8 @@ public record TopicView(
   }
 
   /**
-   * This metadata, but with the leaders of the earlier one where their epoch is higher. Brokers
-   * learn of new leaders at different times.
+   * This metadata, but with the leaders of the earlier one where their epoch is higher, and with
+   * its additional partitions. Brokers learn of changes at different times.
    */
   TopicView mergedOver(TopicView earlier) {
     if (!isUsable() || !earlier.isUsable() || !id.equals(earlier.id)) {
@@ -61,6 +61,7 @@ public record TopicView(
               && earlier.partitions.get(now.partition()).leaderEpoch() > now.leaderEpoch();
       merged.add(isBehind ? earlier.partitions.get(now.partition()) : now);
     }
+    merged.addAll(earlier.partitions.stream().skip(partitions.size()).toList());
     return new TopicView(name, id, internal, error, merged);
   }
 }
