@@ -313,7 +313,7 @@ final class GroupReader {
     inTransaction = true;
     Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
     for (PartitionCursor cursor : assignment.cursors()) {
-      OffsetAndMetadata offset = progress.of(cursor);
+      OffsetAndMetadata offset = cursor.isSettled() ? progress.of(cursor) : cursor.beforeSeek;
       if (offset != null && (cursor.hasMoved() || offset.offset() != cursor.restart)) {
         offsets.put(cursor.partition, offset);
       }

@@ -1,6 +1,7 @@
 package io.millrace.client.consumer;
 
 import io.millrace.client.MillraceException;
+import io.millrace.client.OffsetAndMetadata;
 import io.millrace.client.TopicPartition;
 import io.millrace.client.consumer.FetchEvent.Fetched;
 import io.millrace.client.consumer.FetchEvent.Settled;
@@ -30,7 +31,10 @@ final class PartitionCursor {
   boolean hasReturned;
 
   /** Whether the application has changed the position since the last commit or abort. */
-  boolean hasSought;
+  boolean wasRepositioned;
+
+  /** What a transaction commits for the returned records, while a seek has no result yet. */
+  @Nullable OffsetAndMetadata beforeSeek;
 
   boolean paused;
   boolean revoking;
@@ -56,7 +60,7 @@ final class PartitionCursor {
 
   /** Whether the next transaction must commit the position. */
   boolean hasMoved() {
-    return hasReturned || hasSought;
+    return hasReturned || wasRepositioned;
   }
 
   /** Takes the position that a reader has reached. */
@@ -74,15 +78,17 @@ final class PartitionCursor {
   void restartAt(long offset) {
     restart = offset;
     hasReturned &= position != offset;
-    hasSought &= position != offset;
+    wasRepositioned &= position != offset || !isSettled();
+    beforeSeek = null;
   }
 
-  /** Replaces the cursor from before a seek. Its uncommitted records return after an abort. */
+  /** Takes over from the previous cursor, so that an abort redelivers its uncommitted records. */
   void seekFrom(PartitionCursor before) {
     revoking = before.revoking;
-    hasSought = true;
+    wasRepositioned = true;
     hasReturned = before.hasReturned;
     if (hasReturned) {
+      beforeSeek = before.isSettled() ? Progress.HANDED_OVER.of(before) : before.beforeSeek;
       restart = isSettled() ? Math.min(before.restart, position) : before.restart;
     }
   }

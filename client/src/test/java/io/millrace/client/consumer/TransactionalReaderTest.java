@@ -104,6 +104,20 @@ class TransactionalReaderTest {
   }
 
   @Test
+  void seekWithoutAResultYet_commitsTheReturnedRecords() {
+    harness.brokers.produce(20);
+    Member member = harness.member(builder -> builder.autoCommit(false).maxPollRecords(4));
+    member.consumer().assign(List.of(GroupHarness.partition(0)));
+    int returned = poll(member).size();
+
+    member.consumer().seekToEnd(List.of(GroupHarness.partition(0)));
+
+    assertThat(reader(member).joinTransaction().offsets().values())
+        .extracting(OffsetAndMetadata::offset)
+        .containsExactly((long) returned);
+  }
+
+  @Test
   void abortAfterASeekAtTheStart_returnsToThatOffset() {
     harness.brokers.produce(20);
     Member member = harness.member(builder -> builder.autoCommit(false).maxPollRecords(4));
