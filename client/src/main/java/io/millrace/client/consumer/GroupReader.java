@@ -424,11 +424,12 @@ final class GroupReader {
       } else if (last.isCompletedExceptionally()) {
         committed(last);
       }
-    } else if (isMember) {
-      gate.await(commit(Map.of(), deadline - now()), deadline - now(), this::drain, false);
     }
     if (!all.isEmpty() && subscription != null && (listenerThread == null || isTelling())) {
       tell(isMember ? each -> each.onRevoked(all) : each -> each.onLost(all));
+    }
+    if (isMember) { // waits for pending commits, including those of the listener
+      gate.await(commit(Map.of(), deadline - now()), deadline - now(), this::drain, false);
     }
     assignment.change(all, Set.of());
     if (subscription != null) {

@@ -52,7 +52,7 @@ final class OffsetCommitter {
       long deadlineNanos,
       CompletableFuture<Void> result) {
 
-    /** The others are committed, perhaps with newer offsets that a retry would overwrite. */
+    /** Keeps only the failed partitions. Retrying the others could overwrite newer offsets. */
     Commit only(Set<TopicPartition> failed) {
       Map<TopicPartition, OffsetAndMetadata> rest = new LinkedHashMap<>(offsets);
       rest.keySet().retainAll(failed);

@@ -99,6 +99,13 @@ class GroupCommitTest {
     assertThat(group.offsets).isEmpty();
   }
 
+  @Test
+  void close_waitsForTheCommitOfItsListener() {
+    ownerWithPendingCommit(2).consumer().close();
+
+    assertThat(group.offsets).hasSize(4);
+  }
+
   /** A member with all partitions that starts a commit when some are revoked. */
   private Member ownerWithPendingCommit(int refusals) {
     Member member =
