@@ -60,6 +60,8 @@ public final class PartitionRegistry implements ImageListener {
    */
   private record MovedLog(TopicPartitionId id, CompletableFuture<Void> stopped) {}
 
+  private record Successor(TopicPartitionId id, boolean isNew) {}
+
   /** When this broker first saw a leader epoch in the metadata. */
   private record Leading(int leaderEpoch, long sinceNanos) {}
 
@@ -94,6 +96,12 @@ public final class PartitionRegistry implements ImageListener {
    * back by then.
    */
   private final Map<Key, MovedLog> moved = new HashMap<>();
+
+  /** The directory names of deleted topics' logs that their roles may still write to. */
+  private final Set<String> namesInUse = new HashSet<>();
+
+  /** The replicas of new topics that wait for one of these names. */
+  private final Map<String, Successor> successors = new HashMap<>();
 
   /** Other brokers' leaderships of partitions that are damaged here, or were moved away. */
   private final Map<Key, Leading> leading = new HashMap<>();
@@ -382,6 +390,13 @@ public final class PartitionRegistry implements ImageListener {
   private void applyState(TopicPartitionId id, PartitionImage state, boolean isNew) {
     Key key = new Key(id.topicId(), id.partition());
     ReplicatedPartition known = partitions.get(key);
+    if (known == null && namesInUse.contains(id.directoryName())) {
+      successors.merge(
+          id.directoryName(),
+          new Successor(id, isNew),
+          (first, later) -> first.id.equals(id) ? first : later);
+      return;
+    }
     if (known == null && mustStartEmpty(id, state)) {
       moved.putIfAbsent(key, new MovedLog(id, CompletableFuture.completedFuture(null)));
       return; // created again when the former log is deleted
@@ -595,7 +610,25 @@ public final class PartitionRegistry implements ImageListener {
     MovedLog log = topicGone ? moved.remove(key) : null;
     if (log != null) {
       leading.remove(key);
-      log.stopped.thenRunAsync(() -> delete(log.id), loop); // it may block; not on the append loop
+      namesInUse.add(id.directoryName());
+      log.stopped.thenRunAsync(() -> makeWay(id), loop); // it may block; not on the append loop
+    }
+  }
+
+  /**
+   * Deletes the log of a deleted topic, and opens that of a new topic with the same name. Files are
+   * addressed by their paths, so the old role could otherwise change the files of the new log.
+   */
+  private void makeWay(TopicPartitionId deleted) {
+    delete(deleted);
+    namesInUse.remove(deleted.directoryName());
+    Successor next = successors.remove(deleted.directoryName());
+    if (next == null || closed) {
+      return;
+    }
+    PartitionImage state = applied.topics().partition(next.id.topicId(), next.id.partition());
+    if (state != null && state.replicas().contains(context.nodeId())) {
+      applyState(next.id, state, next.isNew);
     }
   }
 

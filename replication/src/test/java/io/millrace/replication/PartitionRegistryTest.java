@@ -33,6 +33,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -235,6 +236,29 @@ class PartitionRegistryTest {
     loop.run();
 
     assertThat(logs.log(ID)).isNull();
+  }
+
+  @Test
+  void topicThatIsCreatedAgain_getsItsLogWhenTheOldRoleHasStopped() {
+    LogManager logs = logs();
+    PartitionRegistry registry = registry(logs, image(), new NoFetchers());
+    ManualLoop.runAll(loop, append);
+    PartitionImage state = Objects.requireNonNull(image().topics().partition(ID.topicId(), 0));
+    Uuid again = new Uuid(1, 3);
+    TopicsImage topics = TopicsImage.EMPTY.with(new TopicImage(again, ID.topic(), List.of(state)));
+
+    registry.onImage(
+        delta(
+            List.of(
+                new PartitionChange(ID.topicId(), ID.topic(), 0, state, null),
+                new PartitionChange(again, ID.topic(), 0, null, state))),
+        new MetadataImage(2, 1, image().cluster(), topics, ConfigsImage.EMPTY, 0));
+    loop.run();
+    assertThat(logs.logs()).extracting(log -> log.id().topicId()).containsExactly(ID.topicId());
+
+    ManualLoop.runAll(loop, append, flush);
+    assertThat(logs.logs()).extracting(log -> log.id().topicId()).containsExactly(again);
+    assertThat(registry.partition(again, 0)).isNotNull();
   }
 
   @Test
