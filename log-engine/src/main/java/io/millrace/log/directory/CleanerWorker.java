@@ -207,6 +207,10 @@ final class CleanerWorker {
 
   /** Cleaner loop: runs one step, then pauses as long as the rate limit requires. */
   private void step(Run run) {
+    if (run.input.log().isDeleted()) { // its paths may belong to a new log soon
+      failed(run, null);
+      return;
+    }
     Compaction compaction = run.compaction;
     try {
       compaction.step(STEP_BYTES);

@@ -56,6 +56,10 @@ public final class SegmentedLog implements PartitionLog {
   private static final int FORMER_READ_BYTES = 1 << 20;
 
   private final LogState state;
+
+  /** Held during retention, so that a deletion cannot rename the directory in the middle of it. */
+  private final Object retiring = new Object();
+
   private final EventLoop appendLoop;
   private final LogHost host;
   private final LogAppender appender;
@@ -577,11 +581,13 @@ public final class SegmentedLog implements PartitionLog {
   }
 
   public void retain(long nowMs) throws IOException {
-    if (!state.isConfigured) {
-      return;
+    synchronized (retiring) {
+      if (!state.isConfigured || state.deleted) {
+        return;
+      }
+      writeStaged();
+      trimmer.retain(nowMs);
     }
-    writeStaged();
-    trimmer.retain(nowMs);
     if (waitsForFlush()) {
       host.flushSoon(this);
     }
@@ -728,7 +734,11 @@ public final class SegmentedLog implements PartitionLog {
    * thread.
    */
   public void retire(String reason, boolean forDeletion) {
-    state.deleted = forDeletion;
+    if (forDeletion) {
+      synchronized (retiring) {
+        state.deleted = true;
+      }
+    }
     state.offlineReason = reason;
   }
 
