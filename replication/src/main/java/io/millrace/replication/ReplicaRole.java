@@ -284,10 +284,11 @@ final class ReplicaRole {
     return state.partitionEpoch() > before.partitionEpoch() + 1;
   }
 
-  /** Ends the current role permanently. */
+  /** Ends the current role permanently. Its fetcher must not wait for it any more. */
   void stop(String reason) {
     stopped = true;
     end(RoleSnapshot.Role.NONE, reason);
+    onRole.accept(null);
   }
 
   /**

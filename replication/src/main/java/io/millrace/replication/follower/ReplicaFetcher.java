@@ -536,8 +536,8 @@ public final class ReplicaFetcher {
             () -> {
               if (lane.isHere) {
                 LOG.warn("fetched data refused partition={} because={}", lane.target.id(), reason);
-                // Ask the log for its end again.
-                active.lanes.become(lane, State.BUSY);
+                // Ask the log for its end again. The other lanes do not wait for that.
+                active.lanes.become(lane, State.RESTING);
                 loop.schedule(
                     () ->
                         handOver(lane.target.appendLoop(), List.of(() -> lane.target.start(this))),

@@ -88,6 +88,7 @@ class ReplicaFetcherTest {
     long logStart;
     long logEnd;
     boolean breaks;
+    boolean refuses;
     boolean following = true;
 
     /** Whether received data stays unflushed until {@link #flush}. */
@@ -146,6 +147,10 @@ class ReplicaFetcherTest {
         listener.onRefused("no memory");
         throw new OutOfMemoryError("of the test");
       }
+      if (refuses) {
+        listener.onRefused("of the test");
+        return;
+      }
       taken++;
       flushed = () -> listener.onPosition(new FetchPosition(0, -1, 0, data.highWatermark()));
       if (!slow) {
@@ -196,6 +201,24 @@ class ReplicaFetcherTest {
 
   private void run() {
     ManualLoop.runAll(loop, append);
+  }
+
+  @Test
+  void partitionThatRefusesItsData_doesNotDelayTheOthers() {
+    Target refusing = new Target(1);
+    refusing.refuses = true;
+    fetcher.add(new Target(0));
+    fetcher.add(refusing);
+    run();
+    clock.advanceMillis(BACKOFF_MS);
+    run();
+    int before = leader.asked.size();
+
+    leader.answer.complete(news(2, 1));
+    run();
+
+    assertThat(leader.asked).hasSize(before + 1);
+    assertThat(leader.lastAsked()).containsExactly(0);
   }
 
   @Test
