@@ -238,7 +238,10 @@ final class ReplicaRole {
         log.highWatermark());
     // Publish the new role before the old one ends, so that clients that retry find it.
     role = next;
-    String reason = "leader epoch " + state.leaderEpoch() + " begins with leader " + state.leader();
+    String reason =
+        (state.hasLeader() ? "broker " + state.leader() + " is the leader" : "there is no leader")
+            + " in leader epoch "
+            + state.leaderEpoch();
     if (leader != null) {
       leadership.onLeader(partition, state.leaderEpoch(), logEnd);
     } else if (before.asLeader() != null) {

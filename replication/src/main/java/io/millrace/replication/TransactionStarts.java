@@ -113,9 +113,7 @@ final class TransactionStarts {
             error -> log.appendLoop().execute(() -> answered(batch.producerId(), question, error)));
   }
 
-  /**
-   * Rejects an invalid batch after the earlier batches of its producer, now or after the answer.
-   */
+  /** Rejects an invalid batch after the earlier ones of its producer, which may have to wait. */
   void reject(BatchId batch, Runnable reject, CompletableFuture<ProduceResult> done) {
     Question asked = questions.get(batch.producerId());
     if (asked != null && asked.producerEpoch == batch.producerEpoch()) {

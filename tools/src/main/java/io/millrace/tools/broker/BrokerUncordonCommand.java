@@ -40,6 +40,7 @@ final class BrokerUncordonCommand implements Callable<Integer> {
               ConfigChange.delete("broker.drain.enable")));
     }
     console.say("Broker " + broker.id() + " can get new replicas.");
+    console.say("To move existing partitions to it, run: millrace reassign apply");
     if (console.json()) {
       console.printJson(Map.of("broker", broker.id(), "cordoned", false));
     }

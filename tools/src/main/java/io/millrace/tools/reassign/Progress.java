@@ -71,7 +71,7 @@ final class Progress {
 
   /** One line: a bar, the bytes, the speed, the time left and the partitions. */
   String line() {
-    double part = isDone() ? 1 : total == 0 ? 0 : (double) copied / total;
+    double part = isDone() ? 1 : total == 0 ? 0 : Math.min(0.99, (double) copied / total);
     int filled = (int) Math.round(part * BAR_WIDTH);
     StringBuilder line = new StringBuilder();
     line.append('[')

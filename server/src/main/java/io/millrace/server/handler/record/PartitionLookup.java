@@ -21,7 +21,7 @@ final class PartitionLookup {
    */
   record Found(@Nullable ReplicatedPartition partition, ErrorCode error, String message) {
     Found(@Nullable ReplicatedPartition partition, ErrorCode error) {
-      this(partition, error, error.name());
+      this(partition, error, error.message());
     }
   }
 
