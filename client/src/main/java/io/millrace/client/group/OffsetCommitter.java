@@ -120,7 +120,7 @@ final class OffsetCommitter {
   }
 
   private void abandon(List<CompletableFuture<?>> results) {
-    waiting.removeIf(commit -> results.contains(commit.result()));
+    waiting.removeIf(commit -> results.stream().anyMatch(result -> result == commit.result()));
     MillraceException reason =
         new MillraceException(
             ErrorCode.REBALANCE_IN_PROGRESS,
