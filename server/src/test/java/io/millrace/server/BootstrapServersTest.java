@@ -65,6 +65,32 @@ class BootstrapServersTest {
   }
 
   @Test
+  void broker_restartsWhileItsOnlyBootstrapServerIsDown() {
+    List<Properties> three = TestNodes.cluster(directory, 3);
+    List<Node> voters =
+        three.stream().map(NodeConfig::from).map(Node::start).toList().stream()
+            .map(TestNodes::await)
+            .toList();
+    Properties broker = new Properties();
+    broker.setProperty("node.id", "4");
+    broker.setProperty("listeners", "PLAINTEXT://localhost:0");
+    broker.setProperty("log.dirs", directory.resolve("broker").toString());
+    broker.setProperty(
+        "controller.quorum.bootstrap.servers",
+        three.get(0).getProperty("controller.quorum.voters").split("[@,]", -1)[1]);
+    try {
+      TestNodes.start(broker).close();
+      voters.get(0).close();
+
+      try (Node again = TestNodes.start(broker)) {
+        assertThat(again.image().cluster().isActive(4)).isTrue();
+      }
+    } finally {
+      voters.stream().map(Node::stop).toList().forEach(TestNodes::await);
+    }
+  }
+
+  @Test
   void newBroker_isRefusedUntilItKeepsRecordsAsLongAsTheOthers() {
     List<Properties> two = joiningTheFirst(2);
     two.get(0).setProperty("log.retention.hours", "-1");

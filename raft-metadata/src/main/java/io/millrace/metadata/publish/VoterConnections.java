@@ -35,12 +35,17 @@ final class VoterConnections implements ControllerCalls.Voters {
   private final IntConsumer onBroken;
   private final Map<Integer, CompletableFuture<VoterConnection>> open = new HashMap<>();
   private List<VoterAddress> voters;
+
+  /** Whether a controller has named the voters. */
+  private boolean confirmed;
+
   private boolean closed;
 
   /**
    * @param nodeId this node
    * @param voters the voters known at the start
-   * @param onChanged called on the loop with the new voters when others are found
+   * @param onChanged called on the loop with the voters when a controller first names them, and
+   *     when they change
    * @param onBroken called on the loop with a voter whose connection ended
    */
   VoterConnections(
@@ -77,7 +82,8 @@ final class VoterConnections implements ControllerCalls.Voters {
 
   /** Uses the current voters from now on. Connections to others stay open until they break. */
   void use(List<VoterAddress> current) {
-    if (!current.isEmpty() && !Set.copyOf(current).equals(Set.copyOf(voters))) {
+    if (!current.isEmpty() && !(confirmed && Set.copyOf(current).equals(Set.copyOf(voters)))) {
+      confirmed = true;
       voters = inOrder(nodeId, current);
       onChanged.accept(current);
     }

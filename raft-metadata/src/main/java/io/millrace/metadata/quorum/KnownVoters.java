@@ -58,7 +58,10 @@ public final class KnownVoters {
     if (Set.copyOf(voters).equals(Set.copyOf(latest))) {
       return;
     }
-    LOG.info("The voters of the metadata quorum have changed, voters={} before={}", voters, latest);
+    if (!latest.isEmpty()) {
+      LOG.info(
+          "The voters of the metadata quorum have changed, voters={} before={}", voters, latest);
+    }
     latest = List.copyOf(voters);
     Thread writer = new Thread(this::store, "metadata-known-voters");
     writer.setDaemon(true);
