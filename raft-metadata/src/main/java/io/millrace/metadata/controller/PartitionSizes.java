@@ -26,7 +26,11 @@ final class PartitionSizes {
   /** The reported space, minus the partitions that are being copied to the broker. */
   private final Map<Integer, Long> room = new HashMap<>();
 
+  /** The brokers that had copies in progress at their last report. */
+  private final Set<Integer> copying = new HashSet<>();
+
   void clear() {
+    copying.clear();
     bytes.clear();
     reporters.clear();
     room.clear();
@@ -40,9 +44,11 @@ final class PartitionSizes {
             (topic, sizes) -> bytes.computeIfAbsent(topic, id -> new HashMap<>()).putAll(sizes));
     bytes.keySet().removeIf(id -> image.topics().topic(id) == null);
     room.compute(report.brokerId(), (id, former) -> report.room());
+    copying.remove(report.brokerId());
     // In full, because we do not know how much of them is on the disk already.
     for (Copy copy : AutomaticMoves.copies(image)) {
       if (copy.broker() == report.brokerId()) {
+        copying.add(copy.broker());
         reserve(copy.broker(), of(copy.topic(), copy.partition()));
       }
     }
@@ -51,6 +57,11 @@ final class PartitionSizes {
   /** How many bytes a broker can receive, for those that have reported it. */
   Map<Integer, Long> room() {
     return Collections.unmodifiableMap(room);
+  }
+
+  /** The brokers that may have more room than {@link #room} says. */
+  Set<Integer> copying() {
+    return Collections.unmodifiableSet(copying);
   }
 
   /** Whether some partition would not fit on a broker. */

@@ -170,7 +170,8 @@ final class SelfBalancing {
       return;
     }
     AutomaticMoves.Plan plan =
-        AutomaticMoves.plan(image, hosts, sizes::of, new Disks(sizes.room(), failedReplicas));
+        AutomaticMoves.plan(
+            image, hosts, sizes::of, new Disks(sizes.room(), sizes.copying(), failedReplicas));
     planned.addAll(plan.moves());
     plannedRevision = image.revision();
     long end = clock.monotonicNanos();

@@ -89,10 +89,11 @@ public final class AutomaticMoves {
    * What the controller knows about the disks of the brokers.
    *
    * @param room how many bytes a broker can receive, by its id; no limit for the others
+   * @param copying brokers whose room is underestimated, because copies were in progress
    * @param failed the offline replicas that are to be replaced
    */
-  public record Disks(Map<Integer, Long> room, Set<Replica> failed) {
-    public static final Disks UNKNOWN = new Disks(Map.of(), Set.of());
+  public record Disks(Map<Integer, Long> room, Set<Integer> copying, Set<Replica> failed) {
+    public static final Disks UNKNOWN = new Disks(Map.of(), Set.of(), Set.of());
   }
 
   /**
@@ -152,7 +153,7 @@ public final class AutomaticMoves {
     }
     boolean deferred = hosts.stream().anyMatch(host -> host.use() == Host.Use.AWAIT);
     List<Move> moves = new ArrayList<>();
-    for (Replicas to : BalancePlanner.plan(hosts, partitions, disks.room())) {
+    for (Replicas to : BalancePlanner.plan(hosts, partitions, disks.room(), disks.copying())) {
       TopicImage topic = Objects.requireNonNull(image.topics().topic(to.topic()));
       PartitionImage state = Objects.requireNonNull(topic.partition(to.partition()));
       List<Integer> from = target(state);

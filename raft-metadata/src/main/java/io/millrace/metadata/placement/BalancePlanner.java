@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -130,7 +131,7 @@ public final class BalancePlanner {
 
   /** Plans as if all brokers had enough disk space. */
   public static List<Replicas> plan(List<Host> hosts, List<Replicas> partitions) {
-    return plan(hosts, partitions, Map.of());
+    return plan(hosts, partitions, Map.of(), Set.of());
   }
 
   /**
@@ -138,12 +139,14 @@ public final class BalancePlanner {
    *
    * @param hosts all registered brokers; replicas on others count as replicas to move away
    * @param room how many bytes a broker can receive, by its id; no limit for the others
+   * @param copying brokers that may have more room than reported, because copies in progress are
+   *     counted twice. Replicas that need their rack wait for them
    * @return the partitions whose replicas change, with their new replicas, by topic and partition
    */
   public static List<Replicas> plan(
-      List<Host> hosts, List<Replicas> partitions, Map<Integer, Long> room) {
+      List<Host> hosts, List<Replicas> partitions, Map<Integer, Long> room, Set<Integer> copying) {
     BalancePlanner planner = new BalancePlanner(hosts, partitions, room);
-    planner.emptyHosts();
+    planner.emptyHosts(copying);
     if (hosts.stream().anyMatch(host -> host.use() == Host.Use.FILL)) {
       planner.spreadOverRacks();
       do {
@@ -237,7 +240,7 @@ public final class BalancePlanner {
   }
 
   /** Begins with the largest replicas, so that the others can even out the bytes. */
-  private void emptyHosts() {
+  private void emptyHosts(Set<Integer> copying) {
     for (int index = partitions.size() - 1; index >= 0; index--) {
       Planned one = partitions.get(index);
       for (int broker : one.before.brokers()) {
@@ -246,7 +249,7 @@ public final class BalancePlanner {
             || load.host.use() == Host.Use.EMPTY
             || one.before.failed().contains(broker)) {
           Load to = bestReceiver(one, broker, BalancePlanner::isOpenOrAwaited);
-          if (to != null && to.host.takesReplicas()) {
+          if (to != null && to.host.takesReplicas() && !hasBetterRack(copying, one, broker, to)) {
             boolean preferred = one.brokers.get(0) == broker;
             move(index, broker, to);
             if (preferred) {
@@ -256,6 +259,17 @@ public final class BalancePlanner {
         }
       }
     }
+  }
+
+  /** Whether one of these brokers would spread the partition better, if it had room. */
+  private boolean hasBetterRack(Set<Integer> brokers, Planned one, int from, Load chosen) {
+    int spread = spread(with(one.brokers, from, chosen.id()));
+    return brokers.stream()
+        .map(loads::get)
+        .filter(load -> load != null && load.host.takesReplicas())
+        .map(Load::id)
+        .filter(id -> !one.brokers.contains(id) && !one.before.failed().contains(id))
+        .anyMatch(id -> spread(with(one.brokers, from, id)) > spread);
   }
 
   /** Otherwise one broker could inherit all leaders of the emptied one. */

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
@@ -34,6 +35,22 @@ class BalancePlannerTest {
     assertThat(perBroker(after, one -> 1).values()).containsOnly(45L);
     assertThat(leaders(after).values()).allMatch(count -> count >= 14 && count <= 16);
     assertThat(added(before, after)).isEqualTo(45);
+  }
+
+  @Test
+  void replicaThatNeedsTheRackOfACopyingBroker_waitsForItsRoom() {
+    List<Host> hosts =
+        List.of(
+            new Host(1, "a", Use.EMPTY),
+            new Host(2, "b", Use.KEEP),
+            new Host(4, "a", Use.KEEP),
+            new Host(5, "b", Use.KEEP));
+    List<Replicas> before = List.of(partition("t", 0, GIB, 1, 2));
+    Map<Integer, Long> room = Map.of(4, GIB - 1);
+
+    assertThat(BalancePlanner.plan(hosts, before, room, Set.of(4))).isEmpty();
+    assertThat(BalancePlanner.plan(hosts, before, room, Set.of()).get(0).brokers())
+        .containsExactlyInAnyOrder(2, 5);
   }
 
   /** The others keep their replicas, so the new broker cannot exchange any. */
