@@ -107,11 +107,21 @@ public final class NodeProcess {
 
   private void tell(NodeState.Phase phase, String message) {
     try {
-      NodeState.ofThisProcess(phase, message).write(stateFile);
+      if (phase == NodeState.Phase.READY || !belongsToAnother()) {
+        NodeState.ofThisProcess(phase, message).write(stateFile);
+      }
     } catch (IOException e) {
       // The node itself reports an unusable directory, with details.
       LOG.debug("cannot write {}: {}", stateFile, e.getMessage());
     }
+  }
+
+  /** A second process for the same node will fail, and must not hide the first from 'node stop'. */
+  private boolean belongsToAnother() throws IOException {
+    return NodeState.read(stateFile)
+        .flatMap(NodeState::process)
+        .filter(owner -> !owner.equals(ProcessHandle.current()))
+        .isPresent();
   }
 
   /** A node that could not start, for example because its port is taken, leaves nothing behind. */
@@ -125,7 +135,9 @@ public final class NodeProcess {
 
   private void forget() {
     try {
-      Files.deleteIfExists(stateFile);
+      if (!belongsToAnother()) {
+        Files.deleteIfExists(stateFile);
+      }
     } catch (IOException e) {
       LOG.debug("cannot delete {}: {}", stateFile, e.getMessage());
     }
