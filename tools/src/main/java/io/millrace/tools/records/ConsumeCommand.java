@@ -331,7 +331,7 @@ public final class ConsumeCommand implements Callable<Integer> {
       }
       boolean all = true;
       if (offsets != null && !records.isEmpty()) {
-        offsets.received();
+        offsets.received(records);
       }
       try {
         for (ConsumerRecord<byte[], byte[]> record : records) {

@@ -41,8 +41,8 @@ final class PrintedOffsets implements RebalanceListener {
   private CompletableFuture<Void> sending = CompletableFuture.completedFuture(null);
   private long lastCommitNanos;
 
-  /** Whether the consumer has returned records that are not printed yet. */
-  private boolean isBehind;
+  /** Where the next member must continue, for partitions with returned but unprinted records. */
+  private final Map<TopicPartition, Long> unprinted = new HashMap<>();
 
   private boolean hasJoined;
 
@@ -74,8 +74,8 @@ final class PrintedOffsets implements RebalanceListener {
   }
 
   /** The consumer has returned records, which are not printed yet. */
-  void received() {
-    isBehind = true;
+  void received(Iterable<ConsumerRecord<byte[], byte[]>> records) {
+    records.forEach(record -> unprinted.putIfAbsent(record.topicPartition(), record.offset()));
   }
 
   /** A record was written to the buffer of standard output. */
@@ -91,7 +91,11 @@ final class PrintedOffsets implements RebalanceListener {
    * @param all whether these are all records that the consumer has returned
    */
   void flushed(boolean all) {
-    isBehind = !all;
+    if (all) {
+      unprinted.clear();
+    } else {
+      written.forEach((partition, next) -> unprinted.put(partition, next.offset()));
+    }
     flushed.putAll(written);
     written.clear();
     if (commits && nanos.getAsLong() - lastCommitNanos >= INTERVAL_NANOS) {
@@ -130,15 +134,19 @@ final class PrintedOffsets implements RebalanceListener {
     sent.clear();
   }
 
-  /** Commits the remaining offsets and waits for the answer. */
+  /**
+   * Commits the positions of all partitions, without unprinted records, and waits for the answer.
+   */
   void commit() {
-    takeBack();
-    if (!commits || (isBehind && flushed.isEmpty())) {
+    if (!commits) {
       return;
     }
     try {
+      unprinted.forEach(consumer::seek);
+      unprinted.clear();
       commitEvenIfWoken();
       flushed.clear();
+      sent.clear();
     } catch (MillraceException e) {
       warn(String.valueOf(e.getMessage()));
     }
@@ -147,16 +155,8 @@ final class PrintedOffsets implements RebalanceListener {
   /** Ctrl-C can interrupt the commit once; it must be repeated then. */
   private void commitEvenIfWoken() {
     try {
-      commitNow();
+      consumer.commitSync();
     } catch (WakeupException woken) {
-      commitNow();
-    }
-  }
-
-  private void commitNow() {
-    if (isBehind) {
-      consumer.commitSync(Map.copyOf(flushed));
-    } else {
       consumer.commitSync();
     }
   }
@@ -191,5 +191,6 @@ final class PrintedOffsets implements RebalanceListener {
   private void forget(TopicPartition partition) {
     flushed.remove(partition);
     sent.remove(partition);
+    unprinted.remove(partition);
   }
 }

@@ -49,7 +49,7 @@ class PrintedOffsetsTest {
     return flags.console;
   }
 
-  /** A consumer that can only commit. */
+  /** A consumer that can only seek and commit. */
   @SuppressWarnings("unchecked")
   private Consumer<byte[], byte[]> consumer() {
     return (Consumer<byte[], byte[]>)
@@ -57,7 +57,9 @@ class PrintedOffsetsTest {
             Consumer.class.getClassLoader(),
             new Class<?>[] {Consumer.class},
             (proxy, method, arguments) ->
-                commit(method.getName(), arguments == null ? POSITIONS : arguments[0]));
+                commit(
+                    method.getName(),
+                    arguments == null ? POSITIONS : arguments[arguments.length - 1]));
   }
 
   private @Nullable Object commit(String method, Object offsets) {
@@ -79,23 +81,33 @@ class PrintedOffsetsTest {
 
   @Test
   void onlyWhatWasFlushed_isCommitted() {
-    printed.received();
+    printed.received(List.of(record(4)));
     printed.written(record(4));
     printed.flushed(true);
-    printed.received();
+    printed.received(List.of(record(5)));
     printed.written(record(5)); // the pipe breaks before this record is flushed
 
     printed.commit();
+
+    assertThat(commits).as("a seek, then the commit").containsExactly(5L, POSITIONS);
+  }
+
+  @Test
+  void stopInTheMiddleOfAPoll_commitsAllPartitionsUpToThePrintedRecords() {
+    printed.received(List.of(record(4), record(5)));
+    printed.written(record(4));
+    printed.flushed(false); // stopped by --max-messages
+
     printed.commit();
 
-    assertThat(commits).containsExactly(upTo(5));
+    assertThat(commits).as("a seek, then the commit").containsExactly(5L, POSITIONS);
   }
 
   @Test
   void memberWithCommitsDisabled_commitsNothing_evenOnRevocation() {
     PrintedOffsets looks = new PrintedOffsets(consumer(), "billing", console(), false, nanos::get);
     looks.onAssigned(List.of(PARTITION));
-    looks.received();
+    looks.received(List.of(record(4)));
     looks.written(record(4));
     nanos.addAndGet(10_000_000_000L);
     looks.flushed(false); // stopped by --max-messages
@@ -126,13 +138,13 @@ class PrintedOffsetsTest {
             CompletableFuture.<Void>failedFuture(new IllegalStateException("away")))) {
       commits.clear();
       answer = bad;
-      printed.received();
       printed.written(record(6));
       nanos.addAndGet(1_000_000_000L);
-      printed.flushed(false); // stopped by --max-messages
+      printed.flushed(true);
 
-      printed.commit();
-      printed.commit();
+      answer = CompletableFuture.completedFuture(null);
+      nanos.addAndGet(1_000_000_000L);
+      printed.flushed(true);
 
       assertThat(commits).containsExactly(upTo(7), upTo(7));
     }
@@ -141,7 +153,7 @@ class PrintedOffsetsTest {
   @Test
   void failedCommit_isNotRetriedForLostPartitions() {
     answer = new CompletableFuture<>();
-    printed.received();
+    printed.received(List.of(record(6), record(7)));
     printed.written(record(6));
     nanos.addAndGet(1_000_000_000L);
     printed.flushed(false);
@@ -149,7 +161,7 @@ class PrintedOffsetsTest {
     printed.onLost(List.of(PARTITION));
     printed.commit();
 
-    assertThat(commits).containsExactly(upTo(7));
+    assertThat(commits).containsExactly(upTo(7), POSITIONS);
   }
 
   @Test
