@@ -28,6 +28,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -110,6 +111,7 @@ public abstract class SendCommand implements Callable<Integer> {
   }
 
   private String topic = "";
+  private volatile boolean interrupted;
 
   /** Whether the topic did not exist when the command started. Cleared when this was reported. */
   private final AtomicBoolean isNewTopic = new AtomicBoolean();
@@ -168,8 +170,14 @@ public abstract class SendCommand implements Callable<Integer> {
       if (isTransactional) {
         producer.transaction(transaction -> sendLines(producer, fixedHeaders));
       } else {
-        sendLines(producer, fixedHeaders);
-        producer.flush();
+        Thread flushOnSignal = new Thread(() -> interrupt(producer), "millrace-stop");
+        Runtime.getRuntime().addShutdownHook(flushOnSignal);
+        try {
+          sendLines(producer, fixedHeaders);
+          producer.flush();
+        } finally {
+          removeUnlessRunning(flushOnSignal);
+        }
       }
     } catch (InvalidLineException e) { // the producer is closed, so the count is final
       throw new CommandFailure(
@@ -194,6 +202,26 @@ public abstract class SendCommand implements Callable<Integer> {
       console.err().println(sent + (sent.get() == 1 ? " record" : " records") + " acknowledged");
     }
     return ExitCode.OK;
+  }
+
+  /** After Ctrl-C or SIGTERM: delivers the records that were sent, and says how far it got. */
+  private void interrupt(Producer<byte[], byte[]> producer) {
+    interrupted = true;
+    producer.flush();
+    console
+        .err()
+        .println("Interrupted after " + sent + " acknowledged and " + failed + " failed records.");
+  }
+
+  private static void removeUnlessRunning(Thread hook) {
+    try {
+      Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException stopping) {
+      // The hook reports the result, and the process ends when it has.
+      while (true) {
+        LockSupport.park();
+      }
+    }
   }
 
   private void applyKafkaProperties() {
@@ -287,7 +315,7 @@ public abstract class SendCommand implements Callable<Integer> {
           console.err().flush();
         }
         line = lines.readLine();
-        if (line == null) {
+        if (line == null || interrupted) {
           return;
         }
         sendLine(producer, ++number, line, fixedHeaders);
