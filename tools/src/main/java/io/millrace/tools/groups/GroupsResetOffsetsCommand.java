@@ -298,6 +298,9 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
                     : OffsetsCsv.line(reset.partition(), reset.to()));
       }
       console.out().flush();
+      if (System.out.checkError()) { // the export may be the only backup
+        throw new CommandFailure("cannot write the offsets to standard output");
+      }
     } else if (console.json()) {
       plan.forEach(reset -> console.printJson(json(group, reset, failures.get(reset.partition()))));
     } else {
