@@ -88,6 +88,9 @@ final class QueueReceiveCommand implements Callable<Integer> {
   private final AtomicLong printed = new AtomicLong();
   private volatile long lastMessageNanos;
 
+  /** A slow reader of the output does not make the queue idle. */
+  private volatile boolean printing;
+
   @Override
   public Integer call() {
     String topic = topicArgument.name();
@@ -145,9 +148,11 @@ final class QueueReceiveCommand implements Callable<Integer> {
     } else {
       format.write(message.record(), false, line);
     }
+    printing = true;
     line.writeTo(System.out);
     boolean failed = System.out.checkError(); // also flushes
     lastMessageNanos = System.nanoTime();
+    printing = false;
     if (failed || printed.incrementAndGet() == maxMessages) {
       queue.stop();
     }
@@ -155,8 +160,8 @@ final class QueueReceiveCommand implements Callable<Integer> {
   }
 
   private void stopWhenIdle(Queue<?, ?> queue) {
-    long leftMs =
-        idleTimeoutMs - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastMessageNanos);
+    long idleNanos = printing ? 0 : System.nanoTime() - lastMessageNanos;
+    long leftMs = idleTimeoutMs - TimeUnit.NANOSECONDS.toMillis(idleNanos);
     if (leftMs <= 0) {
       queue.stop();
     } else if (idleTimeoutMs != Long.MAX_VALUE) {
