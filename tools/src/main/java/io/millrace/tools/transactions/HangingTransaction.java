@@ -1,16 +1,20 @@
 package io.millrace.tools.transactions;
 
 import io.millrace.client.Admin;
+import io.millrace.client.PartitionDescription;
 import io.millrace.client.PartitionProducer;
-import io.millrace.client.TopicListing;
+import io.millrace.client.TopicDescription;
 import io.millrace.client.TopicPartition;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
+import io.millrace.tools.cli.ListedTopics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * A transaction that is open in a partition, although no coordinator knows of it. It would stay
@@ -29,7 +33,29 @@ record HangingTransaction(TopicPartition partition, PartitionProducer producer) 
    */
   static List<HangingTransaction> find(
       Admin admin, ClusterOptions cluster, Console console, long before) {
-    List<HangingTransaction> candidates = open(admin, cluster, partitions(admin, cluster), before);
+    Set<String> unchecked = new TreeSet<>();
+    List<HangingTransaction> found = search(admin, cluster, console, before, unchecked);
+    if (!unchecked.isEmpty()) {
+      String gap =
+          "cannot check "
+              + unchecked.iterator().next()
+              + (unchecked.size() == 1 ? "" : " and " + (unchecked.size() - 1) + " more")
+              + ": no leader answered in time, or a permission is missing";
+      if (found.isEmpty()) {
+        throw new CommandFailure("found no hanging transactions, but " + gap);
+      }
+      console.err().println("millrace: " + gap);
+    }
+    return found;
+  }
+
+  /**
+   * @param unchecked receives the partitions that could not be searched
+   */
+  private static List<HangingTransaction> search(
+      Admin admin, ClusterOptions cluster, Console console, long before, Set<String> unchecked) {
+    List<HangingTransaction> candidates =
+        open(admin, cluster, partitions(admin, cluster, unchecked), before, unchecked);
     if (candidates.isEmpty()) {
       return List.of();
     }
@@ -50,7 +76,8 @@ record HangingTransaction(TopicPartition partition, PartitionProducer producer) 
             admin,
             cluster,
             candidates.stream().map(HangingTransaction::partition).distinct().toList(),
-            before);
+            before,
+            unchecked);
     candidates.retainAll(still);
     return candidates;
   }
@@ -70,28 +97,28 @@ record HangingTransaction(TopicPartition partition, PartitionProducer producer) 
                     && topic.get().partitions().stream().allMatch(each -> each.hasLeader()));
   }
 
-  private static List<TopicPartition> partitions(Admin admin, ClusterOptions cluster) {
-    List<String> topics =
-        cluster.await(admin.listTopics()).stream().map(TopicListing::name).toList();
+  private static List<TopicPartition> partitions(
+      Admin admin, ClusterOptions cluster, Set<String> unchecked) {
     List<TopicPartition> partitions = new ArrayList<>();
-    admin
-        .describeTopics(topics)
-        .forEach(
-            (name, topic) ->
-                HeldPartition.inTime(cluster, topic)
-                    .ifPresent(
-                        found ->
-                            found.partitions().stream()
-                                .filter(each -> each.hasLeader())
-                                .forEach(
-                                    each ->
-                                        partitions.add(
-                                            new TopicPartition(name, each.partition())))));
+    for (TopicDescription topic : ListedTopics.all(cluster, admin)) {
+      for (PartitionDescription state : topic.partitions()) {
+        TopicPartition partition = new TopicPartition(topic.name(), state.partition());
+        if (state.hasLeader()) {
+          partitions.add(partition);
+        } else {
+          unchecked.add(partition.toString());
+        }
+      }
+    }
     return partitions;
   }
 
   private static List<HangingTransaction> open(
-      Admin admin, ClusterOptions cluster, List<TopicPartition> partitions, long before) {
+      Admin admin,
+      ClusterOptions cluster,
+      List<TopicPartition> partitions,
+      long before,
+      Set<String> unchecked) {
     List<HangingTransaction> open = new ArrayList<>();
     if (partitions.isEmpty()) {
       return open;
@@ -102,7 +129,9 @@ record HangingTransaction(TopicPartition partition, PartitionProducer producer) 
         .forEach(
             (partition, answer) ->
                 HeldPartition.inTime(cluster, answer)
-                    .ifPresent(found -> producers.put(partition, found)));
+                    .ifPresentOrElse(
+                        found -> producers.put(partition, found),
+                        () -> unchecked.add(partition.toString())));
     producers.forEach(
         (partition, each) ->
             each.stream()
