@@ -162,7 +162,7 @@ final class TopicRouter {
     int chosen;
     try {
       chosen = partitioner.partition(topic, record.key, record.value, known.partitionCount());
-    } catch (RuntimeException broken) {
+    } catch (Exception | Error broken) {
       target.refuse(
           record,
           new MillraceException(
