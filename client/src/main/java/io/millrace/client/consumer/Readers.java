@@ -100,7 +100,7 @@ final class Readers<K, V> {
     } catch (Error failure) {
       if (count == 0) {
         throw failure;
-      } // the same; the positions are already past the records that were found
+      } // as above: the positions are already past the records that were found
     } finally {
       reader.rotate();
     }
@@ -214,6 +214,18 @@ final class Readers<K, V> {
         if (!isOver()) {
           back();
           Readers.this.attend();
+        }
+      } finally {
+        gate.unlock();
+      }
+    }
+
+    @Override
+    public void putBack(ConsumerRecord<K, V> record) {
+      gate.lock();
+      try {
+        if (!isOver() && assignment.partitions().contains(record.topicPartition())) {
+          assignment.seek(List.of(record.topicPartition()), StartAt.offset(record.offset()));
         }
       } finally {
         gate.unlock();

@@ -2,6 +2,7 @@ package io.millrace.client.consumer;
 
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.MillraceException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.RejectedExecutionException;
@@ -13,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes records to a subscriber as it requests them. Signals are sequential and run on the
- * executor. New records and new demand only increase a counter; the running task continues until
- * all work is done.
+ * executor, as long as it accepts tasks. New records and new demand only increase a counter; the
+ * running task continues until all work is done.
  *
  * <p>Any thread.
  */
@@ -40,6 +41,9 @@ final class RecordSubscription<K, V> implements Flow.Subscription {
 
     /** The next record, or null. */
     @Nullable ConsumerRecord<K, V> next();
+
+    /** The last record was not processed, so it must not be committed. */
+    default void putBack(ConsumerRecord<K, V> record) {}
   }
 
   /**
@@ -106,7 +110,9 @@ final class RecordSubscription<K, V> implements Flow.Subscription {
       executor.execute(this::run);
     } catch (RejectedExecutionException refused) {
       if (!cancelled.get()) {
-        end(completed ? null : refused);
+        cancel();
+        // Not on this thread: it may be the client's loop, which the subscriber must not block.
+        CompletableFuture.runAsync(() -> end(completed ? null : refused));
       }
     }
   }
@@ -159,6 +165,7 @@ final class RecordSubscription<K, V> implements Flow.Subscription {
       try {
         subscriber.onNext(record);
       } catch (RuntimeException | Error thrown) {
+        source.putBack(record);
         cancel(); // rule 2.13 of Reactive Streams
         throw thrown;
       }

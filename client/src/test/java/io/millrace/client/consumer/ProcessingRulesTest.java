@@ -16,11 +16,14 @@ import io.millrace.protocol.message.RequestMessage;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
@@ -70,6 +73,7 @@ class ProcessingRulesTest {
   }
 
   private long mostFetchedOfZero;
+  private boolean subscriberThrows;
 
   private long lastFetchOfZero() {
     long last = 0;
@@ -296,14 +300,27 @@ class ProcessingRulesTest {
   }
 
   @Test
-  void executorThatIsShutDown_failsTheStream() {
+  void executorThatIsShutDown_failsTheStream() throws InterruptedException {
     Member member = harness.subscribed(builder -> builder);
-    List<String> signals = new ArrayList<>();
+    BlockingQueue<String> signals = new LinkedBlockingQueue<>();
     executor.refuses = true;
 
     member.consumer().publisher(executor).subscribe(subscriber(signals));
 
-    assertThat(signals).singleElement().asString().contains("shut down");
+    assertThat(signals.take()).contains("shut down");
+  }
+
+  @Test
+  void recordWhoseSubscriberThrows_isNotCommitted() {
+    brokers.produce(4);
+    Member member = harness.subscribed(builder -> builder);
+    subscriberThrows = true;
+    member.consumer().publisher(executor).subscribe(subscriber(new ArrayList<>()));
+    assertThatThrownBy(() -> runUntil(() -> false, 10)).hasMessage("of the test");
+
+    member.consumer().close();
+
+    assertThat(committed()).isZero();
   }
 
   @Test
@@ -320,7 +337,7 @@ class ProcessingRulesTest {
     assertThat(member.consumer().poll(Duration.ofSeconds(5)).count()).isOne();
   }
 
-  private Flow.Subscriber<ConsumerRecord<String, String>> subscriber(List<String> signals) {
+  private Flow.Subscriber<ConsumerRecord<String, String>> subscriber(Collection<String> signals) {
     return new Flow.Subscriber<>() {
       @Override
       public void onSubscribe(Flow.Subscription subscription) {
@@ -329,6 +346,9 @@ class ProcessingRulesTest {
 
       @Override
       public void onNext(ConsumerRecord<String, String> record) {
+        if (subscriberThrows) {
+          throw new IllegalStateException("of the test");
+        }
         handled.add(record);
       }
 
