@@ -1,6 +1,7 @@
 package io.millrace.client.consumer;
 
 import io.millrace.client.IsolationLevel;
+import io.millrace.client.MillraceException;
 import io.millrace.client.RecordReadException;
 import io.millrace.client.TopicPartition;
 import io.millrace.client.consumer.FetchEvent.Aborted;
@@ -33,7 +34,7 @@ final class ChunkReader {
   private int at;
   private long position;
   private int leaderEpoch;
-  private @Nullable RecordReadException broken;
+  private @Nullable MillraceException broken;
 
   ChunkReader(
       Fetched chunk, long position, int leaderEpoch, IsolationLevel isolation, boolean checkCrcs) {
@@ -139,13 +140,14 @@ final class ChunkReader {
               String.valueOf(corrupt.getMessage()),
               corrupt);
       throw broken;
-    } catch (RuntimeException | Error failure) { // for example, a codec cannot be loaded
+    } catch (RuntimeException
+        | Error
+            failure) { // for example, a codec cannot be loaded      // Not a RecordReadException:
+      // the records may be valid, so the application must not skip them.
       broken =
-          new RecordReadException(
+          new MillraceException(
               ErrorCode.UNKNOWN_SERVER_ERROR,
-              partition,
-              position,
-              "the batch cannot be decoded: " + failure,
+              "cannot decode " + partition + " at offset " + position + ": " + failure,
               failure);
       throw broken;
     }
