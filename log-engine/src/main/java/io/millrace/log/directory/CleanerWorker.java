@@ -337,6 +337,10 @@ final class CleanerWorker {
   private void onDisk(Run run, DiskWork work, Runnable then) {
     toCleaner(
         () -> {
+          if (run.input.log().isDeleted()) {
+            failed(run, null);
+            return;
+          }
           try {
             work.run();
           } catch (TooManyOpenFilesException e) {

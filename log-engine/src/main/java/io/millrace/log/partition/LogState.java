@@ -46,6 +46,9 @@ public final class LogState {
   volatile String offlineReason = "";
   volatile boolean deleted;
 
+  /** Held while retention uses paths, so that a deletion cannot rename the directory meanwhile. */
+  final Object retentionLock = new Object();
+
   /** Batches of clients that were refused, here or before they reached this log. */
   final RefusedBatches refused;
 

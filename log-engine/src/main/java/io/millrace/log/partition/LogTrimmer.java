@@ -285,7 +285,11 @@ final class LogTrimmer {
       return;
     }
     if (segments.get(1).baseOffset() <= storedStart) {
-      removeOldest(segments);
+      synchronized (state.retentionLock) {
+        if (!state.deleted) {
+          removeOldest(segments);
+        }
+      }
       return;
     }
     int expired = countExpired(segments, nowMs);

@@ -56,10 +56,6 @@ public final class SegmentedLog implements PartitionLog {
   private static final int FORMER_READ_BYTES = 1 << 20;
 
   private final LogState state;
-
-  /** Held during retention, so that a deletion cannot rename the directory in the middle of it. */
-  private final Object retiring = new Object();
-
   private final EventLoop appendLoop;
   private final LogHost host;
   private final LogAppender appender;
@@ -581,7 +577,7 @@ public final class SegmentedLog implements PartitionLog {
   }
 
   public void retain(long nowMs) throws IOException {
-    synchronized (retiring) {
+    synchronized (state.retentionLock) {
       if (!state.isConfigured || state.deleted) {
         return;
       }
@@ -735,7 +731,7 @@ public final class SegmentedLog implements PartitionLog {
    */
   public void retire(String reason, boolean forDeletion) {
     if (forDeletion) {
-      synchronized (retiring) {
+      synchronized (state.retentionLock) {
         state.deleted = true;
       }
     }
