@@ -266,7 +266,8 @@ public final class PartitionRegistry implements ImageListener {
 
   /**
    * Completes when the replicas of all images received so far exist. Tasks submitted to them
-   * afterwards run after their roles have started.
+   * afterwards run after their roles have started. The replica of a recreated topic can appear
+   * later, because it waits for its predecessor to stop.
    */
   public CompletableFuture<Void> settled() {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -611,7 +612,8 @@ public final class PartitionRegistry implements ImageListener {
     if (log != null) {
       leading.remove(key);
       namesInUse.add(id.directoryName());
-      log.stopped.thenRunAsync(() -> makeWay(id), loop); // it may block; not on the append loop
+      log.stopped.thenRunAsync(
+          () -> deleteAndOpenSuccessor(id), loop); // it may block; not on the append loop
     }
   }
 
@@ -619,9 +621,9 @@ public final class PartitionRegistry implements ImageListener {
    * Deletes the log of a deleted topic, and opens that of a new topic with the same name. Files are
    * addressed by their paths, so the old role could otherwise change the files of the new log.
    */
-  private void makeWay(TopicPartitionId deleted) {
-    delete(deleted);
+  private void deleteAndOpenSuccessor(TopicPartitionId deleted) {
     namesInUse.remove(deleted.directoryName());
+    delete(deleted);
     Successor next = successors.remove(deleted.directoryName());
     if (next == null || closed) {
       return;
