@@ -33,7 +33,7 @@ final class PartitionCursor {
   /** Whether the application has changed the position since the last commit or abort. */
   boolean wasRepositioned;
 
-  /** What a transaction commits for the returned records, while a seek has no result yet. */
+  /** What a transaction commits for the returned records, while a seek is still pending. */
   @Nullable OffsetAndMetadata beforeSeek;
 
   boolean paused;

@@ -166,7 +166,9 @@ final class GroupMembership {
                             }))
         .handle(
             (done, failure) -> {
-              if (failure == null) {
+              if (attempts.get() > 1 && state.isBeating()) {
+                LOG.debug("joined again before the group was left, group={}", config.groupId());
+              } else if (failure == null) {
                 LOG.info("left the group, group={} member={}", config.groupId(), state.memberId());
               } else {
                 LOG.info(

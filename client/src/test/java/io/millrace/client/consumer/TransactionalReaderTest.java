@@ -104,7 +104,7 @@ class TransactionalReaderTest {
   }
 
   @Test
-  void seekWithoutAResultYet_commitsTheReturnedRecords() {
+  void returnedRecords_areCommittedWhileASeekIsPending() {
     harness.brokers.produce(20);
     Member member = harness.member(builder -> builder.autoCommit(false).maxPollRecords(4));
     member.consumer().assign(List.of(GroupHarness.partition(0)));

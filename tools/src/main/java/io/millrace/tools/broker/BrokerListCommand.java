@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
     footerHeading = "%nStates:%n",
     footer = {
       "  alive      works as usual",
-      "  fenced     is down or starting",
+      "  fenced     is down, starting, or cannot reach the controller",
       "  joining    gets its share of the partitions",
       "  cordoned   keeps its replicas and gets no new ones",
       "  draining   its replicas move to other brokers",

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limit for all moves of the cluster. The controller removes it when the last move has ended,
- * or after a minute without any.
+ * The limit for all moves of the cluster. The controller removes it when the last manual move has
+ * ended, or after a minute without any.
  */
 final class Throttle {
 

@@ -90,7 +90,7 @@ final class DescribeClusterHandler implements RequestHandler<DescribeClusterRequ
         .build();
   }
 
-  /** A broker that is cut off keeps its last image, which must not pass for a healthy cluster. */
+  /** A broker that is cut off keeps its last image, which must not look like a healthy cluster. */
   private boolean isFenced(BrokerImage broker) {
     return broker.fenced() || (broker.id() == nodeId && !metadata.leaseValid());
   }
