@@ -246,6 +246,9 @@ public final class MetadataNode implements AutoCloseable {
       own.loop.close();
     }
     clientLoop.close();
+    if (known != null) {
+      known.awaitStored();
+    }
     network.loops().close();
   }
 

@@ -34,6 +34,8 @@ import io.millrace.server.network.RequestContext;
 import io.millrace.server.network.RequestProcessor;
 import io.millrace.server.quota.Quotas;
 import io.millrace.server.sasl.Logins;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -65,6 +67,9 @@ final class NodeStart {
   private static final long POLL_MILLIS = 100;
   private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+  /** As configured. They are removed from {@link #config} when the voters are found. */
+  private final List<InetSocketAddress> bootstrapServers;
+
   private NodeConfig config;
   private final NodeProgress progress;
   private final Clock clock;
@@ -78,6 +83,7 @@ final class NodeStart {
 
   NodeStart(NodeConfig config, NodeProgress progress, Clock clock) {
     this.config = config;
+    this.bootstrapServers = config.quorum().bootstrapServers();
     this.progress = progress;
     this.clock = clock;
     this.beganNanos = clock.monotonicNanos();
@@ -220,6 +226,7 @@ final class NodeStart {
     String clusterId = awaitCluster(metadata);
     directories.joinCluster(clusterId);
     ofMetadata.joinCluster(clusterId);
+    rememberBootstrapServers();
     metadata.joined();
     addInitialUsers(metadata.client());
     isFirstStart = false;
@@ -250,10 +257,25 @@ final class NodeStart {
     }
   }
 
+  private void rememberBootstrapServers() {
+    Path directory = MetadataSetup.quorumDirectory(config.storage().metadataDir());
+    try {
+      KnownVoters.foundThrough(directory, bootstrapServers);
+    } catch (IOException e) {
+      LOG.warn(
+          "cannot store the bootstrap servers, directory={} cause={}", directory, e.toString());
+    }
+  }
+
   /** The voters can have changed since the configuration was written. */
   private List<VoterAddress> currentVoters(@Nullable NodeTrust trust) throws InterruptedException {
     QuorumConfig quorum = config.quorum();
     Path directory = MetadataSetup.quorumDirectory(config.storage().metadataDir());
+    try {
+      KnownVoters.forgetUnlessFoundThrough(directory, bootstrapServers);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot check the stored voters in " + directory, e);
+    }
     List<VoterAddress> known = KnownVoters.read(directory);
     if (quorum.voters().isEmpty()) {
       List<VoterAddress> members = RatisQuorum.rememberedVoters(directory);

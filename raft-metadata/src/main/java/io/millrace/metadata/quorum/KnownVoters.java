@@ -2,12 +2,17 @@ package io.millrace.metadata.quorum;
 
 import io.millrace.storage.DurableFiles;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +27,11 @@ public final class KnownVoters {
   private static final Logger LOG = LoggerFactory.getLogger(KnownVoters.class);
   private static final String FILE = "known-voters";
 
+  /** The bootstrap servers through which the voters were found. */
+  private static final String SOURCE_FILE = "known-voters-source";
+
   private final Path directory;
+  private volatile @Nullable Thread writer;
   private volatile List<VoterAddress> latest;
 
   /**
@@ -38,6 +47,36 @@ public final class KnownVoters {
   /** The voters in the file; none if it is missing or cannot be read. Blocks. */
   public static List<VoterAddress> read(Path directory) {
     return readFile(directory.resolve(FILE));
+  }
+
+  /**
+   * Deletes the file if the node now has other bootstrap servers. It may have been restored from a
+   * backup beside its original cluster, which it must not join. Blocks.
+   */
+  public static void forgetUnlessFoundThrough(Path directory, Collection<InetSocketAddress> servers)
+      throws IOException {
+    Path source = directory.resolve(SOURCE_FILE);
+    if (Files.exists(source) && !Arrays.equals(Files.readAllBytes(source), lines(servers))) {
+      Files.deleteIfExists(directory.resolve(FILE));
+    }
+  }
+
+  /** Stores the bootstrap servers through which the node has joined its cluster. Blocks. */
+  public static void foundThrough(Path directory, Collection<InetSocketAddress> servers)
+      throws IOException {
+    Path source = directory.resolve(SOURCE_FILE);
+    if (!Files.exists(source) || !Arrays.equals(Files.readAllBytes(source), lines(servers))) {
+      DurableFiles.createDirectories(directory);
+      DurableFiles.replace(source, lines(servers));
+    }
+  }
+
+  private static byte[] lines(Collection<InetSocketAddress> servers) {
+    return servers.stream()
+        .map(server -> server.getHostString() + ":" + server.getPort() + "\n")
+        .sorted()
+        .collect(Collectors.joining())
+        .getBytes(StandardCharsets.UTF_8);
   }
 
   /** Reads a file with one voter per line; empty if it is missing or cannot be read. */
@@ -63,9 +102,22 @@ public final class KnownVoters {
           "The voters of the metadata quorum have changed, voters={} before={}", voters, latest);
     }
     latest = List.copyOf(voters);
-    Thread writer = new Thread(this::store, "metadata-known-voters");
-    writer.setDaemon(true);
-    writer.start();
+    Thread next = new Thread(this::store, "metadata-known-voters");
+    next.setDaemon(true);
+    next.start();
+    writer = next;
+  }
+
+  /** Waits until the last change is stored. */
+  public void awaitStored() {
+    Thread last = writer;
+    try {
+      if (last != null) {
+        last.join();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /** After two changes, the last call writes the newest one. */
