@@ -53,11 +53,20 @@ final class MovedVoters {
     return before.stream().anyMatch(one -> one.nodeId() == now.nodeId() && !one.equals(now));
   }
 
-  /** Called when the log has the right addresses. */
-  void settled() throws IOException {
-    if (!before.equals(configured)) {
-      KnownVoters.writeFile(file, configured);
-      before = configured;
+  /**
+   * Called when the log has the right addresses.
+   *
+   * @param members those in the log. They include voters that were added since the start, whose
+   *     addresses a later configuration can change too
+   */
+  void settled(List<VoterAddress> members) throws IOException {
+    List<VoterAddress> all = new ArrayList<>(configured);
+    members.stream()
+        .filter(member -> configured.stream().noneMatch(one -> one.nodeId() == member.nodeId()))
+        .forEach(all::add);
+    if (!before.equals(all)) {
+      KnownVoters.writeFile(file, all);
+      before = all;
     }
   }
 }

@@ -190,7 +190,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
         LOG.info("Forming the metadata quorum, voters={}", Voters.describe(decision.voters()));
         file.become(Formation.MEMBER, decision.voters());
         if (storage != null) {
-          storage.addressesSettled();
+          storage.addressesSettled(decision.voters());
         }
         run(decision.voters());
       } else {
@@ -457,7 +457,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
   private static void rememberMembers(RaftNode running, VoterStorage open) throws IOException {
     open.rememberMembers(running.loggedMembers());
     if (running.addressesSettled()) {
-      open.addressesSettled();
+      open.addressesSettled(running.loggedMembers());
     }
   }
 

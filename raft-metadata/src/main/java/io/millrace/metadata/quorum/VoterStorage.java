@@ -107,8 +107,8 @@ final class VoterStorage implements AutoCloseable {
   }
 
   /** The log has the right addresses of all members. */
-  void addressesSettled() throws IOException {
-    moved.settled();
+  void addressesSettled(List<VoterIdentity> members) throws IOException {
+    moved.settled(Voters.addresses(members));
   }
 
   void rememberApplied(long index) throws IOException {

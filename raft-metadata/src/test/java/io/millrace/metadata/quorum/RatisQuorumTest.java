@@ -335,6 +335,31 @@ class RatisQuorumTest {
   }
 
   @Test
+  void voterThatWasAddedOnline_canBeGivenAnotherAddress() throws Exception {
+    try (TestVoters voters = new TestVoters(directory, 2)) {
+      // given
+      List<VoterAddress> first = List.of(voters.addresses().get(0));
+      voters.start(1, first);
+      voters.put("/a", "1");
+      voters.start(2);
+      voters.change(VoterChange.Kind.ADD, 2);
+      Path configured = voters.directory(1).resolve("configured-voters");
+      TestVoters.await(
+          "voter 1 has stored both", () -> KnownVoters.readFile(configured).size() == 2);
+      voters.stopAll();
+
+      // when
+      voters.move(2);
+      voters.startAll();
+
+      // then
+      voters.put("/a", "2");
+      voters.awaitValue(2, "/a", "2");
+      assertThat(voters.fatal).isEmpty();
+    }
+  }
+
+  @Test
   void removedLeader_handsOverFirst() throws Exception {
     try (TestVoters voters = new TestVoters(directory, 3)) {
       // given
