@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The scope of a balance plan: the options of {@code plan} and {@code apply}. */
@@ -34,12 +35,18 @@ final class PlanOptions {
               + " broker. Default: all brokers.")
   private List<Integer> brokers = new ArrayList<>();
 
+  @Option(
+      names = {"-r", "--replication-factor"},
+      paramLabel = "N",
+      description = "Add replicas to partitions that have fewer than N. None are removed.")
+  private @Nullable Integer replicationFactor;
+
   List<String> topics() {
     return topics;
   }
 
   boolean areGiven() {
-    return !topics.isEmpty() || !brokers.isEmpty();
+    return !topics.isEmpty() || !brokers.isEmpty() || replicationFactor != null;
   }
 
   /**
@@ -59,6 +66,7 @@ final class PlanOptions {
                 + ".");
       }
     }
+    checkReplicationFactor(view);
     List<Host> hosts =
         view.brokers().stream()
             .map(broker -> new Host(broker.id(), broker.rack(), use(broker)))
@@ -66,14 +74,49 @@ final class PlanOptions {
     List<Replicas> partitions = new ArrayList<>();
     for (Replicas one : view.replicas()) {
       PartitionReassignment move = moving.get(partition(one));
-      partitions.add(move == null ? one : one.on(move.targetReplicas()));
+      partitions.add(withMissingReplicas(move == null ? one : one.on(move.targetReplicas())));
     }
     Map<TopicPartition, List<Integer>> targets = new TreeMap<>();
     for (Replicas one : BalancePlanner.plan(hosts, partitions)) {
       targets.put(partition(one), one.brokers());
     }
+    checkPlaced(partitions, targets);
     checkLeft(partitions, targets);
     return targets;
+  }
+
+  private void checkReplicationFactor(ClusterView view) {
+    int most = view.brokers().size();
+    if (replicationFactor != null && (replicationFactor < 1 || replicationFactor > most)) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "--replication-factor is "
+              + replicationFactor
+              + ", expected 1 to "
+              + most
+              + ", the number of brokers",
+          null);
+    }
+  }
+
+  /** Puts them on brokers with negative ids. These do not exist, so the planner moves them. */
+  private Replicas withMissingReplicas(Replicas one) {
+    List<Integer> all = new ArrayList<>(one.brokers());
+    while (replicationFactor != null && all.size() < replicationFactor) {
+      all.add(-all.size());
+    }
+    return one.on(all);
+  }
+
+  private void checkPlaced(List<Replicas> partitions, Map<TopicPartition, List<Integer>> targets) {
+    for (Replicas one : partitions) {
+      if (targets.getOrDefault(partition(one), one.brokers()).stream().anyMatch(id -> id < 0)) {
+        throw new CommandFailure(
+            ExitCode.FAILED,
+            "too few brokers can take the " + replicationFactor + " replicas of " + partition(one),
+            "Brokers that are down, cordoned, drained or not in --brokers get no new replicas.");
+      }
+    }
   }
 
   private Host.Use use(BrokerInfo broker) {

@@ -37,6 +37,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  millrace reassign apply",
       "  millrace reassign apply --brokers 1,2,3 --throttle 50000000",
+      "  millrace reassign apply --topic orders --replication-factor 3",
       "  millrace reassign apply plan.json --no-wait",
       "  millrace reassign apply --throttle 100000000     changes the speed of moves in progress",
       "",
@@ -147,7 +148,9 @@ final class ReassignApplyCommand implements Callable<Integer> {
   private Map<TopicPartition, List<Integer>> read(Path path) {
     if (options.areGiven()) {
       throw new CommandFailure(
-          ExitCode.USAGE, "a plan in a file cannot be combined with --topic or --brokers", null);
+          ExitCode.USAGE,
+          "a plan in a file cannot be combined with --topic, --brokers or --replication-factor",
+          null);
     }
     try (Reader text = Files.newBufferedReader(path, StandardCharsets.UTF_8)) {
       return PlanFile.read(text, path.toString());

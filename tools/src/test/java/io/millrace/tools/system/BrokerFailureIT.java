@@ -148,6 +148,19 @@ class BrokerFailureIT {
   }
 
   @Test
+  void replicationFactor_canBeRaisedToTheNumberOfBrokers() {
+    assertThat(voter.run("reassign apply --replication-factor 4").err())
+        .contains("expected 1 to 3");
+    assertThat(voter.run("reassign apply --replication-factor 3 --brokers 2,3").err())
+        .contains("too few brokers can take the 3 replicas of orders-0");
+
+    run("reassign apply --replication-factor 3");
+
+    assertThat(partition().inSyncReplicas()).containsExactlyInAnyOrder(1, 2, 3);
+    assertThat(read(1)).containsExactly("first");
+  }
+
+  @Test
   void voterWithoutReplicas_isNotCalledRemovable() {
     assertThat(run("broker drain 1")).contains("The metadata quorum still needs this node.");
     assertThat(voter.run("broker remove 1").err()).contains("millrace quorum replace 1");
