@@ -8,6 +8,7 @@ import io.millrace.client.PartitionDescription;
 import io.millrace.client.QuorumDescription;
 import io.millrace.client.TopicDescription;
 import io.millrace.tools.cli.ClusterOptions;
+import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.ListedTopics;
@@ -94,8 +95,21 @@ final class ClusterStatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
+    while (true) {
+      try {
+        return report(deadline);
+      } catch (CommandFailure failure) { // the nodes may still be starting
+        if (failure.exitCode() != ExitCode.UNREACHABLE || System.nanoTime() >= deadline) {
+          throw failure;
+        }
+        Thread.sleep(PAUSE_MS);
+      }
+    }
+  }
+
+  private int report(long deadline) throws InterruptedException {
     try (Admin admin = cluster.admin()) {
-      long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
       Look look = look(admin);
       while (!look.isHealthy() && System.nanoTime() < deadline) {
         Thread.sleep(PAUSE_MS);
