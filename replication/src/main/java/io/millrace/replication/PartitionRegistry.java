@@ -622,9 +622,16 @@ public final class PartitionRegistry implements ImageListener {
    * addressed by their paths, so the old role could otherwise change the files of the new log.
    */
   private void deleteAndOpenSuccessor(TopicPartitionId deleted) {
-    namesInUse.remove(deleted.directoryName());
-    delete(deleted);
-    Successor next = successors.remove(deleted.directoryName());
+    try {
+      delete(deleted);
+    } finally {
+      openSuccessor(deleted.directoryName());
+    }
+  }
+
+  private void openSuccessor(String directoryName) {
+    namesInUse.remove(directoryName);
+    Successor next = successors.remove(directoryName);
     if (next == null || closed) {
       return;
     }
