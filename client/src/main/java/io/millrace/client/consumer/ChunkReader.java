@@ -140,10 +140,9 @@ final class ChunkReader {
               String.valueOf(corrupt.getMessage()),
               corrupt);
       throw broken;
-    } catch (RuntimeException
-        | Error
-            failure) { // for example, a codec cannot be loaded      // Not a RecordReadException:
-      // the records may be valid, so the application must not skip them.
+    } catch (RuntimeException | Error failure) {
+      // For example, a codec cannot be loaded. The records may be valid, so this is not a
+      // RecordReadException, after which applications skip them.
       broken =
           new MillraceException(
               ErrorCode.UNKNOWN_SERVER_ERROR,

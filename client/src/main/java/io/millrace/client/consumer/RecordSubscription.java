@@ -34,7 +34,7 @@ final class RecordSubscription<K, V> implements Flow.Subscription {
   private volatile boolean completed;
   private volatile @Nullable Throwable failure;
 
-  /** Where records come from. Both methods throw {@link MillraceException} when reading fails. */
+  /** Where records come from. Its methods throw {@link MillraceException} when reading fails. */
   interface Source<K, V> {
     /** Does the work that must happen even without demand. */
     default void attend() {}

@@ -56,8 +56,8 @@ final class BrokerDrainCommand implements Callable<Integer> {
       BrokerSurvey.configure(
           cluster, admin, id, List.of(ConfigChange.set("broker.drain.enable", "true")));
       int before = survey.replicas(id);
-      survey =
-          BrokerSurvey.read(cluster, admin); // it may have received replicas since the first survey
+      // The broker may have received replicas since the first survey.
+      survey = BrokerSurvey.read(cluster, admin);
       int total = Math.max(before, survey.replicas(id));
       DrainWatch watch = new DrainWatch();
       CommandFailure failure = null;

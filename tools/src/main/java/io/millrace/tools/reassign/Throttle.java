@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The limit for all moves of the cluster. The controller removes it when the last manual move has
- * ended, or after a minute without any.
+ * ended, or after a minute without any move.
  */
 final class Throttle {
 
