@@ -56,14 +56,21 @@ final class MovedVoters {
   /**
    * Called when the log has the right addresses.
    *
-   * @param members those in the log. They include voters that were added since the start, whose
-   *     addresses a later configuration can change too
+   * @param members the voters in the log, including those added since the start, so that later
+   *     changes to their addresses are detected
    */
   void settled(List<VoterAddress> members) throws IOException {
-    List<VoterAddress> all = new ArrayList<>(configured);
-    members.stream()
-        .filter(member -> configured.stream().noneMatch(one -> one.nodeId() == member.nodeId()))
-        .forEach(all::add);
+    List<VoterAddress> all =
+        new ArrayList<>(
+            configured); // The first address stays: a configuration that still has it must not
+    // override the log.
+    for (List<VoterAddress> others : List.of(before, members)) {
+      for (VoterAddress other : others) {
+        if (all.stream().noneMatch(one -> one.nodeId() == other.nodeId())) {
+          all.add(other);
+        }
+      }
+    }
     if (!before.equals(all)) {
       KnownVoters.writeFile(file, all);
       before = all;
