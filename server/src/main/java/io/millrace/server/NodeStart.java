@@ -67,7 +67,7 @@ final class NodeStart {
   private static final long POLL_MILLIS = 100;
   private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /** As configured. They are removed from {@link #config} when the voters are found. */
+  /** The configured bootstrap servers. {@link #config} drops them once the voters are found. */
   private final List<InetSocketAddress> bootstrapServers;
 
   private NodeConfig config;
@@ -226,8 +226,8 @@ final class NodeStart {
     String clusterId = awaitCluster(metadata);
     directories.joinCluster(clusterId);
     ofMetadata.joinCluster(clusterId);
-    rememberBootstrapServers();
     metadata.joined();
+    rememberBootstrapServers();
     addInitialUsers(metadata.client());
     isFirstStart = false;
     return clusterId;
@@ -271,12 +271,12 @@ final class NodeStart {
   private List<VoterAddress> currentVoters(@Nullable NodeTrust trust) throws InterruptedException {
     QuorumConfig quorum = config.quorum();
     Path directory = MetadataSetup.quorumDirectory(config.storage().metadataDir());
+    List<VoterAddress> known;
     try {
-      KnownVoters.forgetUnlessFoundThrough(directory, bootstrapServers);
+      known = KnownVoters.readIfFoundThrough(directory, bootstrapServers);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot check the stored voters in " + directory, e);
     }
-    List<VoterAddress> known = KnownVoters.read(directory);
     if (quorum.voters().isEmpty()) {
       List<VoterAddress> members = RatisQuorum.rememberedVoters(directory);
       return members.isEmpty()

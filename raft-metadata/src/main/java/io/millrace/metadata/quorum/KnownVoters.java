@@ -50,15 +50,15 @@ public final class KnownVoters {
   }
 
   /**
-   * Deletes the file if the node now has other bootstrap servers. It may have been restored from a
-   * backup beside its original cluster, which it must not join. Blocks.
+   * The voters in the file; none if the bootstrap servers have changed. The node may be a restored
+   * copy, which must not join the original cluster. Blocks.
    */
-  public static void forgetUnlessFoundThrough(Path directory, Collection<InetSocketAddress> servers)
-      throws IOException {
+  public static List<VoterAddress> readIfFoundThrough(
+      Path directory, Collection<InetSocketAddress> servers) throws IOException {
     Path source = directory.resolve(SOURCE_FILE);
-    if (Files.exists(source) && !Arrays.equals(Files.readAllBytes(source), lines(servers))) {
-      Files.deleteIfExists(directory.resolve(FILE));
-    }
+    return Files.exists(source) && !Arrays.equals(Files.readAllBytes(source), lines(servers))
+        ? List.of()
+        : read(directory);
   }
 
   /** Stores the bootstrap servers through which the node has joined its cluster. Blocks. */

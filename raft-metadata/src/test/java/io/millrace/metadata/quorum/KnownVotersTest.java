@@ -15,17 +15,14 @@ class KnownVotersTest {
 
   /** A broker that is restored on other machines must not find its original cluster. */
   @Test
-  void voters_areForgottenWhenTheBootstrapServersChange() throws IOException {
+  void voters_areIgnoredWithOtherBootstrapServers() throws IOException {
     KnownVoters.foundThrough(directory, servers("a", "b"));
     KnownVoters known = new KnownVoters(directory);
     known.changed(List.of(new VoterAddress(3, "c", 9093)));
     known.awaitStored();
 
-    KnownVoters.forgetUnlessFoundThrough(directory, servers("b", "a"));
-    assertThat(KnownVoters.read(directory)).hasSize(1);
-
-    KnownVoters.forgetUnlessFoundThrough(directory, servers("x", "y"));
-    assertThat(KnownVoters.read(directory)).isEmpty();
+    assertThat(KnownVoters.readIfFoundThrough(directory, servers("x", "y"))).isEmpty();
+    assertThat(KnownVoters.readIfFoundThrough(directory, servers("b", "a"))).hasSize(1);
   }
 
   private static List<InetSocketAddress> servers(String... hosts) {
