@@ -38,7 +38,8 @@ final class PlanOptions {
   @Option(
       names = {"-r", "--replication-factor"},
       paramLabel = "N",
-      description = "Add replicas to partitions that have fewer than N. None are removed.")
+      description =
+          "Also add replicas to partitions that have fewer than N. Never lowers the factor.")
   private @Nullable Integer replicationFactor;
 
   List<String> topics() {
@@ -99,7 +100,7 @@ final class PlanOptions {
     }
   }
 
-  /** Puts them on brokers with negative ids. These do not exist, so the planner moves them. */
+  /** Adds a negative placeholder id for each missing replica. The planner replaces these. */
   private Replicas withMissingReplicas(Replicas one) {
     List<Integer> all = new ArrayList<>(one.brokers());
     while (replicationFactor != null && all.size() < replicationFactor) {

@@ -52,7 +52,8 @@ final class NewInternalTopic {
       }
       LOG.info(
           "creating a topic with fewer replicas than configured topic={} replicas={}"
-              + " configured={}; brokers that join later do not get a replica",
+              + " configured={}; after adding brokers, run 'millrace reassign apply"
+              + " --replication-factor N'",
           config.name(),
           active,
           wanted);
