@@ -28,7 +28,10 @@ public enum CompressionType {
             + Arrays.toString(values()).toLowerCase(Locale.ROOT));
   }
 
-  /** Compresses one record. A native library that fails later would fail on the client's loop. */
+  /**
+   * Compresses a test record, so that a missing native library fails here, not on the client's
+   * loop.
+   */
   void checkAvailable() {
     try {
       new RecordBatchBuilder(Compression.valueOf(name()), Compression.DEFAULT_LEVEL, 1_000)

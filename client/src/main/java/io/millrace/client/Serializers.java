@@ -8,7 +8,7 @@ public final class Serializers {
 
   private Serializers() {}
 
-  /** Byte arrays. They are copied, so the caller can reuse them when {@code send} has returned. */
+  /** Byte arrays. They are copied, so the caller can reuse them once {@code send} returns. */
   public static Serializer<byte[]> bytes() {
     return (topic, data) -> data.clone();
   }

@@ -141,8 +141,8 @@ final class ChunkReader {
               corrupt);
       throw broken;
     } catch (RuntimeException | Error failure) {
-      // For example, a codec cannot be loaded. The records may be valid, so this is not a
-      // RecordReadException, after which applications skip them.
+      // For example, a codec cannot be loaded. The records may be valid, so do not throw
+      // RecordReadException: applications would skip them.
       broken =
           new MillraceException(
               ErrorCode.UNKNOWN_SERVER_ERROR,

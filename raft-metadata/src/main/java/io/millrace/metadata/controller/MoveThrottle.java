@@ -31,7 +31,7 @@ final class MoveThrottle {
     return delta.partitions().stream().anyMatch(change -> endsMove(change, false));
   }
 
-  /** Whether the limit may have been set, or the next moves of a drain or rebuild may follow. */
+  /** Whether the limit may have just been set, or more automatic moves may follow. */
   static boolean mayBeNeededSoon(MetadataDelta delta) {
     return delta.configs().stream()
             .anyMatch(resource -> resource.type() == ConfigResource.Type.BROKER)

@@ -140,7 +140,7 @@ public final class BalancePlanner {
    * @param hosts all registered brokers; replicas on others count as replicas to move away
    * @param room how many bytes a broker can receive, by its id; no limit for the others
    * @param copying brokers that may have more room than reported, because copies in progress are
-   *     counted twice. Replicas that need their rack wait for them
+   *     counted twice. Replicas that need one of their racks wait until the copies finish
    * @return the partitions whose replicas change, with their new replicas, by topic and partition
    */
   public static List<Replicas> plan(

@@ -38,7 +38,7 @@ class BalancePlannerTest {
   }
 
   @Test
-  void replicaThatNeedsTheRackOfACopyingBroker_waitsForItsRoom() {
+  void replicaThatNeedsTheRackOfACopyingBroker_waitsUntilThatBrokerHasRoom() {
     List<Host> hosts =
         List.of(
             new Host(1, "a", Use.EMPTY),

@@ -52,7 +52,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   private static final int LARGE_FETCH_BYTES = 1 << 20;
   private static final int PROGRESS_SECONDS = 5;
 
-  /** Requests that take effect later, on a path that does not keep them in order. */
+  /** Requests that take effect asynchronously and could be overtaken. */
   private static final Set<ApiKey> BARRIERS =
       EnumSet.of(
           ApiKey.CREATE_TOPICS,

@@ -37,7 +37,7 @@ public enum ClientSoftware {
    */
   public int heartbeatPatienceMs() {
     return switch (this) {
-      // It sends one every 3 s, even without an answer. So there is always one to answer.
+      // It sends a heartbeat every 3 s without waiting, so one is always pending.
       case APACHE_JAVA -> 3_500;
       // It skips the next heartbeat, which is due after 3 s, while it waits.
       case LIBRDKAFKA -> 2_900;

@@ -28,7 +28,7 @@ record PlanInput(ClusterView view, Map<TopicPartition, PartitionReassignment> mo
   }
 
   /**
-   * Combines three answers, in the order in which they were given. A move that is not listed has
+   * Combines three responses, passed in the order they were received. A move that is not listed has
    * either ended before the list or begun after it, so one of the two states does not contain its
    * extra replicas.
    */

@@ -217,7 +217,7 @@ public abstract class SendCommand implements Callable<Integer> {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException stopping) {
-      // The hook reports the result, and the process ends when it has.
+      // The shutdown hook reports the result, then the process exits.
       while (true) {
         LockSupport.park();
       }
