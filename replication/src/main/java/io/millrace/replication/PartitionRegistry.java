@@ -612,8 +612,8 @@ public final class PartitionRegistry implements ImageListener {
     if (log != null) {
       leading.remove(key);
       namesInUse.add(id.directoryName());
-      log.stopped.thenRunAsync(
-          () -> deleteAndOpenSuccessor(id), loop); // it may block; not on the append loop
+      // Deleting may block, so it must not run on the append loop.
+      log.stopped.thenRunAsync(() -> deleteAndOpenSuccessor(id), loop);
     }
   }
 

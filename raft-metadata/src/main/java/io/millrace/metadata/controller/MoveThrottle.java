@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rule for the limit that an operator sets for moving partitions: it is removed when the last
- * move has ended. Several commands can move partitions at once, and none of them has to stay until
- * the end. Pure.
+ * manual move has ended, or after a minute without any move. Several commands can move partitions
+ * at once, and none of them has to stay until the end. Pure.
  */
 final class MoveThrottle {
 

@@ -60,10 +60,8 @@ final class MovedVoters {
    *     changes to their addresses are detected
    */
   void settled(List<VoterAddress> members) throws IOException {
-    List<VoterAddress> all =
-        new ArrayList<>(
-            configured); // The first address stays: a configuration that still has it must not
-    // override the log.
+    List<VoterAddress> all = new ArrayList<>(configured);
+    // Keep the first address, so that a configuration that still has it does not override the log.
     for (List<VoterAddress> others : List.of(before, members)) {
       for (VoterAddress other : others) {
         if (all.stream().noneMatch(one -> one.nodeId() == other.nodeId())) {

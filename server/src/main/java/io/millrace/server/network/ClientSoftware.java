@@ -39,7 +39,7 @@ public enum ClientSoftware {
     return switch (this) {
       // It sends a heartbeat every 3 s without waiting, so one is always pending.
       case APACHE_JAVA -> 3_500;
-      // It skips the next heartbeat, which is due after 3 s, while it waits.
+      // Less than its interval of 3 s, because it sends no heartbeat while it waits.
       case LIBRDKAFKA -> 2_900;
       default -> 0;
     };
