@@ -311,7 +311,7 @@ class ProcessingRulesTest {
   }
 
   @Test
-  void recordWhoseSubscriberThrows_isNotCommitted() {
+  void subscriberThatThrows_leavesTheRecordUncommitted() {
     brokers.produce(4);
     Member member = harness.subscribed(builder -> builder);
     subscriberThrows = true;

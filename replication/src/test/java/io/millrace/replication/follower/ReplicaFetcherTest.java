@@ -204,7 +204,7 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void partitionThatRefusesItsData_doesNotDelayTheOthers() {
+  void partitionThatRejectsFetchedData_doesNotDelayTheOthers() {
     Target refusing = new Target(1);
     refusing.refuses = true;
     fetcher.add(new Target(0));

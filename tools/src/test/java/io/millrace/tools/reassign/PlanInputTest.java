@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 class PlanInputTest {
 
   @Test
-  void moveThatEndsBeforeTheList_doesNotRaiseTheReplicationFactor() {
+  void moveThatEndsBeforeMovesAreListed_doesNotRaiseTheReplicationFactor() {
     assertThat(planned(on(1, 2, 5, 4), on(1, 2, 5))).containsExactly(1, 2, 5);
   }
 
   @Test
-  void moveThatBeginsAfterTheList_doesNotRaiseTheReplicationFactor() {
+  void moveThatBeginsAfterMovesWereListed_doesNotRaiseTheReplicationFactor() {
     assertThat(planned(on(1, 2, 4), on(1, 2, 5, 4))).containsExactly(1, 2, 4);
   }
 
