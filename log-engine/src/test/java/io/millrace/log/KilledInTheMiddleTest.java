@@ -2,10 +2,12 @@ package io.millrace.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.simulated.Batches;
 import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.protocol.record.Record;
 import io.millrace.protocol.record.RecordBatch;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -260,50 +262,105 @@ final class KilledInTheMiddleTest {
         });
   }
 
+  /** A cleaning that merges several small segments. */
+  private static class SwapOfSegments implements Scene {
+    private final Map<String, String> latest = new TreeMap<>();
+
+    @Override
+    public LogFixture prepare() {
+      LogFixture fixture = CompactedLog.open("segment.bytes", "500");
+      for (int i = 0; i < 24; i++) {
+        put(fixture, "k" + i % 5, "v" + i);
+      }
+      seal(fixture);
+      act(fixture); // makes segments small
+      seal(fixture);
+      return fixture;
+    }
+
+    private void seal(LogFixture fixture) {
+      put(fixture, "filler", "f".repeat(300));
+      put(fixture, "filler", "f".repeat(300));
+      fixture.log.setHighWatermark(fixture.log.logEndOffset());
+    }
+
+    private void put(LogFixture fixture, String key, String value) {
+      latest.put(key, value);
+      CompactedLog.put(fixture, key, value);
+    }
+
+    @Override
+    public void act(LogFixture fixture) {
+      fixture.clock.advanceMillis(150);
+      fixture.run();
+    }
+
+    @Override
+    public void check(LogFixture fixture) {
+      assertThat(fixture.log.logStartOffset()).isZero();
+      assertThat(fixture.log.logEndOffset()).isEqualTo(28);
+      assertThat(contentOf(fixture)).isEqualTo(latest);
+    }
+  }
+
   @Test
   void swapOfSeveralSegments_keepsTheLatestOfEachKey() {
-    int changes =
+    int changes = dieAtEachChange(new SwapOfSegments());
+    assertThat(changes).as("changes of the disk").isGreaterThan(20);
+  }
+
+  @Test
+  void powerLossWhileRecoveryCompletesASwap_keepsTheLatestOfEachKey() throws IOException {
+    SwapOfSegments swap = new SwapOfSegments();
+    for (int changes = 0; ; changes++) {
+      LogFixture killed = killedAfter(swap, changes);
+      if (killed == null) {
+        return;
+      }
+      if (hasSwap(killed)) {
+        int inSwap = changes;
         dieAtEachChange(
             new Scene() {
-              private final Map<String, String> latest = new TreeMap<>();
-
               @Override
               public LogFixture prepare() {
-                LogFixture fixture = CompactedLog.open("segment.bytes", "500");
-                for (int i = 0; i < 24; i++) {
-                  put(fixture, "k" + i % 5, "v" + i);
-                }
-                seal(fixture);
-                act(fixture); // makes segments small
-                seal(fixture);
-                return fixture;
-              }
-
-              private void seal(LogFixture fixture) {
-                put(fixture, "filler", "f".repeat(300));
-                put(fixture, "filler", "f".repeat(300));
-                fixture.log.setHighWatermark(fixture.log.logEndOffset());
-              }
-
-              private void put(LogFixture fixture, String key, String value) {
-                latest.put(key, value);
-                CompactedLog.put(fixture, key, value);
+                return Objects.requireNonNull(killedAfter(swap, inSwap));
               }
 
               @Override
               public void act(LogFixture fixture) {
-                fixture.clock.advanceMillis(150);
-                fixture.run();
+                fixture.reopen();
               }
 
               @Override
               public void check(LogFixture fixture) {
-                assertThat(fixture.log.logStartOffset()).isZero();
-                assertThat(fixture.log.logEndOffset()).isEqualTo(28);
-                assertThat(contentOf(fixture)).isEqualTo(latest);
+                swap.check(fixture);
               }
             });
-    assertThat(changes).as("changes of the disk").isGreaterThan(20);
+      }
+    }
+  }
+
+  /** Null if the operation makes no more changes than that. */
+  private static @Nullable LogFixture killedAfter(Scene scene, int changes) {
+    LogFixture fixture = scene.prepare();
+    fixture.disk.dieAfter(changes);
+    try {
+      scene.act(fixture);
+    } catch (SimulatedStorage.Dead expected) {
+      assertThat(fixture.disk.hasDied()).isTrue();
+    }
+    if (!fixture.disk.hasDied()) {
+      return null;
+    }
+    fixture.disk.kill();
+    return fixture;
+  }
+
+  /** Whether the cleaned segment has its final name, and its swap is not finished. */
+  private static boolean hasSwap(LogFixture fixture) throws IOException {
+    List<String> names = fixture.disk.list(LogFixture.ID.directoryName());
+    return names.stream().anyMatch(name -> name.endsWith(SegmentFiles.SWAP))
+        && names.stream().noneMatch(name -> name.endsWith(SegmentFiles.CLEANED));
   }
 
   private static Map<String, String> contentOf(LogFixture fixture) {

@@ -32,6 +32,7 @@ final class SwapRecovery {
         long end =
             bytes == null || bytes.length != Long.BYTES ? -1 : ByteBuffer.wrap(bytes).getLong();
         if (end > base && endOf(storage, directory, base) == end) {
+          storage.syncDirectory(directory); // after a kill, the rename may be in memory only
           complete(storage, directory, names, base, end);
         }
         storage.delete(intention);
