@@ -70,4 +70,8 @@ final class CleanedSegment {
   void discard() throws IOException {
     segment.discardCleaned();
   }
+
+  void close() throws IOException {
+    segment.close();
+  }
 }

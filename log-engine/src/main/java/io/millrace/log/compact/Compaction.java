@@ -386,7 +386,6 @@ public final class Compaction {
     recordsKept += batchFilter.recordsKept();
     withoutKey += batchFilter.withoutKey();
     CleanedSegment cleaned = output;
-    output = null;
     List<Segment> sources =
         List.copyOf(task.segments().subList(groupStart(), groupEnds.get(group)));
     if (cleaned == null) {
@@ -403,19 +402,32 @@ public final class Compaction {
           .endingBetween(Math.max(mappedEnd, segment.baseOffset()), end)
           .forEach(segment.aborted()::add);
       if (segment.nextOffset() != end) {
-        segment.discardCleaned();
         throw new CorruptRecordsException(
             "segments end at offset " + end + " but their batches at " + segment.nextOffset());
       }
       rewritten = new Rewritten(sources, segment);
       phase = Phase.READY;
     }
+    output = null; // last, so that it is removed after a failure
   }
 
   /** The segment that is being read, or was read last. */
   public Segment segment() {
     List<Segment> segments = task.segments();
     return segments.get(Math.min(segmentIndex, segments.size() - 1));
+  }
+
+  /**
+   * Closes the output without deleting it. For a log that was deleted: the file's name may belong
+   * to its successor by now.
+   */
+  public void closeOutput() throws IOException {
+    if (output != null) {
+      output.close();
+    }
+    if (rewritten != null) {
+      rewritten.cleaned().close();
+    }
   }
 
   /** Deletes any output that has not become part of the log. */

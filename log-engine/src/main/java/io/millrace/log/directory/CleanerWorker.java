@@ -446,7 +446,11 @@ final class CleanerWorker {
 
   private static void abandon(Run run) {
     try {
-      run.compaction.abandon();
+      if (run.input.log().isDeleted()) {
+        run.compaction.closeOutput();
+      } else {
+        run.compaction.abandon();
+      }
     } catch (IOException e) {
       LOG.debug(
           "cannot remove the files of an earlier cleaning partition={}", run.input.log().id(), e);
