@@ -212,6 +212,18 @@ final class PartitionLogTest {
   }
 
   @Test
+  void maxTimestamp_ignoresRecordsBeforeTheLogStart() {
+    LogFixture fixture = new LogFixture();
+    List.of(900L, 100L, 200L).forEach(time -> fixture.append(Batches.of(time, "v")));
+    fixture.log.setHighWatermark(3);
+
+    fixture.log.advanceLogStart(1);
+
+    assertThat(fixture.log.offsetForTimestamp(PartitionLog.MAX_TIMESTAMP))
+        .isEqualTo(new TimestampOffset(200, 2, 5));
+  }
+
+  @Test
   void offsetForTimestamp_findsTheFirstRecordNotOlder() {
     LogFixture fixture = new LogFixture("segment.bytes", "300", "index.interval.bytes", "0");
     for (int i = 0; i < 20; i++) {

@@ -11,6 +11,7 @@ import io.millrace.log.segment.Segment;
 import io.millrace.log.tail.TailChunk;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.protocol.record.Record;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -300,19 +301,35 @@ final class LogReader {
     return found != null || largest < 0 ? found : findMaximumOfRecords(segments);
   }
 
-  /** Ignores batches without records: compaction has left their timestamps. */
+  /** Ignores the timestamps of records that compaction or DeleteRecords has removed. */
   private @Nullable TimestampOffset findMaximumOfRecords(List<Segment> segments)
       throws IOException {
+    long start = state.offsets.logStartAcquire();
     long largest = -1;
     for (Segment segment : segments) {
       state.recent.forgetBefore(segment.nextOffset());
       BatchScanner batches = segment.scanFrom(segment.baseOffset());
       while (batches.next()) {
-        if (batches.recordCount() > 0) {
-          largest = Math.max(largest, batches.maxTimestamp());
-        }
+        largest = Math.max(largest, maxTimestampFrom(start, batches));
       }
     }
     return largest < 0 ? null : find(largest);
+  }
+
+  /** The largest timestamp in the current batch from an offset on; -1 if it has no such record. */
+  private static long maxTimestampFrom(long offset, BatchScanner batch) throws IOException {
+    if (batch.recordCount() == 0 || batch.lastOffset() < offset) {
+      return -1;
+    }
+    if (batch.baseOffset() >= offset) {
+      return batch.maxTimestamp();
+    }
+    long largest = -1;
+    for (Record record : batch.batch().records()) {
+      if (record.offset() >= offset) {
+        largest = Math.max(largest, record.timestamp());
+      }
+    }
+    return largest;
   }
 }
