@@ -45,6 +45,22 @@ final class LogRecoveryTest {
   }
 
   @Test
+  void sealedSegmentsThatRecoveryHasScanned_getTheirIndexesAgain() throws IOException {
+    LogFixture fixture = new LogFixture("segment.bytes", "250");
+    for (int i = 0; i < 12; i++) {
+      fixture.append("v" + i);
+    }
+
+    fixture.crashAndReopen();
+    fixture.append("after the crash");
+    fixture.clock.advanceMillis(10_000);
+    fixture.run();
+
+    assertThat(fixture.disk.list(LogFixture.ID.directoryName()))
+        .contains("00000000000000000000.index", "00000000000000000000.timeindex");
+  }
+
+  @Test
   void tornTail_isCut() throws IOException {
     LogFixture fixture = new LogFixture();
     fixture.append("a");

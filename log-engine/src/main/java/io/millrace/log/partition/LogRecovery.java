@@ -310,6 +310,26 @@ public final class LogRecovery {
     AtomicFile.writeUnsynced(
         storage, AtomicFile.join(directory, FlushUnit.EPOCHS_FILE), epochs.encode());
     storage.syncDirectory(directory);
+    storeRebuiltIndexes();
+  }
+
+  /**
+   * Writes the indexes of the sealed segments that were scanned, so that they need no scan after
+   * the next start. A segment whose aborted transactions are unknown gets none, because an index
+   * would say that it has none.
+   */
+  private void storeRebuiltIndexes() {
+    try {
+      for (Segment segment : segments.subList(0, segments.size() - 1)) {
+        Segment.IndexBytes index = segment.aborted().inMemory() == null ? null : segment.seal();
+        if (index != null && index.aborted() == null) {
+          segment.storeIndex(index);
+          segment.indexStored();
+        }
+      }
+    } catch (IOException e) { // a full disk must not keep the log from opening
+      LOG.debug("cannot store an index path={}/{}", storage.describe(), directory, e);
+    }
   }
 
   private void removeLeftovers(List<String> names) throws IOException {
