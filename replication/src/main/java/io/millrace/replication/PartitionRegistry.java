@@ -428,6 +428,7 @@ public final class PartitionRegistry implements ImageListener {
         && !log.isOffline()
         && state.isBeingAdded(context.nodeId())
         && !state.isr().contains(context.nodeId())
+        && !state.eligible().contains(context.nodeId())
         && context.topicConfigs().logConfig(id.topic()).compaction().enabled();
   }
 

@@ -94,16 +94,20 @@ class PartitionRegistryTest {
 
   /** Broker 2 leads a compacted topic that is being moved from it to broker 1. */
   private static MetadataImage moveToBroker1(Integer... isr) {
+    return moveToBroker1(List.of(isr), List.of());
+  }
+
+  private static MetadataImage moveToBroker1(List<Integer> isr, List<Integer> eligible) {
     PartitionImage partition =
         new PartitionImage(
             0,
             List.of(1, 2),
-            List.of(isr),
+            isr,
             2,
             3,
             3,
             new Reassignment(List.of(2), List.of(1)),
-            List.of(),
+            eligible,
             List.of());
     return new MetadataImage(
         1,
@@ -150,6 +154,14 @@ class PartitionRegistryTest {
   @Test
   void compactedReplicaThatIsInSync_keepsItsLogDuringAMove() {
     PartitionRegistry registry = startWithFormerLog(moveToBroker1(2, 1), logs());
+
+    clock.advanceMillis(ReplicationConfig.DEFAULT.replicaLagTimeMaxMs() + 1);
+    assertThat(endAfterRepair(registry)).isEqualTo(1);
+  }
+
+  @Test
+  void compactedReplicaThatIsEligible_keepsItsLogDuringAMove() {
+    PartitionRegistry registry = startWithFormerLog(moveToBroker1(List.of(2), List.of(1)), logs());
 
     clock.advanceMillis(ReplicationConfig.DEFAULT.replicaLagTimeMaxMs() + 1);
     assertThat(endAfterRepair(registry)).isEqualTo(1);

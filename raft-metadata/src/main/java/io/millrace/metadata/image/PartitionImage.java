@@ -156,9 +156,8 @@ public record PartitionImage(
     if (2 * newIsr.size() > replicationFactor()) {
       return List.of();
     }
-    // A replica that a move is adding may start again with an empty log once it has left the ISR.
     return without(replicas, newIsr).stream()
-        .filter(id -> (isr.contains(id) || eligible.contains(id)) && !isBeingAdded(id))
+        .filter(id -> isr.contains(id) || eligible.contains(id))
         .toList();
   }
 

@@ -44,9 +44,13 @@ public final class Reassignments {
     List<Integer> original = current == null ? state.replicas() : current.original();
     List<Integer> replicas = new ArrayList<>(target);
     for (int id : state.replicas()) {
-      // What an earlier target added is no longer needed, unless it is in sync. Without a leader,
-      // it may be the best copy that is left.
-      boolean needed = original.contains(id) || state.isr().contains(id) || !state.hasLeader();
+      // What an earlier target added is no longer needed, unless it is in sync or eligible.
+      // Without a leader, it may be the best copy that is left.
+      boolean needed =
+          original.contains(id)
+              || state.isr().contains(id)
+              || state.eligible().contains(id)
+              || !state.hasLeader();
       if (needed && !replicas.contains(id)) {
         replicas.add(id);
       }

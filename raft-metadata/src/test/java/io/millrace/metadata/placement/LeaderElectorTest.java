@@ -3,6 +3,7 @@ package io.millrace.metadata.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.Reassignment;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -86,6 +87,26 @@ class LeaderElectorTest {
     assertThat(state(1, 1, 2, 3).next(1, List.of(1, 2)).eligible()).isEmpty();
     assertThat(withEligible2().eligible()).containsExactly(2);
     assertThat(withEligible2().next(1, List.of(1, 3)).eligible()).isEmpty();
+  }
+
+  @Test
+  void replicaThatAMoveHasFilled_becomesEligibleToo() {
+    PartitionImage moving =
+        new PartitionImage(
+            0,
+            List.of(4, 5, 6, 1, 2, 3),
+            List.of(1, 4),
+            1,
+            5,
+            9,
+            new Reassignment(List.of(1, 2, 3), List.of(4, 5, 6)),
+            List.of(),
+            List.of());
+
+    PartitionImage offline =
+        LeaderElector.withoutBroker(moving.next(1, List.of(1)), 1, Set.of(2)::contains, false);
+
+    assertThat(LeaderElector.elect(offline, Set.of(2, 4)::contains, false).leader()).isEqualTo(4);
   }
 
   @Test
