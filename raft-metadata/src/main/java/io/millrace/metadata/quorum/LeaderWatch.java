@@ -27,11 +27,14 @@ final class LeaderWatch implements AutoCloseable {
 
   private record Death(int leader, long term) {}
 
+  /** A leader that is elected again may have restarted on another address. */
+  private record Watched(int leader, long term, @Nullable VoterAddress address) {}
+
   private final int nodeId;
   private final VoterDirectory directory;
   private final Maintenance maintenance;
   private @Nullable Raft raft;
-  private int watched = QuorumStatus.NO_LEADER;
+  private @Nullable Watched watched;
   private VoterDirectory.@Nullable Line line;
   private volatile Death lastDeath = new Death(QuorumStatus.NO_LEADER, -1);
 
@@ -73,16 +76,18 @@ final class LeaderWatch implements AutoCloseable {
     Raft running = raft;
     int leader = running == null ? QuorumStatus.NO_LEADER : running.leaderId();
     // Without a leader, an election is in progress. Wait for its result.
-    if (leader == QuorumStatus.NO_LEADER || leader == watched) {
+    if (running == null || leader == QuorumStatus.NO_LEADER) {
+      return;
+    }
+    VoterAddress address = running.address(leader);
+    Watched current = new Watched(leader, running.term(), address);
+    if (current.equals(watched)) {
       return;
     }
     close();
-    watched = leader;
-    if (running != null && leader != nodeId) {
-      VoterAddress address = running.address(leader);
-      if (address != null) {
-        line = directory.keepLine(address, () -> maintenance.run(() -> gone(running, leader), 0));
-      }
+    watched = current;
+    if (leader != nodeId && address != null) {
+      line = directory.keepLine(address, () -> maintenance.run(() -> gone(running, current), 0));
     }
   }
 
@@ -95,9 +100,11 @@ final class LeaderWatch implements AutoCloseable {
     return death.term == term ? death.leader : QuorumStatus.NO_LEADER;
   }
 
-  private void gone(Raft running, int leader) {
-    long term = running.term();
-    if (watched == leader && running.leaderId() == leader && lastDeath.term != term) {
+  private void gone(Raft running, Watched gone) {
+    int leader = gone.leader;
+    long term = gone.term;
+    boolean leads = running.leaderId() == leader && running.term() == term;
+    if (leads && gone.equals(watched) && lastDeath.term != term) {
       lastDeath = new Death(leader, term);
       long wait = running.membersBefore(leader) * STAGGER_MILLIS;
       maintenance.run(() -> stand(running, leader, term), wait);
@@ -128,6 +135,6 @@ final class LeaderWatch implements AutoCloseable {
       line.close();
       line = null;
     }
-    watched = QuorumStatus.NO_LEADER;
+    watched = null;
   }
 }

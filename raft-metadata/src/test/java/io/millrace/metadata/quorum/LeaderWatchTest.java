@@ -81,6 +81,21 @@ class LeaderWatchTest {
   }
 
   @Test
+  void leaderThatWasElectedAgain_isNotDeposedBecauseOfItsFormerPort() {
+    steps.leader = 1;
+    watch.start(steps);
+    watch.observe();
+
+    steps.term++;
+    watch.observe();
+    steps.gone(0);
+    steps.runDue();
+    steps.runDue();
+
+    assertThat(steps.log).containsExactly("line to 1", "hung up on 1", "line to 1", "in 0");
+  }
+
+  @Test
   void runningElection_isNotDisturbed() {
     // given
     steps.leader = 1;
