@@ -20,6 +20,7 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
@@ -148,7 +149,8 @@ final class Proposals implements AutoCloseable {
           cause = e;
         }
       }
-      if (mayBeApplied) {
+      // Ratis reports a hand-over after it has accepted a request, but before it appends the entry.
+      if (mayBeApplied && !(cause instanceof LeaderSteppingDownException)) {
         answer.completeExceptionally(
             new OutcomeUnknownException(
                 "the proposal reached the log, its outcome is unknown: " + cause, cause));
