@@ -265,7 +265,7 @@ final class BatchWriter {
     }
     inFlight = null;
     if (result.getStatus() == KvResult.Status.OK) {
-      batch.decided.forEach(one -> ChangeAudit.write(one, batch.before, result.getRevision()));
+      batch.decided.forEach(new ChangeAudit(batch.before, result.getRevision())::write);
       batch.decided.forEach(one -> one.committed(result.getRevision()));
       return;
     }
