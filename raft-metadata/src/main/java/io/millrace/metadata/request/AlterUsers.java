@@ -99,8 +99,11 @@ public record AlterUsers(Map<String, Change> users, CredentialsImage.Setup setup
     }
     changes.add(MetadataChange.delete(new RecordKey.User(name)));
     for (DelegationToken token : image.tokens().values()) {
-      if (token.owner().name().equals(name)) {
-        changes.add(MetadataChange.delete(new RecordKey.Token(token.id())));
+      // Whoever requested a token knows its secret.
+      boolean known = token.owner().name().equals(name) || token.requester().name().equals(name);
+      MetadataChange deletion = MetadataChange.delete(new RecordKey.Token(token.id()));
+      if (known && !changes.contains(deletion)) {
+        changes.add(deletion);
       }
     }
     return Result.OK;
