@@ -47,6 +47,7 @@ final class DirectoryMoves {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryMoves.class);
   private static final int SMALLEST_READ = 64 << 10;
   private static final int LARGEST_READ = 1 << 20;
+  private static final long MAX_UNCOMMITTED_OFFSETS = 100_000;
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long SETTLE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -79,18 +80,35 @@ final class DirectoryMoves {
     /** How many offsets were missing before the last copy. */
     long missing = Long.MAX_VALUE;
 
-    /** What the append loop of the copy waits for. */
-    long appendedEnd;
-
-    CompletableFuture<Void> durable = new CompletableFuture<>();
-
-    final CompletableFuture<Void> logStartStored = new CompletableFuture<>();
+    final Writes writes = new Writes();
 
     Move(ReplicatedPartition replica, String directory, PartitionLog to) {
       this.replica = replica;
       this.directory = directory;
       this.from = replica.log();
       this.to = to;
+    }
+  }
+
+  /**
+   * What the append loop of the copy waits for. The copy keeps its listeners for as long as it
+   * lives, so they must not refer to the move and its former log.
+   */
+  private static final class Writes {
+    long appendedEnd;
+    CompletableFuture<Void> durable = new CompletableFuture<>();
+    final CompletableFuture<Void> logStartStored = new CompletableFuture<>();
+
+    void onDurable(long durableEnd) {
+      if (durableEnd >= appendedEnd) {
+        durable.complete(null);
+      }
+    }
+
+    void onOffline(String reason) {
+      LogStorageException failure = new LogStorageException(reason);
+      durable.completeExceptionally(failure);
+      logStartStored.completeExceptionally(failure);
     }
   }
 
@@ -253,8 +271,8 @@ final class DirectoryMoves {
               .appendLoop()
               .execute(
                   () -> {
-                    move.to.onDurable(end -> onDurable(move, end));
-                    move.to.onOffline(reason -> onOffline(move, reason));
+                    move.to.onDurable(move.writes::onDurable);
+                    move.to.onOffline(move.writes::onOffline);
                   });
           restart(move);
         });
@@ -268,18 +286,6 @@ final class DirectoryMoves {
         CompletableFuture.runAsync(
             () -> move.to.truncateFullyAndStartAt(start), move.to.appendLoop()),
         () -> copy(move));
-  }
-
-  private static void onDurable(Move move, long durableEnd) {
-    if (durableEnd >= move.appendedEnd) {
-      move.durable.complete(null);
-    }
-  }
-
-  private static void onOffline(Move move, String reason) {
-    LogStorageException failure = new LogStorageException(reason);
-    move.durable.completeExceptionally(failure);
-    move.logStartStored.completeExceptionally(failure);
   }
 
   /** At a low rate, reads are small, so that the copy proceeds evenly. */
@@ -326,14 +332,34 @@ final class DirectoryMoves {
             restart(move); // old records were deleted in the meantime
           } else if (copied[0] > 0
               && (move.ending || copied[0] > most / 2 || move.to.logEndOffset() < end)) {
-            long rest = restNanos(move, copied[0], end - position, began);
-            loop.schedule(() -> run(move, () -> copy(move)), rest);
+            rest(move, restNanos(move, copied[0], end - position, began), rate());
           } else if (move.ending) {
             finish(move);
+          } else if (copied[0] == 0 && hasLongUncommittedTail(move.from)) {
+            rest(move, RETRY_NANOS, rate());
           } else {
             end(move);
           }
         });
+  }
+
+  /** The role would have to stop until all of it is copied, so the move waits for the commit. */
+  private static boolean hasLongUncommittedTail(PartitionLog log) {
+    return log.logEndOffset() - log.highWatermark() > MAX_UNCOMMITTED_OFFSETS;
+  }
+
+  /** Copies again after a pause, or as soon as the rate has changed. */
+  private void rest(Move move, long nanos, long atRate) {
+    long step = Math.min(nanos, RETRY_NANOS);
+    Runnable next =
+        () -> {
+          if (nanos > step && rate() == atRate) {
+            rest(move, nanos - step, atRate);
+          } else {
+            copy(move);
+          }
+        };
+    loop.schedule(() -> run(move, next), step);
   }
 
   private static void read(
@@ -364,10 +390,10 @@ final class DirectoryMoves {
               if (!(result instanceof AppendResult.Appended appended)) {
                 throw new LogStorageException(result.toString());
               }
-              move.appendedEnd = appended.lastOffset() + 1;
-              move.durable = new CompletableFuture<>();
-              onDurable(move, move.to.durableEndOffset());
-              return move.durable;
+              move.writes.appendedEnd = appended.lastOffset() + 1;
+              move.writes.durable = new CompletableFuture<>();
+              move.writes.onDurable(move.to.durableEndOffset());
+              return move.writes.durable;
             },
             move.to.appendLoop())
         .thenCompose(durable -> durable);
@@ -422,7 +448,7 @@ final class DirectoryMoves {
     then(
         move,
         CompletableFuture.runAsync(() -> prepareForUse(move), move.to.appendLoop())
-            .thenCompose(prepared -> move.logStartStored),
+            .thenCompose(prepared -> move.writes.logStartStored),
         () -> {
           logs.replaceByCopy(move.to.id(), () -> replicas.resume(move.replica, move.to));
           LOG.info(
@@ -443,7 +469,7 @@ final class DirectoryMoves {
       move.to.advanceLogStart(move.from.logStartOffset());
     }
     // Otherwise a crash could bring back records that DeleteRecords has removed.
-    move.to.storeLogStart(() -> move.logStartStored.complete(null));
+    move.to.storeLogStart(() -> move.writes.logStartStored.complete(null));
   }
 
   private void giveUp(Move move, String reason) {

@@ -14,6 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -24,6 +26,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.LogDirNotFoundException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -105,6 +108,30 @@ class DirectoryMoveTest {
   }
 
   @Test
+  void higherRate_endsThePauseOfAMove() throws Exception {
+    Node node = TestNodes.start(properties);
+    Map<String, Object> client = Map.of("bootstrap.servers", "localhost:" + node.port());
+    try (Admin admin = Admin.create(client);
+        var producer =
+            new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+      admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1))).all().get();
+      for (int i = 0; i < 3; i++) {
+        producer.send(new ProducerRecord<>("orders", "x".repeat(50_000))).get();
+      }
+      setRate(admin, 1);
+      String other = otherPath(admin);
+      move(admin, other);
+      TestNodes.awaitTrue(() -> replicaIn(admin, other).size() > 0);
+
+      setRate(admin, 100_000_000);
+
+      TestNodes.awaitTrue(() -> pathOf(admin).equals(other));
+    } finally {
+      TestNodes.await(node.kill());
+    }
+  }
+
+  @Test
   void moveToAnUnknownDirectory_isRefused_andToTheCurrentOneDoesNothing() throws Exception {
     Node node = TestNodes.start(properties);
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", "localhost:" + node.port()))) {
@@ -120,9 +147,39 @@ class DirectoryMoveTest {
     }
   }
 
-  private void moveToTheOther(Admin admin) throws Exception {
+  private static void setRate(Admin admin, long bytesPerSecond) throws Exception {
+    var rate =
+        new ConfigEntry(
+            "replica.alter.log.dirs.io.max.bytes.per.second", Long.toString(bytesPerSecond));
+    admin
+        .incrementalAlterConfigs(
+            Map.of(
+                new ConfigResource(ConfigResource.Type.BROKER, "1"),
+                List.of(new AlterConfigOp(rate, AlterConfigOp.OpType.SET))))
+        .all()
+        .get();
+  }
+
+  private static ReplicaInfo replicaIn(Admin admin, String path) {
+    var described =
+        admin
+            .describeLogDirs(List.of(1))
+            .allDescriptions()
+            .toCompletionStage()
+            .toCompletableFuture();
+    LogDirDescription found = Objects.requireNonNull(described.join().get(1)).get(path);
+    return Objects.requireNonNull(found)
+        .replicaInfos()
+        .getOrDefault(PARTITION, new ReplicaInfo(0, 0, true));
+  }
+
+  private String otherPath(Admin admin) {
     Path present = Path.of(pathOf(admin));
-    String other = directory.resolve(present.equals(directory.resolve("a")) ? "b" : "a").toString();
+    return directory.resolve(present.equals(directory.resolve("a")) ? "b" : "a").toString();
+  }
+
+  private void moveToTheOther(Admin admin) throws Exception {
+    String other = otherPath(admin);
     move(admin, other);
     TestNodes.awaitTrue(() -> pathOf(admin).equals(other));
   }
