@@ -351,7 +351,8 @@ public final class ClassicGroup implements Group {
     return member.isStatic() || isKafkaStreams();
   }
 
-  boolean isKafkaStreams() {
+  /** Whether the members are instances of a Kafka Streams application. */
+  public boolean isKafkaStreams() {
     return KAFKA_STREAMS.equals(protocolName);
   }
 

@@ -81,6 +81,9 @@ public final class GroupMigration {
     if (!ConsumerProtocol.TYPE.equals(group.protocolType())) {
       return "its protocol type is " + group.protocolType();
     }
+    if (group.isKafkaStreams()) {
+      return "its members are instances of a Kafka Streams application";
+    }
     if (group.members().size() >= config.consumer().maxSize()) {
       return "it has "
           + group.members().size()
