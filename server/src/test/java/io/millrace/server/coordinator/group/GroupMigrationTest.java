@@ -99,6 +99,32 @@ class GroupMigrationTest {
   // ---- upgrade
 
   @Test
+  void groupOfAStreamsApplication_isNotUpgraded() {
+    var stream = new JoinGroupRequestProtocol("stream", GroupFixture.subscription("orders"));
+    fixture.now(fixture.join(3, GroupFixture.joining("").protocols(List.of(stream)).build()));
+
+    assertThat(fixture.beat(first("new").build()).errorMessage()).contains("Kafka Streams");
+    assertThat(fixture.group().type()).isEqualTo(GroupType.CLASSIC);
+  }
+
+  @Test
+  void classicMemberOfAConsumerGroup_isToldAboutAddedPartitions() {
+    GroupFixture upgraded = new GroupFixture(withPolicy(MigrationPolicy.UPGRADE));
+    String old = upgraded.stableGroupOfOne();
+    upgraded.beat(first("new").build());
+    upgraded.beat(first("new").memberEpoch(GroupFixture.LEAVE).build());
+    int generation =
+        upgraded.now(upgraded.join(9, GroupFixture.joining(old).build())).generationId();
+    assertThat(upgraded.heartbeat(old, generation)).isZero();
+
+    upgraded.image = Images.with(upgraded.image, ORDERS, "orders", 8);
+    upgraded.loop.advanceMillis(2_000);
+
+    assertThat(upgraded.heartbeat(old, generation))
+        .isEqualTo(ErrorCode.REBALANCE_IN_PROGRESS.code());
+  }
+
+  @Test
   void classicMember_keepsItsAssignmentDuringAnUpgrade() {
     String old = classicOwner();
     ConsumerGroupHeartbeatResponse fresh = fixture.beat(first("new").build());

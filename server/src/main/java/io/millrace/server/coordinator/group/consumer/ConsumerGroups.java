@@ -169,6 +169,16 @@ public final class ConsumerGroups {
       CurrentValue before,
       boolean changed,
       @Nullable PartitionSet reported) {
+    advanceGroup(turn, group, changed);
+    return step(turn, group, memberId, before, reported);
+  }
+
+  /**
+   * Advances the group epoch and the target assignment if subscriptions or topics have changed.
+   *
+   * @param changed whether a subscription has changed
+   */
+  void advanceGroup(CoordinatorTurn<GroupRecord> turn, ConsumerGroup group, boolean changed) {
     boolean checkTopics =
         group
             .changes()
@@ -186,7 +196,6 @@ public final class ConsumerGroups {
     if (group.assignmentEpoch() < group.epoch()) {
       assign(turn, group);
     }
-    return step(turn, group, memberId, before, reported);
   }
 
   /** A static member returns with a new member id, and keeps its assignment. */

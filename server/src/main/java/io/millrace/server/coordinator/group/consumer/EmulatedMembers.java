@@ -216,6 +216,7 @@ final class EmulatedMembers {
     }
     groups.startSession(turn, group, memberId);
     presence.heartbeat(turn, client, groups.sender(turn, group, memberId));
+    groups.advanceGroup(turn, group, false); // no member leads, so none reports new partitions
     CurrentValue current = group.current(memberId);
     boolean mustJoin =
         current.epoch() < group.epoch()
