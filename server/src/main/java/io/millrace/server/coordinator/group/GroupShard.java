@@ -326,7 +326,10 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
       }
       group = groupToJoin(turn, GroupType.CONSUMER, id);
     } else if (group == null) {
-      return ConsumerResponses.failed(ErrorCode.GROUP_ID_NOT_FOUND, "Group " + id + " not found.");
+      // It was deleted. A member that is unknown joins again; the other error would be fatal.
+      return ConsumerResponses.failed(
+          request.memberEpoch() > 0 ? ErrorCode.UNKNOWN_MEMBER_ID : ErrorCode.GROUP_ID_NOT_FOUND,
+          "Group " + id + " not found.");
     }
     ConsumerGroupHeartbeatResponse response = group.consumerGroupHeartbeat(turn, client, request);
     afterChange(turn, group);

@@ -159,7 +159,7 @@ class ConsumerGroupTest {
         bad(ErrorCode.INVALID_REQUEST, r -> r.subscribedTopicNames(null)),
         bad(ErrorCode.UNSUPPORTED_ASSIGNOR, r -> r.serverAssignor("nobody's")),
         bad(ErrorCode.INVALID_REGULAR_EXPRESSION, r -> r.subscribedTopicRegex("(")),
-        bad(ErrorCode.GROUP_ID_NOT_FOUND, r -> r.memberEpoch(1)),
+        bad(ErrorCode.UNKNOWN_MEMBER_ID, r -> r.memberEpoch(1)),
         bad(ErrorCode.GROUP_ID_NOT_FOUND, r -> r.memberEpoch(-1)));
   }
 
