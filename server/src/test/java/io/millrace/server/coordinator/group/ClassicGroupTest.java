@@ -124,6 +124,15 @@ class ClassicGroupTest {
   }
 
   @Test
+  void staticMember_canRestartInAFullGroup() {
+    GroupFixture small = new GroupFixture(GroupConfigs.with("classic.maxSize", 1));
+    var request = joining("").groupInstanceId("a").build();
+    assertThat(small.now(small.join(9, request)).errorCode()).isZero();
+
+    assertThat(small.now(small.join(9, request)).errorCode()).isZero();
+  }
+
+  @Test
   void fullGroup_rejectsNewMembers() {
     GroupFixture small = new GroupFixture(GroupConfigs.with("classic.maxSize", 1));
     small.stableGroupOfOne();

@@ -61,7 +61,10 @@ final class ClassicJoin {
   }
 
   private ErrorCode check(ClassicGroup group, GroupClient client, JoinGroupRequest request) {
-    ClassicMember known = group.member(request.memberId());
+    String instanceId = request.groupInstanceId();
+    String replaced =
+        instanceId != null && request.memberId().isEmpty() ? group.staticMember(instanceId) : null;
+    ClassicMember known = group.member(replaced != null ? replaced : request.memberId());
     int maxSize = config.classic().maxSize();
     boolean hasRoom =
         switch (group.state()) {
