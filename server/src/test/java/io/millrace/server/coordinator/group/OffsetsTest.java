@@ -302,6 +302,21 @@ class OffsetsTest {
   }
 
   @Test
+  void retentionTimeOfAConsumerGroup_continuesAfterAFailover() {
+    commitAlone(0, 10);
+    fixture.loop.advanceMillis(10_000);
+    fixture.beat(GroupFixture.first("a").build());
+    fixture.beat(GroupFixture.first("a").memberEpoch(GroupFixture.LEAVE).build());
+    fixture.loop.advanceMillis(RETENTION_MILLIS - 5_000);
+
+    fixture.failOver();
+
+    assertThat(expire(Map.of(0, 10L))).isZero();
+    fixture.loop.advanceMillis(5_000);
+    assertThat(expire(Map.of(0, 10L))).isOne();
+  }
+
+  @Test
   void retentionTime_startsWhenTheLastMemberLeaves() {
     commitAlone(0, 10);
     fixture.loop.advanceMillis(RETENTION_MILLIS - 1_000);

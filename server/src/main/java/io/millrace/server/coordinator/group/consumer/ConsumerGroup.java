@@ -102,6 +102,7 @@ final class ConsumerGroup implements Group, MemberChecks.Members {
       }
       epoch = value.epoch();
       metadataHash = value.metadataHash();
+      changes.emptySince(value.emptySince());
     } else if (record instanceof TargetEpochRecord target) {
       Integer value = target.value();
       assignmentEpoch = value == null ? assignmentEpoch : value;

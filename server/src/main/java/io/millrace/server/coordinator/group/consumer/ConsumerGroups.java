@@ -329,12 +329,13 @@ public final class ConsumerGroups {
     forget(turn, group, memberId);
     Subscriptions.dropUnusedRegex(turn, group, member);
     nextEpoch(turn, group, group.metadataHash());
-    group.changes().onEmpty(turn.wallMillis());
   }
 
   private static void nextEpoch(
       CoordinatorTurn<GroupRecord> turn, ConsumerGroup group, long metadataHash) {
-    turn.append(new EpochRecord(group.id(), new EpochValue(group.epoch() + 1, metadataHash)));
+    long emptySince = group.isEmpty() ? turn.wallMillis() : -1;
+    turn.append(
+        new EpochRecord(group.id(), new EpochValue(group.epoch() + 1, metadataHash, emptySince)));
     group.changes().onEpochChange(turn.nowMillis());
   }
 
@@ -406,7 +407,7 @@ public final class ConsumerGroups {
 
   /** Every member gets a full session timeout to find the new coordinator. */
   void onLoaded(CoordinatorTurn<GroupRecord> turn, ConsumerGroup group) {
-    group.changes().onEmpty(turn.wallMillis());
+    group.changes().onLoaded(turn.wallMillis());
     group
         .members()
         .forEach(

@@ -5,8 +5,8 @@ import io.millrace.metadata.image.TopicsImage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a group last changed, and when its topics were last checked. Not in the log: a new
- * coordinator starts without it.
+ * When a group last changed, and when its topics were last checked. A new coordinator only knows
+ * since when it is empty.
  */
 @ConfinedTo("the shard's loop")
 public final class RecentChanges {
@@ -21,9 +21,16 @@ public final class RecentChanges {
     return emptySince;
   }
 
-  /** The last member has left, or the group was loaded without members. */
-  public void onEmpty(long wallMillis) {
+  /** Sets the time that the group's epoch record names. */
+  public void emptySince(long wallMillis) {
     emptySince = wallMillis;
+  }
+
+  /** The group was loaded. If its records name no time, it counts as empty from now on. */
+  public void onLoaded(long wallMillis) {
+    if (emptySince < 0) {
+      emptySince = wallMillis;
+    }
   }
 
   /** The group has a new epoch. */

@@ -96,7 +96,15 @@ public sealed interface GroupRecord {
   /** The epoch of a consumer group, and a hash of its topics at that epoch. */
   record EpochRecord(String group, @Nullable EpochValue value) implements ConsumerGroupRecord {}
 
-  record EpochValue(int epoch, long metadataHash) {}
+  /**
+   * @param emptySince when the last member left, in milliseconds since the epoch; -1 if the group
+   *     has members or the time is unknown
+   */
+  record EpochValue(int epoch, long metadataHash, long emptySince) {
+    public EpochValue(int epoch, long metadataHash) {
+      this(epoch, metadataHash, -1);
+    }
+  }
 
   /** A member of a consumer group, with its subscription. */
   record MemberRecord(String group, String memberId, @Nullable MemberValue value)

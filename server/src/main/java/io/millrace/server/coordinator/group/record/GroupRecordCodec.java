@@ -62,6 +62,9 @@ public final class GroupRecordCodec implements RecordCodec<GroupRecord> {
   private static final short FIRST = 0;
   private static final byte PRESENT = 1;
 
+  /** Our own field, far above the tags of Kafka. Its tools skip it. */
+  static final int EMPTY_SINCE_TAG = 10_000;
+
   // ---- encode
 
   @Override
@@ -180,9 +183,18 @@ public final class GroupRecordCodec implements RecordCodec<GroupRecord> {
 
   private static RecordBytes epochValue(EpochValue epoch) {
     RecordBytes out = value(FIRST).putInt(epoch.epoch());
-    return epoch.metadataHash() == 0
-        ? out.putVarint(0)
-        : out.putVarint(1).putVarint(0).putVarint(8).putLong(epoch.metadataHash());
+    out.putVarint((epoch.metadataHash() == 0 ? 0 : 1) + (epoch.emptySince() < 0 ? 0 : 1));
+    if (epoch.metadataHash() != 0) {
+      out.putTag(0, new RecordBytes().putLong(epoch.metadataHash()).done());
+    }
+    return putEmptySince(out, epoch);
+  }
+
+  /** Writes the tagged field, if the time is known. */
+  static RecordBytes putEmptySince(RecordBytes out, EpochValue epoch) {
+    return epoch.emptySince() < 0
+        ? out
+        : out.putTag(EMPTY_SINCE_TAG, new RecordBytes().putLong(epoch.emptySince()).done());
   }
 
   private static RecordBytes memberValue(MemberValue member) {
@@ -372,13 +384,16 @@ public final class GroupRecordCodec implements RecordCodec<GroupRecord> {
   private static EpochValue readEpoch(RecordBytes in) {
     int epoch = in.readInt();
     long[] hash = {0};
+    long[] emptySince = {-1};
     in.readTags(
         (tag, field) -> {
           if (tag == 0) {
             hash[0] = field.readLong();
+          } else if (tag == EMPTY_SINCE_TAG) {
+            emptySince[0] = field.readLong();
           }
         });
-    return new EpochValue(epoch, hash[0]);
+    return new EpochValue(epoch, hash[0], emptySince[0]);
   }
 
   private static MemberValue readMember(RecordBytes in) {

@@ -46,7 +46,9 @@ final class StreamsRecordCodec {
 
   static StoredRecord encode(StreamsGroupRecord record) {
     if (record instanceof StreamsEpochRecord epoch) {
-      return stored(key(EPOCH, epoch.group()), epoch.value(), StreamsRecordCodec::putEpoch);
+      EpochValue value = epoch.value();
+      return new StoredRecord(
+          key(EPOCH, epoch.group()).done(), value == null ? null : epochValue(value).done());
     } else if (record instanceof StreamsMemberRecord member) {
       return stored(
           key(MEMBER, member.group(), member.memberId()),
@@ -86,8 +88,10 @@ final class StreamsRecordCodec {
     return new StoredRecord(key.done(), out.putVarint(0).done());
   }
 
-  private static void putEpoch(RecordBytes out, EpochValue epoch) {
-    out.putInt(epoch.epoch()).putLong(epoch.metadataHash());
+  private static RecordBytes epochValue(EpochValue epoch) {
+    RecordBytes out =
+        new RecordBytes().putShort(0).putInt(epoch.epoch()).putLong(epoch.metadataHash());
+    return GroupRecordCodec.putEmptySince(out.putVarint(epoch.emptySince() < 0 ? 0 : 1), epoch);
   }
 
   private static void putMember(RecordBytes out, StreamsMemberValue member) {
@@ -195,9 +199,7 @@ final class StreamsRecordCodec {
   static @Nullable GroupRecord decode(short type, RecordBytes key, @Nullable RecordBytes in) {
     return switch (type) {
       case EPOCH ->
-          new StreamsEpochRecord(
-              key.readString(false),
-              in == null ? null : new EpochValue(in.readInt(), in.readLong()));
+          new StreamsEpochRecord(key.readString(false), in == null ? null : readEpoch(in));
       case MEMBER ->
           new StreamsMemberRecord(
               key.readString(false), key.readString(false), in == null ? null : readMember(in));
@@ -320,5 +322,18 @@ final class StreamsRecordCodec {
             in.readList(true, RecordBytes::readShort));
     in.skipTags();
     return group;
+  }
+
+  private static EpochValue readEpoch(RecordBytes in) {
+    int epoch = in.readInt();
+    long metadataHash = in.readLong();
+    long[] emptySince = {-1};
+    in.readTags(
+        (tag, field) -> {
+          if (tag == GroupRecordCodec.EMPTY_SINCE_TAG) {
+            emptySince[0] = field.readLong();
+          }
+        });
+    return new EpochValue(epoch, metadataHash, emptySince[0]);
   }
 }

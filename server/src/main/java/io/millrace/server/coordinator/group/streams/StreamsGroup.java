@@ -88,6 +88,7 @@ final class StreamsGroup implements WithoutClassicMembers, MemberChecks.Members 
       }
       epoch = value.epoch();
       metadataHash = value.metadataHash();
+      changes.emptySince(value.emptySince());
     } else if (record instanceof StreamsTargetEpochRecord target) {
       Integer value = target.value();
       assignmentEpoch = value == null ? assignmentEpoch : value;

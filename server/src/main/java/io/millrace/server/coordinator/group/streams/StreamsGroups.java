@@ -405,8 +405,10 @@ public final class StreamsGroups {
 
   private static void nextEpoch(
       CoordinatorTurn<GroupRecord> turn, StreamsGroup group, long metadataHash) {
+    long emptySince = group.isEmpty() ? turn.wallMillis() : -1;
     turn.append(
-        new StreamsEpochRecord(group.id(), new EpochValue(group.epoch() + 1, metadataHash)));
+        new StreamsEpochRecord(
+            group.id(), new EpochValue(group.epoch() + 1, metadataHash, emptySince)));
     group.changes().onEpochChange(turn.nowMillis());
   }
 
@@ -530,9 +532,6 @@ public final class StreamsGroups {
     LOG.info("member removed group={} member={} reason={}", group.id(), memberId, reason);
     forget(turn, group, memberId);
     nextEpoch(turn, group, group.metadataHash());
-    if (group.isEmpty()) {
-      group.changes().onEmpty(turn.wallMillis());
-    }
     endShutdownIfStopped(group);
   }
 
@@ -583,7 +582,7 @@ public final class StreamsGroups {
 
   /** Every member gets a full session timeout to find the new coordinator. */
   void onLoaded(CoordinatorTurn<GroupRecord> turn, StreamsGroup group) {
-    group.changes().onEmpty(turn.wallMillis());
+    group.changes().onLoaded(turn.wallMillis());
     // So that clients never see an epoch that the previous coordinator already used.
     group.memory().endpointEpoch(turn.leaderEpoch() << 16);
     Topology topology = group.topology();
