@@ -198,6 +198,14 @@ class AddedPartitionsTest {
   }
 
   @Test
+  void fetchOfAnUnknownPartition_isNoErrorIfTheTopicDisablesIt() {
+    String member = fixture.stableGroupOfOne();
+    assertThat(fixture.commit(9, member, 1, 0, 5)).isZero();
+    fixture.image = withSetting(fixture.image, "false");
+    assertThat(fetchError(7, 6)).isEqualTo(ErrorCode.NONE);
+  }
+
+  @Test
   void fetchOfAnUnknownNewPartition_returnsARetriableError() {
     String member = fixture.stableGroupOfOne();
     assertThat(fixture.commit(9, member, 1, 0, 5)).isZero();

@@ -161,10 +161,11 @@ final class AddedPartitions {
   /**
    * Whether the group will read from the beginning a partition that this broker does not know yet.
    */
-  boolean isUpcoming(String group, @Nullable TopicImage topic, int partition) {
+  boolean isUpcoming(MetadataImage image, String group, @Nullable TopicImage topic, int partition) {
     return topic != null
         && seen(group, topic.id()) != null
-        && partition >= topic.partitions().size();
+        && partition >= topic.partitions().size()
+        && isEnabled(image, topic.name());
   }
 
   private boolean isEnabled(MetadataImage image, String topic) {

@@ -305,7 +305,8 @@ public final class CommittedOffsets {
                 if (offset != null && isOf(offset, known)) {
                   return fetched(partition, offset);
                 }
-                boolean retry = mayRetry && added.isUpcoming(request.groupId(), known, partition);
+                boolean retry =
+                    mayRetry && added.isUpcoming(image, request.groupId(), known, partition);
                 return noOffset(
                     partition, retry ? ErrorCode.UNSTABLE_OFFSET_COMMIT : ErrorCode.NONE);
               };
