@@ -6,8 +6,10 @@ import io.millrace.server.coordinator.group.assignor.GroupSpec.Partition;
 import io.millrace.server.coordinator.group.assignor.GroupSpec.Topic;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -124,8 +126,11 @@ final class UniformAssignor implements Assignor {
       if (byLoad.isEmpty() || load(byLoad.get(0)) - load(byLoad.get(byLoad.size() - 1)) < 2) {
         return false;
       }
+      // What a search from a fuller member has reached in vain cannot help the next one either.
+      Set<String> reached = new HashSet<>();
+      Set<Uuid> searched = new HashSet<>();
       for (String from : byLoad) {
-        if (moveFrom(from)) {
+        if (reached.add(from) && moveFrom(from, reached, searched)) {
           return true;
         }
       }
@@ -135,9 +140,7 @@ final class UniformAssignor implements Assignor {
     /**
      * Searches breadth first for a member that can take over partitions, starting with a full one.
      */
-    private boolean moveFrom(String start) {
-      Map<String, Step> reached = new HashMap<>();
-      reached.put(start, new Step(start, null, null));
+    private boolean moveFrom(String start, Set<String> reached, Set<Uuid> searched) {
       List<Step> queue = new ArrayList<>(List.of(new Step(start, null, null)));
       for (int i = 0; i < queue.size(); i++) {
         Step step = queue.get(i);
@@ -146,11 +149,12 @@ final class UniformAssignor implements Assignor {
           return true;
         }
         for (Partition sample : firstOfEachTopic(assigned(step.member))) {
+          if (!searched.add(sample.topic())) {
+            continue;
+          }
           for (String taker : subscribers.getOrDefault(sample.topic(), List.of())) {
-            if (!reached.containsKey(taker)) {
-              Step next = new Step(taker, choose(step.member, taker, sample.topic()), step);
-              reached.put(taker, next);
-              queue.add(next);
+            if (reached.add(taker)) {
+              queue.add(new Step(taker, choose(step.member, taker, sample.topic()), step));
             }
           }
         }

@@ -18,6 +18,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -157,6 +158,28 @@ class AssignorTest {
     assertThat(of(result, "a").stream().map(Partition::index).toList())
         .containsExactly(0, 1, 2, 0, 1, 2);
     assertThat(of(result, "b").stream().map(Partition::index).toList()).containsExactly(3, 4, 3, 4);
+  }
+
+  @Test
+  @Timeout(
+      value = 60,
+      threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // a cubic search takes many minutes
+  void largeGroupWithAnIdleMember_isAssigned() {
+    SortedMap<Uuid, Topic> topics =
+        new TreeMap<>(Map.of(new Uuid(1, 1), new Topic(8_000, List.of())));
+    SortedMap<String, Member> members = new TreeMap<>();
+    for (int i = 0; i < 4_000; i++) {
+      Set<Partition> owned =
+          Set.of(
+              new Partition(topics.firstKey(), 2 * i), new Partition(topics.firstKey(), 2 * i + 1));
+      members.put("m" + i, new Member(null, null, topics.keySet(), owned));
+    }
+    members.put("idle", new Member(null, null, Set.of(), Set.of()));
+
+    var assigned = new UniformAssignor().assign(new GroupSpec(members, topics));
+
+    members.forEach(
+        (id, member) -> assertThat(of(assigned, id)).hasSize(id.equals("idle") ? 0 : 2));
   }
 
   @Test
