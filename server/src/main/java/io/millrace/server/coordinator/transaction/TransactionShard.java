@@ -405,7 +405,13 @@ public final class TransactionShard implements CoordinatorShard<TransactionRecor
             && (value.state() == TransactionState.PREPARE_COMMIT
                 || value.state() == TransactionState.COMPLETE_COMMIT)
             && value.protocol() == TransactionValue.EPOCH_PER_TRANSACTION;
-    boolean previous = (epochPerTransaction || repeatsCommit) && named.equals(value.previous());
+    // After a timeout, a client with the older protocol aborts before it asks for a new epoch.
+    boolean repeatsAbort =
+        !request.committed()
+            && (value.state() == TransactionState.PREPARE_ABORT
+                || value.state() == TransactionState.COMPLETE_ABORT);
+    boolean previous =
+        (epochPerTransaction || repeatsCommit || repeatsAbort) && named.equals(value.previous());
     ErrorCode error = previous ? ErrorCode.NONE : check(value, named);
     if (error == ErrorCode.NONE
         && !epochPerTransaction

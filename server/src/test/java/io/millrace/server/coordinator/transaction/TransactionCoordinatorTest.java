@@ -273,6 +273,7 @@ class TransactionCoordinatorTest {
     assertThat(fixture.now(fixture.end(OLD, producer, true)).errorCode())
         .isEqualTo(ErrorCode.PRODUCER_FENCED.code());
     // The same client can continue, because nobody else has used the transactional id.
+    assertThat(fixture.now(fixture.end(OLD, producer, false)).errorCode()).isZero();
     assertThat(TransactionFixture.producer(fixture.now(fixture.init(producer))))
         .isEqualTo(after(producer));
   }
