@@ -104,6 +104,35 @@ class KafkaShareConsumerTest {
   }
 
   @Test
+  void recordThatFitsOnlyCompressed_becomesADeadLetter() throws Exception {
+    create(
+        "large",
+        1,
+        Map.of(),
+        Map.of(
+            "errors.deadletterqueue.topic.name",
+            "dlq.large",
+            "errors.deadletterqueue.copy.record.enable",
+            "true"));
+    String value = "x".repeat(3_000_000);
+    try (var large = producer(Map.of("compression.type", "gzip", "max.request.size", "4000000"))) {
+      large.send(new ProducerRecord<>("large", value)).get();
+    }
+    long before = metric("share-dead-letters-written");
+
+    try (var consumer = consumer("large", EXPLICIT)) {
+      consumer.acknowledge(receive(consumer, 1).get(0), AcknowledgeType.REJECT);
+      commit(consumer);
+    }
+
+    TestNodes.awaitTrue(() -> metric("share-dead-letters-written") > before);
+    configureGroup("dlq.large", Map.of());
+    try (var consumer = consumer("dlq.large", Map.of())) {
+      assertThat(receive(consumer, 1).get(0).value()).hasSameSizeAs(value);
+    }
+  }
+
+  @Test
   void poisonRecord_becomesADeadLetterAfterItsAttempts() throws Exception {
     create(
         "poison",
@@ -117,6 +146,7 @@ class KafkaShareConsumerTest {
             "errors.deadletterqueue.copy.record.enable",
             "true"));
     producer.send(withHeader("poison", "trace", "7")).get();
+    long before = metric("share-dead-letters-written");
 
     try (var consumer = consumer("poison", EXPLICIT)) {
       for (short attempt = 1; attempt <= 3; attempt++) {
@@ -129,7 +159,7 @@ class KafkaShareConsumerTest {
       }
     }
 
-    TestNodes.awaitTrue(() -> metric("share-dead-letters-written") > 0);
+    TestNodes.awaitTrue(() -> metric("share-dead-letters-written") > before);
     configureGroup("dlq.poison", Map.of());
     try (var consumer = consumer("dlq.poison", Map.of())) {
       var letter = receive(consumer, 1).get(0);

@@ -1,6 +1,7 @@
 package io.millrace.server.coordinator.share;
 
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.Header;
 import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.Record;
@@ -10,6 +11,7 @@ import io.millrace.server.coordinator.share.partition.ShareMetric;
 import io.millrace.server.coordinator.share.partition.SharePartition;
 import io.millrace.server.coordinator.share.state.Attempts;
 import io.millrace.server.coordinator.share.state.OffsetRange;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -92,10 +94,7 @@ final class DeadLetterWriter {
         .select(offsets, MAX_COPIED_BYTES, true)
         .thenApply(
             selection -> {
-              TreeMap<Long, Record> originals = new TreeMap<>();
-              for (RecordBatch batch : selection.records().batches()) {
-                batch.records().forEach(record -> originals.put(record.offset(), record));
-              }
+              NavigableMap<Long, Record> originals = unpack(selection.records());
               if (!originals.isEmpty()) {
                 owed.tailMap(originals.lastKey(), false).clear();
               }
@@ -103,8 +102,43 @@ final class DeadLetterWriter {
             });
   }
 
+  /** The first record, and as many more as fit into {@link #MAX_COPIED_BYTES} uncompressed. */
+  private static NavigableMap<Long, Record> unpack(MemoryRecords selected) {
+    NavigableMap<Long, Record> records = new TreeMap<>();
+    long bytes = 0;
+    for (RecordBatch batch : selected.batches()) {
+      for (Record record : batch.records()) {
+        bytes += sizeOf(record);
+        if (bytes > MAX_COPIED_BYTES && !records.isEmpty()) {
+          return records;
+        }
+        records.put(record.offset(), record);
+      }
+    }
+    return records;
+  }
+
+  private static long sizeOf(Record record) {
+    long bytes = sizeOf(record.key()) + sizeOf(record.value());
+    for (Header header : record.headers()) {
+      bytes += header.key().length() + sizeOf(header.value());
+    }
+    return bytes;
+  }
+
+  private static long sizeOf(@Nullable ByteBuffer bytes) {
+    return bytes == null ? 0 : bytes.remaining();
+  }
+
   private MemoryRecords letters(Map<Long, Attempts> owed, Map<Long, Record> originals) {
-    RecordBatchBuilder batch = new RecordBatchBuilder(Integer.MAX_VALUE);
+    // A large record may have fit into its topic only because it was compressed.
+    boolean large =
+        originals.values().stream().anyMatch(record -> sizeOf(record) > MAX_COPIED_BYTES);
+    RecordBatchBuilder batch =
+        new RecordBatchBuilder(
+            large ? Compression.GZIP : Compression.NONE,
+            Compression.DEFAULT_LEVEL,
+            Integer.MAX_VALUE);
     long now = group.context().clock().wallMillis();
     owed.forEach(
         (offset, attempts) -> {
