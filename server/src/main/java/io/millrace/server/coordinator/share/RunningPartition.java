@@ -115,7 +115,7 @@ final class RunningPartition {
   /** See {@link SharePartition#reserve}. */
   @Nullable Reservation reserve(String member, int maxRecords, int rivals, boolean alone) {
     catchUp();
-    return paused || lookAhead.holdsBack()
+    return paused || lookAhead.refusesFetch()
         ? null
         : partition.reserve(member, maxRecords, rivals, alone);
   }

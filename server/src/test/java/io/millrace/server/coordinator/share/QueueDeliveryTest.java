@@ -248,6 +248,23 @@ class QueueDeliveryTest extends QueueFixture {
   }
 
   @Test
+  void fetchesThatDoNotWait_getRecordsWhileTheScanIsAlwaysBehind() {
+    log.headers = true;
+    log.onDisk = true;
+    world.disk = task -> world.after(5, task);
+    ann.fetch(0);
+
+    int received = 0;
+    for (int poll = 0; poll < 6; poll++) {
+      log.send(1_001);
+      received += acquired(world.await(ann.startFetch(1, 0)), KEY).size();
+      world.loop.advanceMillis(50);
+    }
+
+    assertThat(received).isPositive();
+  }
+
+  @Test
   void priorities_areStrictEvenIfTheLogIsOnDisk() {
     log.headers = true;
     log.onDisk = true;
