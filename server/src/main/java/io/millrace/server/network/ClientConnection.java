@@ -278,6 +278,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
       }
       return;
     }
+    ApiKey api = slot.context.apiKey();
+    if ((api == ApiKey.FETCH || api == ApiKey.SHARE_FETCH) && isLoginRemoved()) {
+      // The client chooses how long a fetch waits, so it may have records from after the removal.
+      refuse(ctx, "its user or token was removed, remote=" + peer.remote());
+    }
     if (closed) {
       reply.release();
       return;
@@ -297,6 +302,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
                 applyBackPressure(ctx);
               });
     }
+  }
+
+  private boolean isLoginRemoved() {
+    SaslSession login = peer.sasl();
+    return login != null && login.isRemoved();
   }
 
   private void send(ChannelHandlerContext ctx, Slot slot, Reply reply) {

@@ -128,6 +128,11 @@ public final class SaslSession {
     return api == ApiKey.SASL_HANDSHAKE || api == ApiKey.SASL_AUTHENTICATE;
   }
 
+  /** Whether the user or token that has logged in no longer exists. */
+  public boolean isRemoved() {
+    return login != null && !login.exists().getAsBoolean();
+  }
+
   /** Why this request must close the connection although it has logged in; otherwise null. */
   public @Nullable String objectionToLogin(@Nullable ApiKey api) {
     if (login == null || logsIn(api)) {

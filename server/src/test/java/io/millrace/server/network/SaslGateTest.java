@@ -16,6 +16,8 @@ import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.codec.FrameLimits;
 import io.millrace.protocol.codec.WireReader;
 import io.millrace.protocol.message.ApiVersionsRequest;
+import io.millrace.protocol.message.FetchRequest;
+import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.message.MessageRegistry;
 import io.millrace.protocol.message.MetadataRequest;
 import io.millrace.protocol.message.RequestMessage;
@@ -237,6 +239,19 @@ class SaslGateTest {
   }
 
   @Test
+  void fetchThatWaitsForRecords_isNotAnsweredWhenItsUserIsRemoved() {
+    Client client = new Client().play("hfp");
+    client.send(client.request(FetchRequest.builder().build(), 12));
+
+    credentials = credentials.withoutUser("alice");
+    client.fetched.complete(Reply.of(FetchResponse.builder().build()));
+    client.pass(0);
+
+    assertThat(client.channel.outboundMessages()).isEmpty();
+    assertThat(client.channel.isOpen()).isFalse();
+  }
+
+  @Test
   void requestThatWaitsForRoom_isDroppedWhenItsUserIsRemoved() {
     Client client = new Client().play("hfp");
     client.channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
@@ -287,6 +302,7 @@ class SaslGateTest {
   private final class Client {
     final EmbeddedChannel channel = new EmbeddedChannel();
     final List<String> served = new ArrayList<>();
+    final CompletableFuture<Reply> fetched = new CompletableFuture<>();
     @Nullable ResponseMessage answer;
     String noncePrefix = "";
     private String user = "alice";
@@ -304,6 +320,7 @@ class SaslGateTest {
                       ApiKey.API_VERSIONS,
                       ApiVersionsRequest.class,
                       (context, request) -> CompletableFuture.completedFuture(Reply.NONE)),
+                  Route.of(ApiKey.FETCH, FetchRequest.class, (context, request) -> fetched),
                   Route.of(
                       ApiKey.METADATA,
                       MetadataRequest.class,
