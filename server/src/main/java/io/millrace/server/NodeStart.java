@@ -19,6 +19,7 @@ import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.tls.NodeTrust;
 import io.millrace.replication.BrokerSettings;
+import io.millrace.server.acl.Permissions;
 import io.millrace.server.authority.JoinService;
 import io.millrace.server.config.AuthorityConfig;
 import io.millrace.server.config.Endpoint;
@@ -539,6 +540,11 @@ final class NodeStart {
     public boolean accepts(ApiKey apiKey, short version) {
       RequestProcessor now = target;
       return now != null && now.accepts(apiKey, version);
+    }
+
+    @Override
+    public Permissions permissionsOf(RequestContext context) {
+      return Objects.requireNonNull(target).permissionsOf(context);
     }
 
     @Override

@@ -7,12 +7,14 @@ import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.codec.MalformedMessageException;
 import io.millrace.protocol.codec.OutboundFrame;
 import io.millrace.protocol.codec.WireWriter;
+import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseHeader;
 import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.network.BadFrameException;
 import io.millrace.protocol.network.FrameDecoder;
 import io.millrace.protocol.tls.WrongProtocol;
 import io.millrace.server.network.ResponseSequencer.Slot;
+import io.millrace.server.quota.Allowance;
 import io.millrace.server.sasl.SaslSession;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -208,15 +210,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     lastArrivalNanos = now;
     atBarrier = BARRIERS.contains(context.apiKey());
     Slot slot = sequencer.open(context, bytes, now);
-    slot.allowance =
-        shared
-            .quotas()
-            .allowance(
-                context.identity(),
-                context.clientId(),
-                decoded.request(),
-                context.version(),
-                () -> context.permissions().allows(AclOperation.CLUSTER_ACTION, Resource.CLUSTER));
+    slot.allowance = allowanceOf(context, decoded.request());
     peer.allow(slot.allowance);
     CompletableFuture<Reply> answer;
     try {
@@ -229,6 +223,24 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     }
     answer.whenComplete((reply, failure) -> onAnswer(ctx, slot, reply, failure));
     applyBackPressure(ctx);
+  }
+
+  private Allowance allowanceOf(RequestContext context, RequestMessage request) {
+    if (peer.sasl() != null && context.identity().isAnonymous()) {
+      return Allowance.UNLIMITED; // otherwise a stranger could use up the quota of all logins
+    }
+    return shared
+        .quotas()
+        .allowance(
+            context.identity(),
+            context.clientId(),
+            request,
+            context.version(),
+            () ->
+                shared
+                    .processor()
+                    .permissionsOf(context)
+                    .allows(AclOperation.CLUSTER_ACTION, Resource.CLUSTER));
   }
 
   /** The requests that waiting produce requests depend on, and those that set up a connection. */

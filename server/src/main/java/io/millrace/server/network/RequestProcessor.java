@@ -2,6 +2,7 @@ package io.millrace.server.network;
 
 import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.message.RequestMessage;
+import io.millrace.server.acl.Permissions;
 import java.util.concurrent.CompletableFuture;
 
 /** Handles requests from the network. Called on event loops; must not block. */
@@ -9,6 +10,11 @@ public interface RequestProcessor {
 
   /** Whether this API and version are supported. Other requests close their connection. */
   boolean accepts(ApiKey apiKey, short version);
+
+  /** What the client of a request may do. The context itself gets that only in {@link #process}. */
+  default Permissions permissionsOf(RequestContext context) {
+    return Permissions.all();
+  }
 
   /**
    * Handles one request. Requests of one connection arrive in order; their answers go out in that

@@ -7,7 +7,11 @@ import io.millrace.concurrent.ManualLoop;
 import io.millrace.concurrent.RateLimitedLog;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.ConfigsImage;
+import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ApiKey;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.codec.FrameLimits;
 import io.millrace.protocol.codec.WireWriter;
 import io.millrace.protocol.message.AddPartitionsToTxnRequest;
@@ -18,6 +22,7 @@ import io.millrace.protocol.message.RequestHeader;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.network.FrameDecoder;
 import io.millrace.protocol.quota.QuotaEntity;
+import io.millrace.server.acl.Permissions;
 import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.server.quota.Quotas;
 import io.netty.buffer.ByteBuf;
@@ -41,11 +46,17 @@ class ClientConnectionTest {
   private final List<String> heard = new ArrayList<>();
   private final MemoryBudget budget = new MemoryBudget(10);
   private final Quotas quotas = new Quotas(Clock.system());
+  private Permissions permissions = Permissions.all();
   private final RequestProcessor never =
       new RequestProcessor() {
         @Override
         public boolean accepts(ApiKey apiKey, short version) {
           return true;
+        }
+
+        @Override
+        public Permissions permissionsOf(RequestContext context) {
+          return permissions;
         }
 
         @Override
@@ -74,6 +85,18 @@ class ClientConnectionTest {
     producer.advanceTimeBy(1, TimeUnit.SECONDS);
     producer.runPendingTasks();
     assertThat(producer.config().isAutoRead()).isTrue();
+  }
+
+  @Test
+  void fetchOfAReplica_isFreeOfQuotasOnlyWithClusterAction() {
+    quotas.update(
+        ConfigsImage.EMPTY.with(
+            ConfigResource.quota(QuotaEntity.ofClientId("test")), "consumer_byte_rate", "1"));
+    connect().writeInbound(fetch());
+    permissions = new NoPermissions();
+    connect().writeInbound(fetch());
+
+    assertThat(peers).extracting(peer -> peer.allowance().isLimited()).containsExactly(false, true);
   }
 
   @Test
@@ -331,5 +354,22 @@ class ClientConnectionTest {
         .write(out, key.requestHeaderVersion(version));
     request.write(out, version);
     return (ByteBuf) out.finish().pieces().get(0);
+  }
+
+  private static final class NoPermissions implements Permissions {
+    @Override
+    public boolean allows(AclOperation operation, Resource resource) {
+      return false;
+    }
+
+    @Override
+    public boolean allowsOnAnyTopic(AclOperation operation) {
+      return false;
+    }
+
+    @Override
+    public Result check(AclOperation operation, Resource resource) {
+      return Result.of(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, "no permission");
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.millrace.protocol.message.ListOffsetsRequest;
 import io.millrace.protocol.message.MetadataRequest;
 import io.millrace.protocol.message.ProduceRequest;
 import io.millrace.protocol.message.RequestMessage;
+import io.millrace.server.acl.Permissions;
 import io.millrace.server.handler.QueueView;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class QueueViews implements RequestProcessor {
 
   private final RequestProcessor next;
+  private final ViewContext broker;
   private final ViewMetadata metadata;
   private final ViewFetch fetch;
   private final ViewAcknowledge acknowledge;
@@ -29,6 +31,7 @@ public final class QueueViews implements RequestProcessor {
   public QueueViews(RequestProcessor next, ViewContext broker) {
     Receivers receivers = new Receivers(broker);
     this.next = next;
+    this.broker = broker;
     this.metadata = new ViewMetadata(next, broker);
     this.fetch = new ViewFetch(next, broker, receivers, new GroupSetup(next, broker));
     this.acknowledge = new ViewAcknowledge(next, broker, receivers);
@@ -37,6 +40,11 @@ public final class QueueViews implements RequestProcessor {
   @Override
   public boolean accepts(ApiKey apiKey, short version) {
     return next.accepts(apiKey, version);
+  }
+
+  @Override
+  public Permissions permissionsOf(RequestContext context) {
+    return broker.permissions().apply(context);
   }
 
   @Override
