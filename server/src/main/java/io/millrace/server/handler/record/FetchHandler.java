@@ -2,6 +2,7 @@ package io.millrace.server.handler.record;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.TopicNames;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchRequest.FetchPartition;
 import io.millrace.protocol.message.FetchRequest.FetchTopic;
@@ -49,6 +50,12 @@ final class FetchHandler implements RequestHandler<FetchRequest> {
       close(context, request);
       return start(context, request, wishes(request), null);
     }
+    if (hasOverlongName(request)) { // a session would keep it, and its size is not counted
+      close(context, request);
+      return request.sessionEpoch() == FetchSession.INITIAL_EPOCH
+          ? start(context, request, wishes(request), null)
+          : failed(ErrorCode.FETCH_SESSION_ID_NOT_FOUND);
+    }
     if (request.sessionEpoch() == FetchSession.INITIAL_EPOCH) {
       close(context, request);
       List<FetchWish> wishes = wishes(request);
@@ -80,6 +87,15 @@ final class FetchHandler implements RequestHandler<FetchRequest> {
       return failed(ErrorCode.FETCH_SESSION_ID_NOT_FOUND); // the client continues without a session
     }
     return start(context, request, List.of(), session);
+  }
+
+  private static boolean hasOverlongName(FetchRequest request) {
+    for (var topic : request.topics()) {
+      if (topic.topic().length() > TopicNames.MAX_LENGTH) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Other principals that guess a session id can neither see its topics nor disrupt it. */

@@ -180,6 +180,31 @@ class IncrementalFetchTest {
   }
 
   @Test
+  void fetchWithAMinimum_doesNotWaitIfABatchDidNotFit() {
+    produce("a");
+    produce("b");
+    FetchTopic tight =
+        FetchTopic.builder()
+            .topic("b")
+            .partitions(List.of(FetchPartition.builder().partitionMaxBytes(1).build()))
+            .build();
+
+    assertThat(topicsWithRecordsIn(send(request(at("a", 0), tight).minBytes(100))))
+        .containsExactly("a");
+  }
+
+  @Test
+  void overlongTopicName_isNotKeptInASession() {
+    FetchTopic overlong = at("x".repeat(30_000), 0);
+    assertThat(response(send(request(overlong))).sessionId()).isZero();
+
+    epoch = 0;
+    startSession();
+    assertThat(response(send(request(overlong))).errorCode())
+        .isEqualTo(ErrorCode.FETCH_SESSION_ID_NOT_FOUND.code());
+  }
+
+  @Test
   void fetchWithAMinimum_waitsForAllItsBytes() {
     startSession();
     CompletableFuture<Reply> answer = send(request().minBytes(100));
