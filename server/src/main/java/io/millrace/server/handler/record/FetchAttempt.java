@@ -156,6 +156,11 @@ final class FetchAttempt {
       // The wait counts only new records, so it would not notice those that this read left out.
       urgent |= outcome.isNotable() || outcome.result().hasMore() || isNewsForFollower(outcome);
     }
+    urgent |=
+        bytes > 0
+            && bytes < request.minBytes()
+            && loading.isEmpty()
+            && outcomes.stream().anyMatch(FetchAttempt::didNotFit);
     boolean enough =
         loading.isEmpty()
             ? urgent || bytes >= request.minBytes() || request.maxWaitMs() <= 0 || asksForNothing()
@@ -170,6 +175,13 @@ final class FetchAttempt {
       await(outcomes, request.minBytes() - bytes);
     }
     return done;
+  }
+
+  /** Whether the partition has records, but its next batch was too large for this response. */
+  private static boolean didNotFit(Outcome outcome) {
+    return !outcome.throttled()
+        && !outcome.hasRecords()
+        && outcome.wish().fetchOffset() < outcome.result().readableEnd();
   }
 
   private boolean asksForNothing() {
