@@ -19,7 +19,11 @@ final class KafkaTopicKeys {
     add(
         keys,
         ConfigKey.integer(
-            "max.decompressed.message.bytes", 2_147_483_639, 1, 2_147_483_639, SENTENCE));
+            "max.decompressed.message.bytes",
+            2_147_483_639,
+            1,
+            2_147_483_639,
+            SENTENCE + " The actual limit is 128 MiB."));
     accept(keys, ConfigKey.bool("preallocate", false, TUNING));
     add(keys, ConfigKey.bigInteger("remote.copy.lag.bytes", -1, -1, Long.MAX_VALUE, SENTENCE));
     add(keys, ConfigKey.bigInteger("remote.copy.lag.ms", 0, -1, Long.MAX_VALUE, SENTENCE));

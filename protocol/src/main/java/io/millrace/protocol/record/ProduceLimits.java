@@ -4,7 +4,7 @@ package io.millrace.protocol.record;
  * What a topic and a request version allow in a produce payload.
  *
  * @param maxBatchBytes {@code max.message.bytes}: a batch that is larger on the wire is refused
- * @param maxDecompressedBytes a batch whose records become larger is refused
+ * @param maxDecompressedBytes a payload whose batches together become larger is refused
  * @param zstdAllowed false for Produce before version 7, whose consumers may not know zstd
  * @param keysRequired true for a compacted topic
  */

@@ -6,6 +6,7 @@ import io.millrace.protocol.record.BatchValidation.Valid;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.xerial.snappy.SnappyError;
 
@@ -25,6 +26,7 @@ public final class RecordBatchValidator {
   private final int maxBatchBytes;
   private int batches;
   private long count;
+  private long decompressedBytes;
   private long minTimestamp = Long.MAX_VALUE;
   private long maxTimestamp = RecordBatch.NO_TIMESTAMP;
 
@@ -38,10 +40,24 @@ public final class RecordBatchValidator {
    * batches.
    */
   public static BatchValidation validateProduce(MemoryRecords records, ProduceLimits limits) {
+    return validateProduce(records, limits, bytes -> {});
+  }
+
+  /**
+   * As {@link #validateProduce(MemoryRecords, ProduceLimits)}.
+   *
+   * @param decompressed gets the number of bytes that were decompressed, also for an invalid
+   *     payload
+   */
+  public static BatchValidation validateProduce(
+      MemoryRecords records, ProduceLimits limits, LongConsumer decompressed) {
     if (records.sizeInBytes() == 0) {
       return new Invalid(ErrorCode.INVALID_RECORD, "no record batch");
     }
-    return new RecordBatchValidator(records, limits.maxBatchBytes()).produce(limits);
+    RecordBatchValidator validator = new RecordBatchValidator(records, limits.maxBatchBytes());
+    BatchValidation validation = validator.produce(limits);
+    decompressed.accept(validator.decompressedBytes);
+    return validation;
   }
 
   /**
@@ -209,7 +225,12 @@ public final class RecordBatchValidator {
       return walk(batch, RecordWalker.inPlace(payload), payload.limit(), limits);
     }
     try (InputStream source = compression.decompressing(payload)) {
-      return walk(batch, RecordWalker.streaming(source), limits.maxDecompressedBytes(), limits);
+      RecordWalker walker = RecordWalker.streaming(source);
+      try {
+        return walk(batch, walker, limits.maxDecompressedBytes() - decompressedBytes, limits);
+      } finally {
+        decompressedBytes += walker.bytesRead();
+      }
     } catch (IOException | RuntimeException e) { // codecs throw either on invalid input
       return invalid(
           compression.configValue() + " batch cannot be decompressed: " + e.getMessage());

@@ -56,6 +56,11 @@ final class RecordWalker {
     return new RecordWalker(source, ByteBuffer.wrap(chunk), chunk, 0);
   }
 
+  /** How many bytes it has read so far. */
+  long bytesRead() {
+    return before + position;
+  }
+
   /**
    * Checks {@code count} records, and that nothing follows them.
    *

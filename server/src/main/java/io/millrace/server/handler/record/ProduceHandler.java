@@ -63,13 +63,19 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
   private final TopicSettings settings;
   private final Clock clock;
   private final TransactionGuard guard;
+  private final ExpansionLimits expansion;
 
   ProduceHandler(
-      PartitionLookup partitions, TopicSettings settings, Clock clock, TransactionGuard guard) {
+      PartitionLookup partitions,
+      TopicSettings settings,
+      Clock clock,
+      TransactionGuard guard,
+      ExpansionLimits expansion) {
     this.partitions = partitions;
     this.settings = settings;
     this.clock = clock;
     this.guard = guard;
+    this.expansion = expansion;
   }
 
   // hot
@@ -78,6 +84,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
     Answer answer = new Answer(context, request);
     ProduceResult refusal = refusalOfAll(context, request);
     TransactionQuestion question = question(context, request, answer.results.length);
+    long[] decompressedBytes = {0};
     int slot = 0;
     for (TopicProduceData topic : request.topicData()) {
       for (PartitionProduceData data : topic.partitionData()) {
@@ -86,7 +93,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
           release(data.records());
           answer.complete(own, refusal);
         } else {
-          append(context, request, topic, data, question)
+          append(context, request, topic, data, question, decompressedBytes)
               .whenComplete((result, failure) -> answer.complete(own, orFailed(result, failure)));
         }
       }
@@ -123,7 +130,8 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
       ProduceRequest request,
       TopicProduceData topic,
       PartitionProduceData data,
-      @Nullable TransactionQuestion question) {
+      @Nullable TransactionQuestion question,
+      long[] decompressedBytes) {
     MemoryRecords records = data.records() instanceof MemoryRecords sent ? sent : null;
     TransactionStart start = question == null ? null : question.nextPartition();
     boolean handedOver = false;
@@ -153,7 +161,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
             ProduceResult.failed(ErrorCode.INVALID_RECORD, "partition has no records");
         return partition.reject(empty, null, request.acks(), request.timeoutMs());
       }
-      ProduceResult problem = check(context, partition, records);
+      ProduceResult problem = check(context, partition, records, decompressedBytes);
       boolean transactional = problem == null && hasTransactionalBatch(records);
       if (transactional && start == null) {
         problem = withoutId();
@@ -165,11 +173,20 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
       TopicSettings.Settings topicSettings = settings.of(partition.id().topic());
       Recompression recompression = topicSettings.recompression();
       if (recompression != null && recompression.isNeeded(records)) {
+        String objection = expansion.objectionToRecompress();
+        if (objection != null) {
+          return partition.reject(
+              tryAgain(objection), BatchId.ofFirst(records), request.acks(), request.timeoutMs());
+        }
         int limit = topicSettings.log().maxMessageBytes();
         MemoryRecords compressed = recompression.apply(records, limit);
         if (compressed != null) {
           inTransaction = transactional;
-          return append(partition, compressed, request, transactional ? start : null, context);
+          int size = compressed.sizeInBytes();
+          CompletableFuture<ProduceResult> appended =
+              append(partition, compressed, request, transactional ? start : null, context);
+          expansion.addRecompressed(size);
+          return appended.whenComplete((result, failure) -> expansion.addRecompressed(-size));
         }
         ProduceResult tooLarge =
             ProduceResult.failed(ErrorCode.MESSAGE_TOO_LARGE, tooLarge(recompression, limit));
@@ -224,6 +241,10 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
         : ProduceResult.failed(error, String.valueOf(result.reason()));
   }
 
+  private static ProduceResult tryAgain(String reason) {
+    return ProduceResult.failed(ErrorCode.REQUEST_TIMED_OUT, reason);
+  }
+
   private static ProduceResult withoutId() {
     return ProduceResult.failed(
         ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
@@ -238,7 +259,14 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
   }
 
   private @Nullable ProduceResult check(
-      RequestContext context, ReplicatedPartition partition, MemoryRecords records) {
+      RequestContext context,
+      ReplicatedPartition partition,
+      MemoryRecords records,
+      long[] decompressedBytes) {
+    String objection = expansion.objectionToDecompress(decompressedBytes[0]);
+    if (objection != null) {
+      return tryAgain(objection);
+    }
     TopicSettings.Settings topic = settings.of(partition.id().topic());
     ProduceLimits limits =
         new ProduceLimits(
@@ -246,7 +274,9 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
             Compression.DEFAULT_MAX_DECOMPRESSED_BYTES,
             context.version() >= FIRST_WITH_ZSTD,
             topic.log().compaction().enabled());
-    BatchValidation validation = RecordBatchValidator.validateProduce(records, limits);
+    BatchValidation validation =
+        RecordBatchValidator.validateProduce(
+            records, limits, bytes -> decompressedBytes[0] += bytes);
     if (validation instanceof BatchValidation.Invalid invalid) {
       return ProduceResult.failed(invalid.error(), invalid.reason(), invalid.badRecords());
     }

@@ -53,7 +53,8 @@ public final class RecordRoutes {
             ApiKey.PRODUCE.lowestVersion(),
             ApiKey.PRODUCE.highestVersion(),
             ProduceRequest.class,
-            new ProduceHandler(partitions, settings, clock, coordinators.guard())),
+            new ProduceHandler(
+                partitions, settings, clock, coordinators.guard(), new ExpansionLimits())),
         Route.of(
             ApiKey.FETCH,
             FetchRequest.class,

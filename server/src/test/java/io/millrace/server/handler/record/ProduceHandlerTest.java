@@ -67,7 +67,8 @@ class ProduceHandlerTest {
             Map.of("compression.type", "uncompressed", "max.message.bytes", "300"),
             new TopicPartitionId(new Uuid(1, 2), "orders", 0));
     ManualLoop.runAll(registryLoop, append, flush);
-    return new ProduceHandler(broker.partitions(), broker.settings(), clock, guard);
+    return new ProduceHandler(
+        broker.partitions(), broker.settings(), clock, guard, new ExpansionLimits(5_000, 1_000));
   }
 
   private CompletableFuture<Reply> produce(MemoryRecords records) {
@@ -134,6 +135,40 @@ class ProduceHandlerTest {
     ManualLoop.runAll(append, flush);
     assertThat(error(earlier)).isEqualTo(ErrorCode.NONE);
     assertThat(error(rejected)).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
+  }
+
+  @Test
+  void requestThatDecompressesToTooMuch_mustSendItsRestAgain() {
+    assertThat(errorsOfCompressed(3, 3_000))
+        .containsExactly(
+            ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.REQUEST_TIMED_OUT);
+  }
+
+  @Test
+  void recompressedBatches_areLimitedUntilTheyAreWritten() {
+    assertThat(errorsOfCompressed(6, 200))
+        .startsWith(ErrorCode.NONE)
+        .endsWith(ErrorCode.REQUEST_TIMED_OUT);
+    assertThat(errorsOfCompressed(1, 200)).containsExactly(ErrorCode.NONE);
+  }
+
+  /** Sends one request with several compressed batches. */
+  private List<ErrorCode> errorsOfCompressed(int batches, int valueBytes) {
+    List<PartitionProduceData> partitions = new ArrayList<>();
+    while (partitions.size() < batches) {
+      partitions.add(
+          new PartitionProduceData(
+              0,
+              new RecordBatchBuilder(Compression.GZIP, Compression.DEFAULT_LEVEL, 10_000)
+                  .append(clock.wallMillis(), null, new byte[valueBytes])
+                  .build()));
+    }
+    CompletableFuture<Reply> answer = produce(9, null, partitions);
+    ManualLoop.runAll(append, flush);
+    ProduceResponse response = (ProduceResponse) Objects.requireNonNull(answer.join().message());
+    return response.responses().get(0).partitionResponses().stream()
+        .map(one -> ErrorCode.forCode(one.errorCode()))
+        .toList();
   }
 
   @Test
