@@ -70,6 +70,9 @@ public final class SecureCommand implements Callable<Integer> {
     node.requirePlain();
     // A node without a file was open only to its own machine, and must not be opened to others.
     boolean inSteps = !atOnce && !isNew && isInUse(node);
+    if (!Files.exists(node.authorityFile())) {
+      node.address(); // refuses a node that is not a broker, before it gets an authority
+    }
     CertificateAuthority authority =
         Files.exists(node.authorityFile())
             ? node.authority()
@@ -117,7 +120,11 @@ public final class SecureCommand implements Callable<Integer> {
   }
 
   private static boolean isInUse(NodeSetup node) throws IOException {
-    boolean isAlone = node.config().quorum().controller() && node.controllers().size() == 1;
+    // An only voter that other machines can reach may have brokers that its file does not name.
+    boolean isAlone =
+        node.config().quorum().controller()
+            && node.controllers().size() == 1
+            && node.controllers().get(0).isLoopback();
     return node.isRunning()
         || (!isAlone
             && Files.exists(node.config().storage().metadataDir().resolve("meta.properties")));
