@@ -142,13 +142,17 @@ final class SecurityCheck implements AutoCloseable {
 
   private void checkController(Address address) throws GeneralSecurityException {
     try {
-      boolean plain = TlsSockets.certificatesAt(address, timeoutMs).isEmpty();
+      List<X509Certificate> chain = TlsSockets.certificatesAt(address, timeoutMs);
+      boolean plain = chain.isEmpty();
       findings.add(
           plain ? Level.PROBLEM : Level.OK,
           address.toString(),
           plain
               ? "the controller port does not use TLS, so anyone who reaches it can join the cluster"
               : "the controller port uses TLS");
+      if (!plain) {
+        checkExpiry(address.toString(), chain);
+      }
     } catch (IOException e) {
       findings.add(
           Level.WARNING,

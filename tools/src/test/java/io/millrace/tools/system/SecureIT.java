@@ -187,6 +187,7 @@ class SecureIT {
     String good = Files.readString(security(first, "client.properties"));
     assertThat(ok("secure check --topic orders", admin(first)))
         .contains("logged in", "WRITE")
+        .containsPattern("the controller port uses TLS\\R.*expires on")
         .doesNotContain("WARNING");
 
     for (var mistake :
