@@ -20,6 +20,7 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.PrivateKey;
@@ -102,8 +103,13 @@ final class NodeSetup {
     config = ConfigFile.load(file, Map.of());
   }
 
+  /** A file that exists keeps its owner, so that the node can still read it after {@code sudo}. */
   static void writePrivate(Path path, String text) throws IOException {
+    UserPrincipal owner = Files.exists(path) ? Files.getOwner(path) : null;
     DurableFiles.replacePrivate(path, text.getBytes(StandardCharsets.UTF_8));
+    if (owner != null && !owner.equals(Files.getOwner(path))) {
+      Files.setOwner(path, owner);
+    }
   }
 
   Path directory() {
