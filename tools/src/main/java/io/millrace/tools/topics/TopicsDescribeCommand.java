@@ -7,12 +7,12 @@ import io.millrace.client.MillraceException;
 import io.millrace.client.OffsetSpec;
 import io.millrace.client.PartitionDescription;
 import io.millrace.client.TopicDescription;
-import io.millrace.client.TopicListing;
 import io.millrace.client.TopicPartition;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.ListedTopics;
 import io.millrace.tools.cli.TopicArguments;
 import io.millrace.tools.output.Table;
 import io.millrace.tools.transactions.HeldPartition;
@@ -73,24 +73,27 @@ final class TopicsDescribeCommand implements Callable<Integer> {
   public Integer call() {
     List<String> names = topics.names();
     try (Admin admin = cluster.admin()) {
-      List<String> wanted =
-          names.isEmpty()
-              ? cluster.await(admin.listTopics()).stream().map(TopicListing::name).sorted().toList()
-              : names;
+      List<TopicDescription> wanted = ListedTopics.namedOrAll(cluster, admin, names);
       if (wanted.isEmpty()) {
         console.say("No topics. Create one: millrace topics create orders");
         return ExitCode.OK;
       }
-      Map<String, CompletableFuture<TopicDescription>> answers = admin.describeTopics(wanted);
       Map<ConfigResource, CompletableFuture<List<ConfigEntry>>> configs =
-          admin.describeConfigs(wanted.stream().map(ConfigResource::topic).toList());
-      for (String name : wanted) {
-        TopicDescription topic = cluster.await(answers.get(name));
-        List<ConfigEntry> entries =
-            ifPermitted(name, configs.get(ConfigResource.topic(name))).stream()
-                .filter(entry -> allConfigs || entry.source() == ConfigEntry.Source.TOPIC)
-                .toList();
-        describe(admin, topic, entries);
+          admin.describeConfigs(
+              wanted.stream().map(topic -> ConfigResource.topic(topic.name())).toList());
+      for (TopicDescription topic : wanted) {
+        try {
+          List<ConfigEntry> entries =
+              ifPermitted(topic.name(), configs.get(ConfigResource.topic(topic.name()))).stream()
+                  .filter(entry -> allConfigs || entry.source() == ConfigEntry.Source.TOPIC)
+                  .toList();
+          describe(admin, topic, entries);
+        } catch (MillraceException e) {
+          // A topic that the user has not named may be deleted meanwhile.
+          if (!names.isEmpty() || e.error() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+            throw e;
+          }
+        }
       }
       return ExitCode.OK;
     }
