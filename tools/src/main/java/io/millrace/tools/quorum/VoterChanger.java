@@ -84,7 +84,8 @@ final class VoterChanger {
     if (voters.size() == 2) {
       console.say("The quorum stops if one of the two fails. Add a third voter.");
     } else if (voters.size() == 3) {
-      console.say("If topics have fewer than three replicas: millrace reassign apply -r 3");
+      console.say(
+          "With three brokers, each partition can have three replicas: millrace reassign apply -r 3");
     }
   }
 
