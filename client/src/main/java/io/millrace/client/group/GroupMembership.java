@@ -150,20 +150,7 @@ final class GroupMembership {
             () ->
                 attempts.getAndIncrement() > 0 && state.isBeating()
                     ? CompletableFuture.<Void>completedFuture(null) // it has joined again
-                    : coordinators
-                        .send(
-                            config.groupId(),
-                            farewell,
-                            Short.MAX_VALUE,
-                            Math.min(timeoutNanos, heartbeatTimeout()))
-                        .thenAccept(
-                            answer -> {
-                              ErrorCode error = errorOf(answer);
-                              coordinators.note(config.groupId(), error);
-                              if (error.isRetriable()) {
-                                throw new MillraceException(error, error.message());
-                              }
-                            }))
+                    : sendFarewell(farewell, timeoutNanos))
         .handle(
             (done, failure) -> {
               if (attempts.get() > 1 && state.isBeating()) {
@@ -179,6 +166,21 @@ final class GroupMembership {
                     failure.getMessage());
               }
               return null;
+            });
+  }
+
+  private CompletableFuture<Void> sendFarewell(
+      ConsumerGroupHeartbeatRequest farewell, long timeoutNanos) {
+    return coordinators
+        .send(
+            config.groupId(), farewell, Short.MAX_VALUE, Math.min(timeoutNanos, heartbeatTimeout()))
+        .thenAccept(
+            answer -> {
+              ErrorCode error = errorOf(answer);
+              coordinators.note(config.groupId(), error);
+              if (error.isRetriable()) {
+                throw new MillraceException(error, error.message());
+              }
             });
   }
 
