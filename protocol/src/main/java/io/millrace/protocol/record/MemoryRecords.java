@@ -4,6 +4,8 @@ import io.millrace.protocol.codec.WireWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.buffer.UnpooledHeapByteBuf;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,25 @@ public final class MemoryRecords implements Records {
   /** The remaining bytes, shared. */
   public static MemoryRecords wrap(ByteBuffer buffer) {
     return new MemoryRecords(Unpooled.wrappedBuffer(buffer));
+  }
+
+  /**
+   * The remaining bytes of a heap buffer, shared.
+   *
+   * @param onRelease runs on the thread that releases the last reference
+   */
+  public static MemoryRecords wrap(ByteBuffer buffer, Runnable onRelease) {
+    byte[] array = buffer.array();
+    ByteBuf whole =
+        new UnpooledHeapByteBuf(UnpooledByteBufAllocator.DEFAULT, array, array.length) {
+          @Override
+          protected void deallocate() {
+            super.deallocate();
+            onRelease.run();
+          }
+        };
+    return new MemoryRecords(
+        whole.slice(buffer.arrayOffset() + buffer.position(), buffer.remaining()));
   }
 
   /** The readable bytes, copied to the heap. The caller keeps its reference. */

@@ -1,6 +1,7 @@
 package io.millrace.server.handler.record;
 
 import io.millrace.protocol.record.Compression;
+import io.millrace.protocol.record.MemoryRecords;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,8 @@ final class ExpansionLimits {
 
   /**
    * @param maxDecompressedBytes per request; the last partition may exceed it
-   * @param maxRecompressedBytes of all unanswered requests; the last partition may exceed it
+   * @param maxRecompressedBytes of all batches that wait to be appended; the last partition may
+   *     exceed it
    */
   ExpansionLimits(long maxDecompressedBytes, long maxRecompressedBytes) {
     this.maxDecompressedBytes = maxDecompressedBytes;
@@ -45,8 +47,10 @@ final class ExpansionLimits {
             + " bytes of recompressed batches are waiting to be written";
   }
 
-  /** Counts a recompressed batch; a negative size releases it. */
-  void addRecompressed(int bytes) {
-    recompressedBytes.addAndGet(bytes);
+  /** Takes over recompressed batches, and counts them until the result is released. */
+  MemoryRecords count(MemoryRecords recompressed) {
+    int size = recompressed.sizeInBytes();
+    recompressedBytes.addAndGet(size);
+    return MemoryRecords.wrap(recompressed.nioBuffer(), () -> recompressedBytes.addAndGet(-size));
   }
 }

@@ -182,11 +182,12 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
         MemoryRecords compressed = recompression.apply(records, limit);
         if (compressed != null) {
           inTransaction = transactional;
-          int size = compressed.sizeInBytes();
-          CompletableFuture<ProduceResult> appended =
-              append(partition, compressed, request, transactional ? start : null, context);
-          expansion.addRecompressed(size);
-          return appended.whenComplete((result, failure) -> expansion.addRecompressed(-size));
+          return append(
+              partition,
+              expansion.count(compressed),
+              request,
+              transactional ? start : null,
+              context);
         }
         ProduceResult tooLarge =
             ProduceResult.failed(ErrorCode.MESSAGE_TOO_LARGE, tooLarge(recompression, limit));

@@ -156,12 +156,7 @@ class ProduceHandlerTest {
   private List<ErrorCode> errorsOfCompressed(int batches, int valueBytes) {
     List<PartitionProduceData> partitions = new ArrayList<>();
     while (partitions.size() < batches) {
-      partitions.add(
-          new PartitionProduceData(
-              0,
-              new RecordBatchBuilder(Compression.GZIP, Compression.DEFAULT_LEVEL, 10_000)
-                  .append(clock.wallMillis(), null, new byte[valueBytes])
-                  .build()));
+      partitions.add(new PartitionProduceData(0, compressed(valueBytes)));
     }
     CompletableFuture<Reply> answer = produce(9, null, partitions);
     ManualLoop.runAll(append, flush);
@@ -169,6 +164,26 @@ class ProduceHandlerTest {
     return response.responses().get(0).partitionResponses().stream()
         .map(one -> ErrorCode.forCode(one.errorCode()))
         .toList();
+  }
+
+  @Test
+  void recompressedBatchesThatWaitForTheirAcknowledgement_doNotHoldUpOthers() {
+    List<CompletableFuture<Reply>> answers = new ArrayList<>();
+    while (answers.size() < 10) {
+      answers.add(produce(compressed(200)));
+      append.run();
+    }
+    assertThat(answers).noneMatch(CompletableFuture::isDone);
+
+    ManualLoop.runAll(append, flush);
+
+    assertThat(answers).allSatisfy(answer -> assertThat(error(answer)).isEqualTo(ErrorCode.NONE));
+  }
+
+  private MemoryRecords compressed(int valueBytes) {
+    return new RecordBatchBuilder(Compression.GZIP, Compression.DEFAULT_LEVEL, 10_000)
+        .append(clock.wallMillis(), null, new byte[valueBytes])
+        .build();
   }
 
   @Test
