@@ -61,6 +61,21 @@ final class LogRecoveryTest {
   }
 
   @Test
+  void nearlyFullDisk_isNotFilledWithRebuiltIndexes() throws IOException {
+    LogFixture fixture = new LogFixture("segment.bytes", "250");
+    for (int i = 0; i < 12; i++) {
+      fixture.append("v" + i);
+    }
+    fixture.disk.limitBytes(fixture.disk.usedBytes() + 10_000);
+
+    fixture.crashAndReopen();
+
+    assertThat(fixture.log.logEndOffset()).isEqualTo(12);
+    assertThat(fixture.disk.list(LogFixture.ID.directoryName()))
+        .doesNotContain("00000000000000000000.index");
+  }
+
+  @Test
   void tornTail_isCut() throws IOException {
     LogFixture fixture = new LogFixture();
     fixture.append("a");

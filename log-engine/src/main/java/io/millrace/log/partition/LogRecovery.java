@@ -36,6 +36,9 @@ public final class LogRecovery {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
 
+  /** Disk space that rebuilt indexes leave for the files that the directory needs to open. */
+  private static final long FREE_BYTES = 64L << 20;
+
   /**
    * How much of a log's end is read and checked after a clean stop. All of it would take minutes on
    * a large node; the rest is checked when it is read, and by the {@link LogScrubber}.
@@ -322,7 +325,7 @@ public final class LogRecovery {
     try {
       for (Segment segment : segments.subList(0, segments.size() - 1)) {
         Segment.IndexBytes index = segment.aborted().inMemory() == null ? null : segment.seal();
-        if (index != null && index.aborted() == null) {
+        if (index != null && index.aborted() == null && hasRoomFor(index)) {
           segment.storeIndex(index);
           segment.indexStored();
         }
@@ -330,6 +333,10 @@ public final class LogRecovery {
     } catch (IOException e) { // a full disk must not keep the log from opening
       LOG.debug("cannot store an index path={}/{}", storage.describe(), directory, e);
     }
+  }
+
+  private boolean hasRoomFor(Segment.IndexBytes index) throws IOException {
+    return storage.usableBytes() - FREE_BYTES > index.offsets().length + index.times().length;
   }
 
   private void removeLeftovers(List<String> names) throws IOException {
