@@ -42,9 +42,6 @@ final class LookAhead {
   /** 0 between rounds. */
   private long roundEnd;
 
-  /** The end of the round that refused the last fetch; 0 if that was not refused. */
-  private long refusedInRound;
-
   private long roundBeganMillis;
   private long usedBytes;
 
@@ -60,16 +57,6 @@ final class LookAhead {
     return reading
         && partition.rules().headers()
         && group.nowMillis() - roundBeganMillis < MAX_HOLD_MS;
-  }
-
-  /**
-   * Like {@link #holdsBack}, for a fetch. Fetches that do not wait miss the end of each round, so
-   * they are not refused in two rounds in a row.
-   */
-  boolean refusesFetch() {
-    boolean refuses = holdsBack() && (refusedInRound == 0 || refusedInRound == roundEnd);
-    refusedInRound = refuses ? roundEnd : 0;
-    return refuses;
   }
 
   /** Scans as far as that is possible without waiting, and starts to read the rest. */

@@ -75,6 +75,9 @@ final class PendingCall {
   /** Whether the partitions may have changed since this round of collecting began. */
   private boolean lookAgain;
 
+  /** Whether a fetch without a wait time may still wait for a scan, which it does only once. */
+  private boolean mayAwaitScan;
+
   private int recordsLeft;
   private int bytesLeft;
 
@@ -91,6 +94,7 @@ final class PendingCall {
     this.bytesLeft = Math.max(1, Math.min(call.wish().maxBytes(), MAX_RESPONSE_BYTES));
     // The result of an acknowledgement does not wait for the next record.
     this.mayWait = call.wish().maxWaitMs() > 0 && call.acknowledgements().isEmpty();
+    this.mayAwaitScan = call.wish().maxWaitMs() <= 0;
   }
 
   /** Applies the acknowledgements. */
@@ -195,7 +199,32 @@ final class PendingCall {
     } else if (mayWait) {
       await();
     } else {
+      awaitScanOrAnswer();
+    }
+  }
+
+  /**
+   * With a busy producer, one round of the scan follows the other. A fetch that never waits would
+   * miss the end of each, and get nothing.
+   */
+  private void awaitScanOrAnswer() {
+    for (PartitionHost host : hosts) {
+      RunningPartition running = host.running();
+      if (mayAwaitScan && running != null && running.isScanning()) {
+        mayAwaitScan = false;
+        startTimeout();
+        running.whenScanned().whenComplete((scanned, closed) -> afterScan());
+        return;
+      }
+    }
+    answer();
+  }
+
+  private void afterScan() {
+    if (session.ended) {
       answer();
+    } else {
+      collect(0);
     }
   }
 

@@ -115,9 +115,14 @@ final class RunningPartition {
   /** See {@link SharePartition#reserve}. */
   @Nullable Reservation reserve(String member, int maxRecords, int rivals, boolean alone) {
     catchUp();
-    return paused || lookAhead.refusesFetch()
+    return paused || lookAhead.holdsBack()
         ? null
         : partition.reserve(member, maxRecords, rivals, alone);
+  }
+
+  /** Whether {@link #reserve} finds nothing until {@link #whenScanned} completes. */
+  boolean isScanning() {
+    return !paused && lookAhead.holdsBack();
   }
 
   /** Reads reserved records. The selection is empty if that fails. */

@@ -248,20 +248,21 @@ class QueueDeliveryTest extends QueueFixture {
   }
 
   @Test
-  void fetchesThatDoNotWait_getRecordsWhileTheScanIsAlwaysBehind() {
+  void fetchesThatDoNotWait_getTheMostUrgentRecordWhileTheScanIsAlwaysBehind() {
     log.headers = true;
     log.onDisk = true;
     world.disk = task -> world.after(5, task);
-    ann.fetch(0);
+    ann.fetch(1); // loads the partition
 
-    int received = 0;
-    for (int poll = 0; poll < 6; poll++) {
-      log.send(1_001);
-      received += acquired(world.await(ann.startFetch(1, 0)), KEY).size();
-      world.loop.advanceMillis(50);
+    for (long round = 1; round <= 4; round++) {
+      log.send(2_000);
+      log.send(Collections.nCopies(2, new Job(null, 0, 9)));
+      var first = ann.startFetch(1, 0);
+      var second = bob.startFetch(1, 0);
+
+      assertThat(acquired(world.await(first), KEY)).containsOnlyKeys(round * 2_002 - 2);
+      assertThat(acquired(world.await(second), KEY)).containsOnlyKeys(round * 2_002 - 1);
     }
-
-    assertThat(received).isPositive();
   }
 
   @Test
