@@ -71,12 +71,10 @@ final class DeadLetterWriter {
     } else {
       busy = true;
       originals(owed)
+          .thenCompose(originals -> letters(owed, originals))
           .thenCompose(
-              originals ->
-                  group
-                      .context()
-                      .deadLetters()
-                      .write(topic, host.key().partition(), letters(owed, originals)))
+              letters ->
+                  group.context().deadLetters().write(topic, host.key().partition(), letters))
           .whenComplete((done, failure) -> group.execute(() -> onWritten(topic, owed, failure)));
     }
   }
@@ -130,15 +128,24 @@ final class DeadLetterWriter {
     return bytes == null ? 0 : bytes.remaining();
   }
 
-  private MemoryRecords letters(Map<Long, Attempts> owed, Map<Long, Record> originals) {
-    // A large record may have fit into its topic only because it was compressed.
-    boolean large =
-        originals.values().stream().anyMatch(record -> sizeOf(record) > MAX_COPIED_BYTES);
+  /** Completes on the loop. */
+  private CompletableFuture<MemoryRecords> letters(
+      Map<Long, Attempts> owed, Map<Long, Record> originals) {
+    if (originals.values().stream().allMatch(record -> sizeOf(record) <= MAX_COPIED_BYTES)) {
+      return CompletableFuture.completedFuture(build(owed, originals, Compression.NONE));
+    }
+    // A large record may have fit into its topic only because it was compressed. Compressing it
+    // takes too long for the loop, which all groups share.
+    return CompletableFuture.supplyAsync(
+            () -> build(owed, originals, Compression.GZIP), host.log().readers())
+        .thenApplyAsync(letters -> letters, group::execute);
+  }
+
+  /** Any thread. */
+  private MemoryRecords build(
+      Map<Long, Attempts> owed, Map<Long, Record> originals, Compression compression) {
     RecordBatchBuilder batch =
-        new RecordBatchBuilder(
-            large ? Compression.GZIP : Compression.NONE,
-            Compression.DEFAULT_LEVEL,
-            Integer.MAX_VALUE);
+        new RecordBatchBuilder(compression, Compression.DEFAULT_LEVEL, Integer.MAX_VALUE);
     long now = group.context().clock().wallMillis();
     owed.forEach(
         (offset, attempts) -> {
