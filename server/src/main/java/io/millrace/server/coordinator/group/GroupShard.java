@@ -41,6 +41,7 @@ import io.millrace.server.coordinator.group.membership.RequestBounds;
 import io.millrace.server.coordinator.group.membership.StreamsHeartbeat;
 import io.millrace.server.coordinator.group.offsets.CommittedOffsets;
 import io.millrace.server.coordinator.group.record.GroupRecord;
+import io.millrace.server.coordinator.group.record.GroupRecord.FenceRecord;
 import io.millrace.server.coordinator.group.record.GroupType;
 import io.millrace.server.coordinator.group.share.ShareGroups;
 import io.millrace.server.coordinator.group.streams.StreamsGroups;
@@ -124,7 +125,11 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
 
   @Override
   public void replay(GroupRecord record) {
-    groups.replay(record);
+    if (record instanceof FenceRecord fence) {
+      transactional.replay(fence);
+    } else {
+      groups.replay(record);
+    }
   }
 
   @Override

@@ -19,6 +19,7 @@ import io.millrace.server.coordinator.LateRequests;
 import io.millrace.server.coordinator.group.membership.Group;
 import io.millrace.server.coordinator.group.offsets.CommittedOffsets;
 import io.millrace.server.coordinator.group.record.GroupRecord;
+import io.millrace.server.coordinator.group.record.GroupRecord.FenceRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.PendingRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.PendingValue;
 import io.millrace.server.coordinator.group.record.GroupType;
@@ -66,6 +67,9 @@ final class TransactionalOffsets {
         }
       };
 
+  /** The coordinator epochs in the log, by producer id; the last one written comes last. */
+  private final Map<Long, Integer> fences = new LinkedHashMap<>();
+
   /** The state kept for a producer. */
   private static final class Known {
     final LateRequests late;
@@ -97,6 +101,21 @@ final class TransactionalOffsets {
     this.groups = groups;
     this.offsets = offsets;
     this.newestConnection = newestConnection;
+  }
+
+  void replay(FenceRecord record) {
+    fences.remove(record.producerId());
+    Integer epoch = record.coordinatorEpoch();
+    if (epoch != null) {
+      fences.put(record.producerId(), epoch);
+    }
+  }
+
+  /** The epoch of the coordinator that sent the producer's last marker; -1 if it is not known. */
+  private int coordinatorEpoch(long producerId) {
+    Known known = producers.get(producerId);
+    return Math.max(
+        known == null ? -1 : known.coordinatorEpoch, fences.getOrDefault(producerId, -1));
   }
 
   private Known producer(long id) {
@@ -251,7 +270,6 @@ final class TransactionalOffsets {
     for (PendingRecord record : offsets.allPending()) {
       PendingValue value = record.value();
       if (value != null) {
-        Known known = producers.get(record.producerId());
         newest.merge(
             record.producerId(),
             new ProducerState(
@@ -259,7 +277,7 @@ final class TransactionalOffsets {
                 value.epoch(),
                 -1,
                 value.offset().commitTimestamp(),
-                known == null ? -1 : known.coordinatorEpoch,
+                coordinatorEpoch(record.producerId()),
                 0),
             (one, other) -> one.lastActiveMs() >= other.lastActiveMs() ? one : other);
       }
@@ -274,13 +292,14 @@ final class TransactionalOffsets {
   ErrorCode end(CoordinatorTurn<GroupRecord> turn, TransactionMarker marker) {
     long producerId = marker.producerId();
     Known producer = producer(producerId);
-    if (producer.coordinatorEpoch > marker.coordinatorEpoch()) {
+    if (coordinatorEpoch(producerId) > marker.coordinatorEpoch()) {
       return ErrorCode.TRANSACTION_COORDINATOR_FENCED;
     }
     if (offsets.hasPendingAfter(producerId, marker.endedEpoch())) {
       return ErrorCode.INVALID_PRODUCER_EPOCH;
     }
     producer.coordinatorEpoch = marker.coordinatorEpoch();
+    storeFence(turn, marker);
     for (Asked one : asked) {
       one.ended |= one.producerId == producerId && one.producerEpoch <= marker.endedEpoch();
     }
@@ -292,5 +311,19 @@ final class TransactionalOffsets {
       }
     }
     return ErrorCode.NONE;
+  }
+
+  /**
+   * If the transactions of a producer share one epoch, only the coordinator epoch tells a late
+   * marker from that of the open transaction. So it must survive a failover.
+   */
+  private void storeFence(CoordinatorTurn<GroupRecord> turn, TransactionMarker marker) {
+    if (!marker.raisesEpoch()
+        && marker.coordinatorEpoch() > fences.getOrDefault(marker.producerId(), 0)) {
+      turn.append(new FenceRecord(marker.producerId(), marker.coordinatorEpoch()));
+      if (fences.size() > REMEMBERED_PRODUCERS) {
+        turn.append(new FenceRecord(fences.keySet().iterator().next(), null));
+      }
+    }
   }
 }

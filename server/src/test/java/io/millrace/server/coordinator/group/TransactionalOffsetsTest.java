@@ -177,6 +177,33 @@ class TransactionalOffsetsTest {
   }
 
   @Test
+  void markerOfAFormerCoordinator_isRefusedAfterAFailover() {
+    version = 4;
+    end(EPOCH, true, 2);
+    fixture.failOver();
+    fixture.connection++;
+    commit(5);
+    fixture.failOver();
+
+    assertThat(end(EPOCH, true, 1)).isEqualTo(ErrorCode.TRANSACTION_COORDINATOR_FENCED);
+    assertThat(end(EPOCH, false, 2)).isEqualTo(ErrorCode.NONE);
+    assertThat(fixture.fetch(0)).isEqualTo(-1);
+  }
+
+  @Test
+  void storedCoordinatorEpochs_areLimited() {
+    for (producer = 0; producer <= 10_000; producer++) {
+      end(EPOCH, true, 2);
+    }
+    fixture.failOver();
+
+    producer = 1;
+    assertThat(end(EPOCH, true, 1)).isEqualTo(ErrorCode.TRANSACTION_COORDINATOR_FENCED);
+    producer = 0;
+    assertThat(end(EPOCH, true, 1)).isEqualTo(ErrorCode.NONE);
+  }
+
+  @Test
   void lateMarkers_changeNothing() {
     end(EPOCH, true, 2);
     commit(5);

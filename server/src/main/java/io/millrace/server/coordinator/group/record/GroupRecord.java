@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 /** A record of {@code __consumer_offsets}. A null value deletes the record with the same key. */
 public sealed interface GroupRecord {
 
-  String group();
-
   /** A record of a group itself, not of its offsets. */
   sealed interface StateRecord extends GroupRecord
       permits ClassicGroupRecord, ConsumerGroupRecord, StreamsGroupRecord, ShareGroupRecord {
+    String group();
+
     GroupType type();
 
     /** Null when the record is a deletion. */
@@ -57,6 +57,12 @@ public sealed interface GroupRecord {
    * @param epoch of the producer
    */
   record PendingValue(short epoch, CommittedOffset offset) {}
+
+  /**
+   * The epoch of the transaction coordinator that has sent a producer's last marker. Kafka has no
+   * such record.
+   */
+  record FenceRecord(long producerId, @Nullable Integer coordinatorEpoch) implements GroupRecord {}
 
   /** A classic group with all its members. */
   record ClassicGroupRecord(String group, @Nullable ClassicGroupValue value)

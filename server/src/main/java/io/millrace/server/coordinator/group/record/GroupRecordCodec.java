@@ -13,6 +13,7 @@ import io.millrace.server.coordinator.group.record.GroupRecord.CurrentRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.CurrentValue;
 import io.millrace.server.coordinator.group.record.GroupRecord.EpochRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.EpochValue;
+import io.millrace.server.coordinator.group.record.GroupRecord.FenceRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.MemberRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.MemberValue;
 import io.millrace.server.coordinator.group.record.GroupRecord.OffsetRecord;
@@ -53,6 +54,7 @@ public final class GroupRecordCodec implements RecordCodec<GroupRecord> {
   private static final short SEEN = 30_001;
 
   private static final short PENDING = 30_002;
+  private static final short FENCE = 30_003;
 
   private static final short OFFSET_EXPIRY_VERSION = 1;
   private static final short OFFSET_PLAIN_VERSION = 3;
@@ -87,6 +89,11 @@ public final class GroupRecordCodec implements RecordCodec<GroupRecord> {
           value == null
               ? null
               : value(FIRST).putShort(value.epoch()).putRaw(offsetValue(value.offset()).done()));
+    } else if (record instanceof FenceRecord fence) {
+      Integer epoch = fence.coordinatorEpoch();
+      return stored(
+          key(FENCE).putLong(fence.producerId()),
+          epoch == null ? null : value(FIRST).putInt(epoch).putVarint(0));
     } else if (record instanceof ClassicGroupRecord group) {
       return stored(
           key(CLASSIC_GROUP, group.group()), group.value() == null ? null : classic(group.value()));
@@ -289,6 +296,8 @@ public final class GroupRecordCodec implements RecordCodec<GroupRecord> {
       case SEEN:
         return new SeenRecord(
             key.readString(false), key.readUuid(), in == null ? null : in.readInt());
+      case FENCE:
+        return new FenceRecord(key.readLong(), in == null ? null : in.readInt());
       case PENDING:
         return readPending(key, in);
       case CLASSIC_GROUP:
