@@ -291,9 +291,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
       return;
     }
     ApiKey api = slot.context.apiKey();
-    if ((api == ApiKey.FETCH || api == ApiKey.SHARE_FETCH) && isLoginRemoved()) {
+    SaslSession login = peer.sasl();
+    if ((api == ApiKey.FETCH || api == ApiKey.SHARE_FETCH)
+        && !closed
+        && login != null
+        && login.isRemoved()) {
       // The client chooses how long a fetch waits, so it may have records from after the removal.
-      refuse(ctx, "its user or token was removed, remote=" + peer.remote());
+      refuse(ctx, login.objectionToLogin(api) + ", remote=" + peer.remote());
     }
     if (closed) {
       reply.release();
@@ -314,11 +318,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
                 applyBackPressure(ctx);
               });
     }
-  }
-
-  private boolean isLoginRemoved() {
-    SaslSession login = peer.sasl();
-    return login != null && login.isRemoved();
   }
 
   private void send(ChannelHandlerContext ctx, Slot slot, Reply reply) {
