@@ -1,6 +1,7 @@
 package io.millrace.tools.secure;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.server.authority.CertificateAuthority;
 import io.millrace.server.config.AuthorityConfig;
 import io.millrace.server.config.QuorumConfig;
@@ -124,7 +125,11 @@ public final class SecureCommand implements Callable<Integer> {
     boolean isAlone =
         node.config().quorum().controller()
             && node.controllers().size() == 1
-            && node.controllers().get(0).isLoopback();
+            && node.config()
+                .quorum()
+                .controllerBind()
+                .filter(bind -> VoterAddress.isLoopback(bind.host()))
+                .isPresent();
     return node.isRunning()
         || (!isAlone
             && Files.exists(node.config().storage().metadataDir().resolve("meta.properties")));
