@@ -18,8 +18,11 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileOwnerAttributeView;
 import java.nio.file.attribute.UserPrincipal;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -107,8 +110,14 @@ final class NodeSetup {
   static void writePrivate(Path path, String text) throws IOException {
     UserPrincipal owner = Files.exists(path) ? Files.getOwner(path) : null;
     DurableFiles.replacePrivate(path, text.getBytes(StandardCharsets.UTF_8));
-    if (owner != null && !owner.equals(Files.getOwner(path))) {
-      Files.setOwner(path, owner);
+    if (owner != null) {
+      try {
+        // The node's user could replace the file with a link to any other file.
+        Files.getFileAttributeView(path, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+            .setOwner(owner);
+      } catch (FileSystemException notRoot) {
+        // Only root can give a file away. The file now belongs to the user who ran the command.
+      }
     }
   }
 
