@@ -41,6 +41,7 @@ final class PendingCall {
     COMMITTING,
     COLLECTING,
     WAITING,
+    AWAITING_SCAN,
     ANSWERED
   }
 
@@ -75,7 +76,7 @@ final class PendingCall {
   /** Whether the partitions may have changed since this round of collecting began. */
   private boolean lookAgain;
 
-  /** Whether a fetch without a wait time may still wait for a scan, which it does only once. */
+  /** Whether it may still wait for a scan after its wait time, which it does only once. */
   private boolean mayAwaitScan;
 
   private int recordsLeft;
@@ -94,7 +95,7 @@ final class PendingCall {
     this.bytesLeft = Math.max(1, Math.min(call.wish().maxBytes(), MAX_RESPONSE_BYTES));
     // The result of an acknowledgement does not wait for the next record.
     this.mayWait = call.wish().maxWaitMs() > 0 && call.acknowledgements().isEmpty();
-    this.mayAwaitScan = call.wish().maxWaitMs() <= 0;
+    this.mayAwaitScan = call.acknowledgements().isEmpty();
   }
 
   /** Applies the acknowledgements. */
@@ -170,8 +171,16 @@ final class PendingCall {
   /** Answers as soon as possible. */
   void stopWaiting() {
     mayWait = false;
-    if (state == State.WAITING) {
+    mayAwaitScan = false;
+    if (state == State.WAITING || state == State.AWAITING_SCAN) {
       answer();
+    }
+  }
+
+  private void onEndOfWait() {
+    mayWait = false;
+    if (state == State.WAITING) {
+      awaitScanOrAnswer();
     }
   }
 
@@ -204,14 +213,16 @@ final class PendingCall {
   }
 
   /**
-   * With a busy producer, one round of the scan follows the other. A fetch that never waits would
-   * miss the end of each, and get nothing.
+   * With a busy producer, one round of the scan follows the other. A fetch that waits only briefly
+   * would miss the end of each, and get nothing.
    */
   private void awaitScanOrAnswer() {
     for (PartitionHost host : hosts) {
       RunningPartition running = host.running();
       if (mayAwaitScan && running != null && running.isScanning()) {
         mayAwaitScan = false;
+        state = State.AWAITING_SCAN;
+        moveToEnd(host);
         startTimeout();
         running.whenScanned().whenComplete((scanned, closed) -> afterScan());
         return;
@@ -221,10 +232,16 @@ final class PendingCall {
   }
 
   private void afterScan() {
-    if (session.ended) {
-      answer();
-    } else {
+    if (state == State.AWAITING_SCAN) {
+      state = State.COLLECTING;
       collect(0);
+    }
+  }
+
+  /** Rotates the partitions for fairness: this one comes last in the next fetch. */
+  private void moveToEnd(PartitionHost host) {
+    if (session.partitions.remove(host.key())) {
+      session.partitions.add(host.key());
     }
   }
 
@@ -277,8 +294,9 @@ final class PendingCall {
       // Kafka's clients fetch ahead, and cannot acknowledge until that fetch is answered.
       long heldMs = group.nowMillis() - session.lastAcquiredMillis;
       waitMs = Math.min(waitMs, Math.max(MIN_HOLDER_WAIT_MS, heldMs / 2));
+      mayAwaitScan = false;
     }
-    endOfWait = group.schedule(this::stopWaiting, waitMs);
+    endOfWait = group.schedule(this::onEndOfWait, waitMs);
   }
 
   private void answer() {
@@ -294,9 +312,8 @@ final class PendingCall {
       hosts.forEach(host -> host.removeWaiter(this));
     }
     parts.forEach(this::handOut);
-    // Rotates the partitions for fairness: the first one comes last in the next fetch.
-    if (!parts.isEmpty() && session.partitions.remove(parts.get(0).host.key())) {
-      session.partitions.add(parts.get(0).host.key());
+    if (!parts.isEmpty()) {
+      moveToEnd(parts.get(0).host);
     }
     reply.complete(
         new ShareReply(

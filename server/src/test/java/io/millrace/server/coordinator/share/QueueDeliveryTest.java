@@ -248,6 +248,17 @@ class QueueDeliveryTest extends QueueFixture {
   }
 
   @Test
+  void fetchWithAShortWait_waitsForTheScan() {
+    log.headers = true;
+    log.onDisk = true;
+    world.disk = task -> world.after(5, task);
+    ann.fetch(1); // loads the partition
+    log.send(2_000);
+
+    assertThat(acquired(world.await(ann.startFetch(1, 1)), KEY)).containsOnlyKeys(0L);
+  }
+
+  @Test
   void fetchesThatDoNotWait_getTheMostUrgentRecordWhileTheScanIsAlwaysBehind() {
     log.headers = true;
     log.onDisk = true;
