@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Appends the first batch of a transaction only after the coordinator has confirmed that the
@@ -24,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
  */
 @ConfinedTo("the append loop of the partition's log")
 final class TransactionStarts {
+  private static final Logger LOG = LoggerFactory.getLogger(TransactionStarts.class);
 
   /**
    * @param records released after {@code proceed}
@@ -139,6 +142,9 @@ final class TransactionStarts {
         } else {
           next.proceed.run();
         }
+      } catch (RuntimeException | OutOfMemoryError e) { // the other batches need an answer too
+        LOG.error("cannot append a transactional batch partition={}", log.id(), e);
+        next.done.complete(ProduceResult.failed(ErrorCode.UNKNOWN_SERVER_ERROR, e.toString()));
       } finally {
         next.records.release();
       }

@@ -46,10 +46,14 @@ final class TransactionQuestion {
 
     @Override
     public CompletableFuture<ErrorCode> confirm(TopicPartitionId partition, BatchId first) {
-      CompletableFuture<ErrorCode> answer = new CompletableFuture<>();
+      CompletableFuture<ErrorCode> answer;
       Producer producer = new Producer(first.producerId(), first.producerEpoch());
       synchronized (TransactionQuestion.this) {
-        asked.computeIfAbsent(producer, id -> new HashMap<>()).put(partition, answer);
+        // A request can name a partition twice.
+        answer =
+            asked
+                .computeIfAbsent(producer, id -> new HashMap<>())
+                .computeIfAbsent(partition, id -> new CompletableFuture<>());
       }
       settled();
       return answer;
