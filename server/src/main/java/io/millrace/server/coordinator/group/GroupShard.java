@@ -136,6 +136,7 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
   public void onLoaded(CoordinatorTurn<GroupRecord> turn) {
     groups.onLoaded();
     offsets.onLoaded(turn);
+    transactional.onLoaded(turn);
     groups.all().forEach(group -> group.onLoaded(turn));
   }
 

@@ -4,6 +4,8 @@ import io.millrace.concurrent.ConfinedTo;
 import io.millrace.log.ProducerState;
 import io.millrace.log.TransactionMarker;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.TopicImage;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.OffsetCommitRequest;
 import io.millrace.protocol.message.OffsetCommitRequest.OffsetCommitRequestPartition;
@@ -23,6 +25,7 @@ import io.millrace.server.coordinator.group.record.GroupRecord.FenceRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.PendingRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.PendingValue;
 import io.millrace.server.coordinator.group.record.GroupType;
+import io.millrace.server.coordinator.transaction.TransactionCoordinator;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -108,6 +111,25 @@ final class TransactionalOffsets {
     Integer epoch = record.coordinatorEpoch();
     if (epoch != null) {
       fences.put(record.producerId(), epoch);
+    }
+  }
+
+  /**
+   * Drops the epochs that no coordinator has had. An operator can send a marker with any epoch,
+   * which would otherwise block the producer forever.
+   */
+  void onLoaded(CoordinatorTurn<GroupRecord> turn) {
+    TopicImage states = turn.image().topics().topic(TransactionCoordinator.TOPIC);
+    if (states != null) {
+      int highest =
+          states.partitions().stream().mapToInt(PartitionImage::leaderEpoch).max().orElse(0);
+      Map.copyOf(fences)
+          .forEach(
+              (producerId, epoch) -> {
+                if (epoch > highest) {
+                  turn.append(new FenceRecord(producerId, null));
+                }
+              });
     }
   }
 

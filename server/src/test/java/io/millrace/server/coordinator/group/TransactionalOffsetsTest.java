@@ -14,6 +14,7 @@ import io.millrace.protocol.message.TxnOffsetCommitRequest;
 import io.millrace.protocol.message.TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition;
 import io.millrace.protocol.message.TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic;
 import io.millrace.protocol.message.TxnOffsetCommitResponse;
+import io.millrace.server.coordinator.transaction.TransactionCoordinator;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -188,6 +189,16 @@ class TransactionalOffsetsTest {
     assertThat(end(EPOCH, true, 1)).isEqualTo(ErrorCode.TRANSACTION_COORDINATOR_FENCED);
     assertThat(end(EPOCH, false, 2)).isEqualTo(ErrorCode.NONE);
     assertThat(fixture.fetch(0)).isEqualTo(-1);
+  }
+
+  @Test
+  void epochThatNoCoordinatorHasHad_isDroppedAtAFailover() {
+    fixture.image = Images.with(fixture.image, new Uuid(7, 7), TransactionCoordinator.TOPIC, 1);
+    end(EPOCH, false, 999);
+
+    fixture.failOver();
+
+    assertThat(end(EPOCH, true, 0)).isEqualTo(ErrorCode.NONE);
   }
 
   @Test
