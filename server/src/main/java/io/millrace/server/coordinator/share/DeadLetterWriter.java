@@ -33,11 +33,15 @@ final class DeadLetterWriter {
   private static final int MAX_COPIED_BYTES = 256 << 10;
   private static final long RETRY_MS = 250;
 
+  /** Each attempt decompresses and compresses a large record again. */
+  private static final long LARGE_RETRY_MS = 5_000;
+
   private final LocalGroup group;
   private final PartitionHost host;
   private final RunningPartition running;
   private final SharePartition partition;
   private boolean busy;
+  private boolean large;
   private long nextOffset;
   private int batchSize = MAX_LETTERS;
   private String problem = "";
@@ -70,6 +74,7 @@ final class DeadLetterWriter {
       owed.forEach(partition::onDeadLetterWritten);
     } else {
       busy = true;
+      large = false;
       originals(owed)
           .thenCompose(originals -> letters(owed, originals))
           .thenCompose(
@@ -131,7 +136,8 @@ final class DeadLetterWriter {
   /** Completes on the loop. */
   private CompletableFuture<MemoryRecords> letters(
       Map<Long, Attempts> owed, Map<Long, Record> originals) {
-    if (originals.values().stream().allMatch(record -> sizeOf(record) <= MAX_COPIED_BYTES)) {
+    large = originals.values().stream().anyMatch(record -> sizeOf(record) > MAX_COPIED_BYTES);
+    if (!large) {
       return CompletableFuture.completedFuture(build(owed, originals, Compression.NONE));
     }
     // A large record may have fit into its topic only because it was compressed. Compressing it
@@ -196,7 +202,7 @@ final class DeadLetterWriter {
       nextOffset = owed.firstKey() + 1;
     }
     batchSize = 1;
-    group.schedule(this::resume, RETRY_MS);
+    group.schedule(this::resume, large ? LARGE_RETRY_MS : RETRY_MS);
   }
 
   private void resume() {
