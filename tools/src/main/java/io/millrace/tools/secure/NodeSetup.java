@@ -39,12 +39,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A node's properties file, and the directory {@code security} beside it. Several nodes of one
  * cluster can share that directory.
  */
 final class NodeSetup {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeSetup.class);
+
   static final String TRANSITION = "security.transition";
   static final String ACCEPT = "accept";
   static final String CONNECT = "connect";
@@ -106,17 +110,22 @@ final class NodeSetup {
     config = ConfigFile.load(file, Map.of());
   }
 
-  /** A file that exists keeps its owner, so that the node can still read it after {@code sudo}. */
+  /** Under {@code sudo}, a file that exists keeps its owner, so that the node can still read it. */
   static void writePrivate(Path path, String text) throws IOException {
     UserPrincipal owner = Files.exists(path) ? Files.getOwner(path) : null;
     DurableFiles.replacePrivate(path, text.getBytes(StandardCharsets.UTF_8));
-    if (owner != null) {
+    if (owner != null && !owner.equals(Files.getOwner(path))) {
       try {
         // The node's user could replace the file with a link to any other file.
         Files.getFileAttributeView(path, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
             .setOwner(owner);
       } catch (FileSystemException notRoot) {
-        // Only root can give a file away. The file now belongs to the user who ran the command.
+        LOG.warn(
+            "{} now belongs to you. If the node runs as {}, run: sudo chown {} {}",
+            path,
+            owner.getName(),
+            owner.getName(),
+            path);
       }
     }
   }
