@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
  * failure, requests to the broker fail at once until the backoff has passed. The requests of one
  * connection are written in the order of the calls, even if it is not open yet. All futures
  * complete on the client's loop and fail only with {@link MillraceException}.
+ *
+ * <p>A request can fail within {@link #send}, but its answer always arrives in a later task. So
+ * callers never see an answer in the middle of their own work.
  */
 @ConfinedTo("the client's loop")
 public final class BrokerPool {
@@ -101,11 +104,12 @@ public final class BrokerPool {
     links.close();
   }
 
+  /** A success that is already there is passed on in a new task, not within the caller's. */
   private <T> void onLoop(
       CompletableFuture<T> future, BiConsumer<@Nullable T, @Nullable Throwable> then) {
     future.whenComplete(
         (result, failure) -> {
-          if (loop.inEventLoop()) {
+          if (failure != null && loop.inEventLoop()) {
             then.accept(result, failure);
             return;
           }

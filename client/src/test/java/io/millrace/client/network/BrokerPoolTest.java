@@ -60,6 +60,35 @@ class BrokerPoolTest {
   }
 
   @Test
+  void answerThatIsFasterThanTheCaller_arrivesInALaterTask() {
+    // given: the network thread answers while the loop's thread is preempted
+    connection.complete(
+        new OpenLink() {
+          @Override
+          public CompletableFuture<ResponseMessage> send(
+              RequestMessage request, short maxVersion, long timeoutNanos) {
+            return CompletableFuture.completedFuture(HeartbeatResponse.builder().build());
+          }
+        });
+    List<String> events = new ArrayList<>();
+    HeartbeatRequest request = HeartbeatRequest.builder().groupId("group").build();
+
+    // when: once over a new connection, and once over an open one
+    for (int i = 0; i < 2; i++) {
+      loop.run(
+          () -> {
+            pool.send(BROKER, LinkUse.REQUESTS, request, SECOND)
+                .thenRun(() -> events.add("answered"));
+            events.add("sent");
+          });
+      loop.run();
+    }
+
+    // then
+    assertThat(events).containsExactly("sent", "answered", "sent", "answered");
+  }
+
+  @Test
   void slowConnect_countsAgainstTheRequestTimeout() {
     // given
     CompletableFuture<ResponseMessage> answer = send(2 * SECOND);
