@@ -29,6 +29,20 @@ public record QuorumDescription(
    * fetch times.
    */
   public boolean isAlive(Replica voter) {
+    return silenceMs(voter) <= SILENCE_MS;
+  }
+
+  /**
+   * Whether a voter has answered the current leader in the last {@code millis} milliseconds. Unlike
+   * {@link #isAlive}, this can rule out a voter that stopped a moment ago.
+   */
+  public boolean hasAnsweredWithin(Replica voter, long millis) {
+    // A new leader reports a time for voters that it has not heard from, but no offset.
+    return voter.logEndOffset() >= 0 && silenceMs(voter) <= millis;
+  }
+
+  /** The time since a voter's last answer; 0 if the response has no fetch times. */
+  private long silenceMs(Replica voter) {
     // Both timestamps come from the same clock, which may not be this machine's.
     long now =
         voters.stream()
@@ -36,9 +50,7 @@ public record QuorumDescription(
             .mapToLong(Replica::lastFetchTimestamp)
             .findFirst()
             .orElse(-1);
-    return now < 0
-        || voter.lastFetchTimestamp() < 0
-        || now - voter.lastFetchTimestamp() <= SILENCE_MS;
+    return now < 0 || voter.lastFetchTimestamp() < 0 ? 0 : now - voter.lastFetchTimestamp();
   }
 
   /** How many entries of the metadata log a voter is behind the leader. */

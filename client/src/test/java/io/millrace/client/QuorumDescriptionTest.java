@@ -21,6 +21,21 @@ class QuorumDescriptionTest {
   }
 
   @Test
+  void voterThatStoppedAMomentAgo_hasNotAnsweredSince() {
+    Replica leader = replica(1, 9, 100_000, 100_000);
+    Replica follower = replica(2, 9, 99_800, 99_800);
+    Replica stopped = replica(3, 9, 99_000, 99_000);
+    Replica neverHeardFrom = replica(4, -1, 99_900, -1);
+    QuorumDescription quorum =
+        new QuorumDescription(
+            1, 2, 9, List.of(leader, follower, stopped, neverHeardFrom), List.of());
+
+    assertThat(quorum.voters())
+        .filteredOn(voter -> quorum.hasAnsweredWithin(voter, 500))
+        .containsExactly(leader, follower);
+  }
+
+  @Test
   void voterWithoutFetchTimestamps_isConsideredAlive() {
     Replica leader = replica(1, 9, -1, -1);
     Replica other = replica(2, 9, -1, -1);

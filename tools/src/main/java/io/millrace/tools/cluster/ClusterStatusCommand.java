@@ -91,6 +91,10 @@ final class ClusterStatusCommand implements Callable<Integer> {
           && quorum.voters().stream().allMatch(quorum::isAlive)
           && disks.allWell();
     }
+
+    boolean votersAnsweredWithin(long millis) {
+      return quorum.voters().stream().allMatch(voter -> quorum.hasAnsweredWithin(voter, millis));
+    }
   }
 
   @Override
@@ -110,17 +114,31 @@ final class ClusterStatusCommand implements Callable<Integer> {
 
   private int report(long deadline) throws InterruptedException {
     try (Admin admin = cluster.admin()) {
-      Look look = look(admin);
-      while (!look.isHealthy() && System.nanoTime() < deadline) {
-        Thread.sleep(PAUSE_MS);
-        look = look(admin);
-      }
+      Look look = awaitHealth(admin, deadline);
       if (console.json()) {
         console.printJson(json(look));
       } else {
         print(look);
       }
       return look.isHealthy() ? ExitCode.OK : ExitCode.NOT_HEALTHY;
+    }
+  }
+
+  /**
+   * Returns the first healthy state, or the state at the deadline. Each voter must answer during
+   * the wait: one that was stopped just before still looks alive, and if its disk was replaced, the
+   * node that runs now cannot vote yet.
+   */
+  private Look awaitHealth(Admin admin, long deadline) throws InterruptedException {
+    long start = System.nanoTime();
+    while (true) {
+      long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+      Look look = look(admin);
+      if ((look.isHealthy() && look.votersAnsweredWithin(waitedMs))
+          || System.nanoTime() >= deadline) {
+        return look;
+      }
+      Thread.sleep(PAUSE_MS);
     }
   }
 

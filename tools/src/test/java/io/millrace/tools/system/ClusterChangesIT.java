@@ -79,13 +79,15 @@ class ClusterChangesIT extends SharedCluster {
   void voterWithAnEmptyDisk_votesAgain() throws Exception {
     try (Workload load = new Workload(address(1), "orders", 4, 200)) {
       load.awaitProgress(10);
+      String voter = run("quorum describe").lines().reduce((a, last) -> last).orElseThrow().trim();
+      String lostDirectoryId = voter.substring(voter.lastIndexOf(' '));
       stop(3);
       Files.move(Path.of(disks(3).get(0)), directory.resolve("lost"));
-
       start(3);
-
       run(AWAIT_HEALTH);
-      awaitOutput("quorum describe", "3 +(follower|leader)");
+      assertThat(run("quorum describe"))
+          .containsPattern("3 +(follower|leader)")
+          .doesNotContain(lostDirectoryId);
       assertThat(kafkaTool("MetadataQuorumCommand", "describe --replication"))
           .containsPattern("(?m)^3\\s.*(Follower|Leader)");
       stop(2);
