@@ -244,6 +244,10 @@ class RatisQuorumTest {
       voters.stop(2);
       voters.move(2);
       voters.start(2);
+      int port = voters.addresses().get(1).port();
+      TestVoters.await(
+          "the new address",
+          () -> leader.status().observers().stream().anyMatch(one -> one.port() == port));
       voters.change(VoterChange.Kind.ADD, 2);
 
       // then
