@@ -52,6 +52,7 @@ final class DirectoryRuntime implements LogHost {
    */
   private final FlushLoopWork removals;
 
+  private final FileShrinker shrinker;
   private final LogManagerConfig config;
   private final Clock clock;
   private final BiConsumer<String, String> offlineListener;
@@ -66,7 +67,7 @@ final class DirectoryRuntime implements LogHost {
   private final ArrayDeque<SegmentedLog> toWrite = new ArrayDeque<>();
   private boolean writeScheduled;
   private final List<Runnable> awaitingCheckpoint = new ArrayList<>();
-  private boolean stopped;
+  private volatile boolean stopped;
 
   /** Ends a shutdown whose last flush failed. */
   private Runnable whenFailed = () -> {};
@@ -96,7 +97,10 @@ final class DirectoryRuntime implements LogHost {
     this.flush = new FlushStage(directory, journal, config.journal(), clock, this::failed);
     this.writeBehind = new WriteBehind(appendLoop, flushLoop, this::failed);
     this.checkpointer = new Checkpointer(storage);
-    this.catalog = new LogCatalog(storage, clock, appendLoop, this, disk, tails, checkpointer);
+    this.shrinker =
+        new FileShrinker(storage, flushLoop, clock, () -> isOnline() && !stopped, disk::failed);
+    this.catalog =
+        new LogCatalog(storage, clock, appendLoop, this, disk, shrinker, tails, checkpointer);
     this.cleaner =
         new LogCleaner(
             directory.cleanerLoops(),
@@ -282,7 +286,19 @@ final class DirectoryRuntime implements LogHost {
 
   @Override
   public void removeLater(Segment segment, long delayMs) {
-    removals.runLater(segment::removeDeleted, delayMs);
+    removals.runLater(() -> remove(segment), delayMs);
+  }
+
+  private void remove(Segment segment) throws IOException {
+    if (segment.endPosition() <= FileShrinker.STEP_BYTES) {
+      segment.removeDeleted();
+      return;
+    }
+    segment.close();
+    shrinker.shrink(
+        segment.directory(),
+        List.of(segment.deletedPath()),
+        () -> removals.run(segment::removeDeleted));
   }
 
   @Override

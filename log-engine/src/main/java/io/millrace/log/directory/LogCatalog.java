@@ -24,6 +24,7 @@ import io.millrace.log.storage.TooManyOpenFilesException;
 import io.millrace.log.tail.LogTail;
 import io.millrace.log.tail.TailCache;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -64,6 +65,7 @@ final class LogCatalog {
   private final EventLoop appendLoop;
   private final LogHost host;
   private final FlushLoopWork disk;
+  private final FileShrinker shrinker;
   private final TailCache tails;
   private final Checkpointer checkpointer;
 
@@ -73,6 +75,7 @@ final class LogCatalog {
       EventLoop appendLoop,
       LogHost host,
       FlushLoopWork disk,
+      FileShrinker shrinker,
       TailCache tails,
       Checkpointer checkpointer) {
     this.storage = storage;
@@ -80,6 +83,7 @@ final class LogCatalog {
     this.appendLoop = appendLoop;
     this.host = host;
     this.disk = disk;
+    this.shrinker = shrinker;
     this.tails = tails;
     this.checkpointer = checkpointer;
   }
@@ -538,12 +542,7 @@ final class LogCatalog {
           log.endWrites(); // a power cut can still bring the directory back
           log.dropTail();
           disk.runThen(() -> storage.syncDirectory(""), () -> done.complete(null));
-          disk.runLater(
-              () -> {
-                log.closeFiles();
-                removeDeleted(log.id());
-              },
-              delayMs);
+          disk.runLater(() -> closeAndRemove(log), delayMs);
         });
     return done;
   }
@@ -574,6 +573,28 @@ final class LogCatalog {
         },
         () -> done.complete(null));
     return done;
+  }
+
+  private void closeAndRemove(SegmentedLog log) throws IOException {
+    log.closeFiles();
+    TopicPartitionId id = log.id();
+    if (log.sizeInBytes() <= FileShrinker.STEP_BYTES) {
+      removeDeleted(id);
+    } else {
+      shrinker.shrink(
+          "", segmentsIn(DirectoryOpener.deletedName(id)), () -> disk.run(() -> removeDeleted(id)));
+    }
+  }
+
+  private List<String> segmentsIn(String directory) throws IOException {
+    try {
+      return storage.list(directory).stream()
+          .filter(name -> name.contains(SegmentFiles.LOG))
+          .map(name -> AtomicFile.join(directory, name))
+          .toList();
+    } catch (NoSuchFileException e) {
+      return List.of(); // removed together with an earlier log of this partition
+    }
   }
 
   private void removeDeleted(TopicPartitionId id) throws IOException {

@@ -697,6 +697,15 @@ public final class Segment {
     }
   }
 
+  public String directory() {
+    return directory;
+  }
+
+  /** The path of the records after {@link #markDeleted}. */
+  public String deletedPath() {
+    return path(SegmentFiles.LOG + SegmentFiles.DELETED);
+  }
+
   /** Removes what {@link #markDeleted} renamed. Flush loop. */
   public void removeDeleted() throws IOException {
     close();

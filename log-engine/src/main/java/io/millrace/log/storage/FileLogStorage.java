@@ -11,6 +11,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -119,6 +121,17 @@ public final class FileLogStorage implements LogStorage {
       Files.readAttributes(resolve(path), BasicFileAttributes.class);
       return true;
     } catch (NoSuchFileException e) {
+      return false;
+    }
+  }
+
+  @Override
+  public boolean isOnlyName(String path) throws IOException {
+    try {
+      return Files.readAttributes(
+              resolve(path), "unix:isRegularFile,nlink", LinkOption.NOFOLLOW_LINKS)
+          .equals(Map.of("isRegularFile", true, "nlink", 1));
+    } catch (UnsupportedOperationException e) {
       return false;
     }
   }

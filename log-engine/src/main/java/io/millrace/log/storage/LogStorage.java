@@ -47,6 +47,12 @@ public interface LogStorage {
    */
   boolean exists(String path) throws IOException;
 
+  /**
+   * Whether a path is the only name of a file: it is not a symbolic link, and there are no other
+   * hard links. False if the file system cannot tell.
+   */
+  boolean isOnlyName(String path) throws IOException;
+
   /** Fails if a new log at this path would leave too few file descriptors for other work. */
   default void requireSpareDescriptor(String path) throws TooManyOpenFilesException {}
 

@@ -62,6 +62,7 @@ public final class SimulatedStorage implements LogStorage {
   private boolean forcesThrow;
   private boolean writesFail;
   private boolean renamesFail;
+  private boolean hardLinks;
   private boolean opensFail;
   private @Nullable String denied;
   private @Nullable String readOnly;
@@ -111,6 +112,11 @@ public final class SimulatedStorage implements LogStorage {
 
   public void failWrites(boolean fail) {
     writesFail = fail;
+  }
+
+  /** From now on, every file seems to have a second name. */
+  public void pretendHardLinks() {
+    hardLinks = true;
   }
 
   public void failRenames(boolean fail) {
@@ -355,6 +361,11 @@ public final class SimulatedStorage implements LogStorage {
     } catch (IOException e) {
       return false;
     }
+  }
+
+  @Override
+  public boolean isOnlyName(String path) {
+    return !hardLinks;
   }
 
   @Override
