@@ -44,8 +44,8 @@ public final class DynamicBrokerConfigs {
           1,
           Long.MAX_VALUE,
           "Bytes per second that the broker sends, and that it copies, for partitions that"
-              + " are being moved. Removed when the last manual move finishes, or after a minute"
-              + " without any move.");
+              + " are being moved. It replaces their automatic pace. Removed when the last manual"
+              + " move finishes, or after a minute without any move.");
 
   public static final ConfigKey<Integer> MAX_CONNECTIONS =
       ConfigKey.integer(

@@ -67,7 +67,7 @@ final class FetcherPool {
   }
 
   private void countMover(Source source, int change) {
-    if (source.purpose() == Purpose.MOVE) {
+    if (source.purpose() == Purpose.MOVE || source.purpose() == Purpose.URGENT_MOVE) {
       movers.addAndGet(change);
     }
   }
@@ -87,8 +87,14 @@ final class FetcherPool {
     return switch (purpose) {
       case FOLLOW -> CopyLimit.NONE;
       case CATCH_UP -> throttle;
-      case MOVE -> new MovePace(throttle, clock, movers::get);
+      case MOVE -> pace(MovePace.Speed.GENTLE);
+      case URGENT_MOVE -> pace(MovePace.Speed.URGENT);
     };
+  }
+
+  private MovePace pace(MovePace.Speed speed) {
+    return new MovePace(
+        speed, throttle, id -> throttle.appliesTo(id, config.nodeId()), clock, movers::get);
   }
 
   void unassign(TopicPartitionId id) {

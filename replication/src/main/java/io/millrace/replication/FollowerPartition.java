@@ -81,10 +81,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     this.leaderId = state.leader();
     this.leaderEpoch = state.leaderEpoch();
     this.nodeId = nodeId;
-    this.purpose =
-        state.isr().contains(nodeId)
-            ? Purpose.FOLLOW
-            : state.isBeingAdded(nodeId) ? Purpose.MOVE : Purpose.CATCH_UP;
+    this.purpose = firstPurpose(state, nodeId);
     this.progress = progress;
     this.onPurpose = onPurpose;
     this.appendedEnd = logEnd;
@@ -112,6 +109,19 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   /** The same role for another fetcher. */
   FollowerPartition withPurpose(Purpose other) {
     return new FollowerPartition(this, other);
+  }
+
+  private static Purpose firstPurpose(PartitionImage state, int nodeId) {
+    if (state.isr().contains(nodeId)) {
+      return Purpose.FOLLOW;
+    }
+    if (!state.isBeingAdded(nodeId)) {
+      return Purpose.CATCH_UP;
+    }
+    boolean lacksCopy =
+        state.replicas().stream()
+            .anyMatch(id -> !state.isBeingAdded(id) && !state.isr().contains(id));
+    return lacksCopy ? Purpose.URGENT_MOVE : Purpose.MOVE;
   }
 
   private static RoleSnapshot snapshotOf(PartitionImage state) {

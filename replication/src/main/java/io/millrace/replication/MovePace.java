@@ -5,34 +5,66 @@ import io.millrace.concurrent.ConfinedTo;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.replication.follower.CopyLimit;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 
 /**
  * The pace at which moved partitions are copied from one leader. After each fetch, the fetcher
  * pauses for a multiple of the time that the fetch and its flush took. So most of the time of the
  * disks and processors involved is left to producers, and a busy machine is copied from more
  * slowly. The pauses grow with the number of leaders that this broker copies from, because one
- * fetcher works while another pauses. A limit that an operator has set applies as well.
+ * fetcher works while another pauses. A throttle that an operator has set replaces the pauses.
  */
 @ConfinedTo("the fetcher's loop")
 final class MovePace implements CopyLimit {
 
-  static final int BYTES_PER_FETCH = 1 << 20;
-  private static final int REST_FACTOR = 3;
+  static final int MAX_BYTES_PER_FETCH = 1 << 20;
+
+  /** A fetch takes this much for each millisecond that the quickest one has taken. */
+  private static final int BYTES_PER_MILLISECOND = 128 << 10;
+
   private static final long LONGEST_REST_NANOS = 1_000_000_000L;
 
+  /** The values are measured in decision 172. */
+  enum Speed {
+    /** Producers hardly notice the copy. */
+    GENTLE(256 << 10, 6),
+
+    /** For partitions that lack a copy, or grow faster than a gentle copy proceeds. */
+    URGENT(MAX_BYTES_PER_FETCH, 3);
+
+    private final int minBytesPerFetch;
+    private final int restFactor;
+
+    Speed(int minBytesPerFetch, int restFactor) {
+      this.minBytesPerFetch = minBytesPerFetch;
+      this.restFactor = restFactor;
+    }
+  }
+
+  private final Speed speed;
   private final CopyLimit throttle;
+  private final Predicate<TopicPartitionId> isThrottled;
   private final Clock clock;
   private final IntSupplier leaders;
   private long sentNanos;
   private long restUntilNanos;
+  private long quickestNanos = Long.MAX_VALUE;
   private boolean copied;
 
   /**
    * @param throttle the limit of the operator
+   * @param isThrottled whether that limit applies to a partition
    * @param leaders from how many leaders this broker copies moved partitions now
    */
-  MovePace(CopyLimit throttle, Clock clock, IntSupplier leaders) {
+  MovePace(
+      Speed speed,
+      CopyLimit throttle,
+      Predicate<TopicPartitionId> isThrottled,
+      Clock clock,
+      IntSupplier leaders) {
+    this.speed = speed;
     this.throttle = throttle;
+    this.isThrottled = isThrottled;
     this.clock = clock;
     this.leaders = leaders;
     this.restUntilNanos = clock.monotonicNanos();
@@ -44,19 +76,26 @@ final class MovePace implements CopyLimit {
     long now = clock.monotonicNanos();
     if (copied) {
       copied = false;
-      long rest = (now - sentNanos) * REST_FACTOR * Math.max(1, leaders.getAsInt());
+      long took = now - sentNanos;
+      quickestNanos = Math.min(quickestNanos, took);
+      long rest = took * speed.restFactor * Math.max(1, leaders.getAsInt());
       restUntilNanos = now + Math.min(LONGEST_REST_NANOS, rest);
     }
-    long wait = Math.max(restUntilNanos - now, throttle.waitNanos(id));
-    if (wait <= 0) {
+    long wait = isThrottled.test(id) ? throttle.waitNanos(id) : Math.max(0, restUntilNanos - now);
+    if (wait == 0) {
       sentNanos = now;
     }
-    return Math.max(0, wait);
+    return wait;
   }
 
+  /** Where every flush or round trip is slow, small fetches would only make the move longer. */
   @Override
   public int bytesPerFetch(TopicPartitionId id) {
-    return Math.min(BYTES_PER_FETCH, throttle.bytesPerFetch(id));
+    if (isThrottled.test(id)) {
+      return Math.min(MAX_BYTES_PER_FETCH, throttle.bytesPerFetch(id));
+    }
+    double bytes = quickestNanos / 1e6 * BYTES_PER_MILLISECOND;
+    return (int) Math.max(speed.minBytesPerFetch, Math.min(MAX_BYTES_PER_FETCH, bytes));
   }
 
   /** The sooner a partition is complete, the sooner its former replica is removed. */
@@ -68,6 +107,6 @@ final class MovePace implements CopyLimit {
   @Override
   public void copied(TopicPartitionId id, long bytes) {
     throttle.copied(id, bytes);
-    copied |= bytes > 0;
+    copied |= bytes > 0 && !isThrottled.test(id);
   }
 }

@@ -217,7 +217,8 @@ final class ReplicaRole {
                   context.nodeId(),
                   logEnd,
                   new CopyProgress(
-                      Math.min(context.config().replicaFetchMaxBytes(), MovePace.BYTES_PER_FETCH),
+                      Math.min(
+                          context.config().replicaFetchMaxBytes(), MovePace.MAX_BYTES_PER_FETCH),
                       () -> context.followerThrottle().appliesTo(log.id(), context.nodeId())),
                   this::followAgain);
     } else {

@@ -116,6 +116,17 @@ class FollowerPartitionTest {
     assertThat(Objects.requireNonNull(node.following).purpose()).isEqualTo(Purpose.CATCH_UP);
   }
 
+  @Test
+  void move_isUrgentOnlyIfThePartitionLacksACopy() {
+    assertThat(copy(2, 3).purpose()).isEqualTo(Purpose.MOVE);
+
+    Reassignment healing = new Reassignment(List.of(2, 3), List.of(2, 1), "broker 3 is lost");
+    PartitionImage state =
+        new PartitionImage(0, List.of(2, 1, 3), List.of(2), 2, 4, 4, healing, List.of(), List.of());
+
+    assertThat(follow(node.partition, state).purpose()).isEqualTo(Purpose.URGENT_MOVE);
+  }
+
   /** Follows as the replica that a move from brokers 2 and 3 adds. */
   private FetchTarget copy(int leader, int epoch) {
     return copy(node.partition, leader, epoch);

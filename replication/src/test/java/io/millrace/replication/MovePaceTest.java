@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.concurrent.ManualClock;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.protocol.Uuid;
+import io.millrace.replication.MovePace.Speed;
 import io.millrace.replication.follower.CopyLimit;
 import org.junit.jupiter.api.Test;
 
@@ -15,27 +16,55 @@ class MovePaceTest {
 
   private final ManualClock clock = new ManualClock(1_700_000_000_000L);
 
+  private MovePace pace(Speed speed, int leaders) {
+    return new MovePace(speed, CopyLimit.NONE, id -> false, clock, () -> leaders);
+  }
+
+  private MovePace throttled(CopyLimit limit) {
+    return new MovePace(Speed.GENTLE, limit, id -> true, clock, () -> 1);
+  }
+
   @Test
   void slowFetchesMakeLongerRests() {
-    MovePace pace = new MovePace(CopyLimit.NONE, clock, () -> 1);
-    assertThat(restAfterFetch(pace, 10)).isEqualTo(30);
-    assertThat(restAfterFetch(pace, 100)).isEqualTo(300);
+    MovePace pace = pace(Speed.GENTLE, 1);
+
+    assertThat(restAfterFetch(pace, 10)).isEqualTo(60);
+    assertThat(restAfterFetch(pace, 100)).isEqualTo(600);
     assertThat(restAfterFetch(pace, 10_000)).isEqualTo(1_000);
   }
 
   @Test
   void moreLeadersMakeLongerRests() {
-    assertThat(restAfterFetch(new MovePace(CopyLimit.NONE, clock, () -> 3), 10)).isEqualTo(90);
+    assertThat(restAfterFetch(pace(Speed.GENTLE, 3), 10)).isEqualTo(180);
   }
 
   @Test
-  void limitOfTheOperator_canOnlySlowTheCopyDown() {
-    assertThat(restAfterFetch(new MovePace(limit(5), clock, () -> 1), FETCH_MS))
-        .isEqualTo(3 * FETCH_MS);
-    assertThat(restAfterFetch(new MovePace(limit(500), clock, () -> 1), FETCH_MS)).isEqualTo(500);
-    assertThat(new MovePace(limit(5), clock, () -> 1).bytesPerFetch(MOVED)).isEqualTo(1_000);
-    assertThat(new MovePace(CopyLimit.NONE, clock, () -> 1).bytesPerFetch(MOVED))
-        .isEqualTo(1 << 20);
+  void fetchesAreSmall_onlyIfTheyCanBeQuick() {
+    MovePace pace = pace(Speed.GENTLE, 1);
+
+    restAfterFetch(pace, 10);
+    assertThat(pace.bytesPerFetch(MOVED)).isEqualTo(1 << 20);
+    restAfterFetch(pace, 4);
+    assertThat(pace.bytesPerFetch(MOVED)).isEqualTo(512 << 10);
+    restAfterFetch(pace, 1);
+    assertThat(pace.bytesPerFetch(MOVED)).isEqualTo(256 << 10);
+    restAfterFetch(pace, 10);
+    assertThat(pace.bytesPerFetch(MOVED)).as("on a busy machine").isEqualTo(256 << 10);
+  }
+
+  @Test
+  void urgentCopy_hasLargeFetchesAndShortRests() {
+    MovePace pace = pace(Speed.URGENT, 1);
+
+    assertThat(restAfterFetch(pace, 1)).isEqualTo(3);
+    assertThat(pace.bytesPerFetch(MOVED)).isEqualTo(1 << 20);
+  }
+
+  @Test
+  void limitOfTheOperator_replacesThePace() {
+    assertThat(restAfterFetch(throttled(limit(5)), FETCH_MS)).isEqualTo(5);
+    assertThat(restAfterFetch(throttled(limit(500)), FETCH_MS)).isEqualTo(500);
+    assertThat(throttled(limit(5)).bytesPerFetch(MOVED)).isEqualTo(1_000);
   }
 
   /** Milliseconds between the end of a fetch that takes this long and the next one. */

@@ -8,8 +8,8 @@ import java.util.function.BooleanSupplier;
  * How a replica approaches its leader. Decides for what purpose it is fetched next.
  *
  * <pre>
- *   MOVE ----------------> FOLLOW --falls far behind--> CATCH_UP --> FOLLOW
- *     `--is outrun by producers--> CATCH_UP
+ *   MOVE --is outrun by producers--> URGENT_MOVE --is outrun--> CATCH_UP
+ *   any --comes close--> FOLLOW --falls far behind--> CATCH_UP
  * </pre>
  */
 @ConfinedTo("the append loop of the partition's log")
@@ -65,6 +65,10 @@ public final class CopyProgress {
     }
     lost = missingOffsets > missingBefore ? lost + 1 : Math.max(0, lost - 1);
     missingBefore = missingOffsets;
-    return now == Purpose.MOVE && lost < LOST_UNTIL_OUTRUN ? Purpose.MOVE : Purpose.CATCH_UP;
+    if (now != Purpose.FOLLOW && lost < LOST_UNTIL_OUTRUN) {
+      return now;
+    }
+    lost = 0;
+    return now == Purpose.MOVE ? Purpose.URGENT_MOVE : Purpose.CATCH_UP;
   }
 }

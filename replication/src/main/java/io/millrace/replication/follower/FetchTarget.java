@@ -18,7 +18,10 @@ public interface FetchTarget {
     CATCH_UP,
 
     /** The replica is far behind because a move has just added it. */
-    MOVE
+    MOVE,
+
+    /** As {@link #MOVE}, but the partition lacks a copy, or producers outran the usual pace. */
+    URGENT_MOVE
   }
 
   TopicPartitionId id();

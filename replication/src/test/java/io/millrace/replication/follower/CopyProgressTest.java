@@ -18,6 +18,7 @@ class CopyProgressTest {
   @Test
   void replicaFollows_whenOneFetchIsLeft_andCatchesUpAgain_whenSeveralAre() {
     assertThat(next(Purpose.MOVE, 101)).isEqualTo(Purpose.MOVE);
+    assertThat(next(Purpose.URGENT_MOVE, 101)).isEqualTo(Purpose.URGENT_MOVE);
     assertThat(next(Purpose.CATCH_UP, 101)).isEqualTo(Purpose.CATCH_UP);
     assertThat(next(Purpose.MOVE, 100)).isEqualTo(Purpose.FOLLOW);
     assertThat(next(Purpose.FOLLOW, 400)).isEqualTo(Purpose.FOLLOW);
@@ -42,7 +43,7 @@ class CopyProgressTest {
   }
 
   @Test
-  void moveThatCannotKeepUpWithProducers_isCopiedWithoutPauses() {
+  void moveThatCannotKeepUpWithProducers_becomesUrgent_andThenHasNoPauses() {
     long missing = 10_000;
     for (int burst = 0; burst < 20; burst++) { // now and then more arrives than is copied
       assertThat(next(Purpose.MOVE, missing += 10)).isEqualTo(Purpose.MOVE);
@@ -50,6 +51,10 @@ class CopyProgressTest {
     }
     Purpose purpose = Purpose.MOVE;
     for (int i = 0; i < 12; i++) {
+      purpose = next(purpose, missing += 10);
+    }
+    assertThat(purpose).isEqualTo(Purpose.URGENT_MOVE);
+    for (int i = 0; i < 10; i++) {
       purpose = next(purpose, missing += 10);
     }
     assertThat(purpose).isEqualTo(Purpose.CATCH_UP);

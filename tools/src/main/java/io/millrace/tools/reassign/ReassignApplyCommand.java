@@ -60,8 +60,9 @@ final class ReassignApplyCommand implements Callable<Integer> {
       names = "--throttle",
       paramLabel = "BYTES",
       description =
-          "Bytes per second that each broker may send, and may receive, for all moves in progress. The"
-              + " limit is removed when the last one has ended.")
+          "Bytes per second that each broker may send, and may receive, for all moves in progress. Without"
+              + " it, moves are slow enough that producers hardly notice them. The limit is removed when"
+              + " the last move has ended.")
   private @Nullable Long throttle;
 
   @Option(names = "--no-wait", description = "Start the moves and exit.")
