@@ -290,15 +290,13 @@ final class DirectoryRuntime implements LogHost {
   }
 
   private void remove(Segment segment) throws IOException {
-    if (segment.endPosition() <= FileShrinker.STEP_BYTES) {
+    String path = segment.deletedPath();
+    if (path == null || segment.endPosition() <= FileShrinker.STEP_BYTES) {
       segment.removeDeleted();
       return;
     }
     segment.close();
-    shrinker.shrink(
-        segment.directory(),
-        List.of(segment.deletedPath()),
-        () -> removals.run(segment::removeDeleted));
+    shrinker.shrink(segment.directory(), List.of(path), () -> removals.run(segment::removeDeleted));
   }
 
   @Override

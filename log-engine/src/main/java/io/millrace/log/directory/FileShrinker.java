@@ -12,6 +12,8 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Truncates large files step by step before they are deleted. Some file systems hold up all other
@@ -22,6 +24,8 @@ import java.util.function.Consumer;
  */
 @ConfinedTo("the first flush loop")
 final class FileShrinker {
+
+  private static final Logger LOG = LoggerFactory.getLogger(FileShrinker.class);
 
   /**
    * Files end at multiples of this. Elsewhere, the kernel could zero a part of a page that is still
@@ -82,10 +86,9 @@ final class FileShrinker {
     boolean shrunk = false;
     try {
       shrunk = inService.getAsBoolean() && truncate(job.files.element(), job.renamedIn);
-    } catch (NoSuchFileException | TooManyOpenFilesException e) {
-      // The file is gone already, or is deleted in one piece.
     } catch (IOException e) {
-      failure.accept(e);
+      // It may be gone already, or read-only. The deletion that follows reports a failed disk.
+      LOG.debug("cannot shrink a file path={} file={}", storage.describe(), job.files.element(), e);
     } finally {
       if (!shrunk) {
         job.files.remove();
@@ -105,9 +108,20 @@ final class FileShrinker {
         return false;
       }
       // In each step and after opening, because another file may have been given this name.
-      storage.syncDirectory(renamedIn);
+      flush(renamedIn);
       file.truncate((size - 1) / STEP_BYTES * STEP_BYTES);
       return true;
+    }
+  }
+
+  private void flush(String directory) throws IOException {
+    try {
+      storage.syncDirectory(directory);
+    } catch (NoSuchFileException | TooManyOpenFilesException e) {
+      throw e;
+    } catch (IOException e) {
+      failure.accept(e); // the kernel reports a lost write only once
+      throw e;
     }
   }
 }

@@ -69,6 +69,7 @@ public final class Segment {
       -1; // UNKNOWN until asked for, in a sealed segment found at start
   private volatile long nextOffset;
   private volatile boolean deleted;
+  private volatile boolean renamed;
   private volatile @Nullable SparseIndex pinnedIndex;
 
   private final AbortedTransactions aborted;
@@ -689,6 +690,7 @@ public final class Segment {
   public void markDeleted() throws IOException {
     file(); // a reader that holds this segment must find it open
     deleted = true;
+    renamed = true;
     for (String suffix :
         new String[] {SegmentFiles.LOG, SegmentFiles.INDEX, SegmentFiles.TIME_INDEX}) {
       if (storage.exists(path(suffix))) {
@@ -701,9 +703,9 @@ public final class Segment {
     return directory;
   }
 
-  /** The path of the records after {@link #markDeleted}. */
-  public String deletedPath() {
-    return path(SegmentFiles.LOG + SegmentFiles.DELETED);
+  /** The path of the records after {@link #markDeleted}; null if they were not renamed. */
+  public @Nullable String deletedPath() {
+    return renamed ? path(SegmentFiles.LOG + SegmentFiles.DELETED) : null;
   }
 
   /** Removes what {@link #markDeleted} renamed. Flush loop. */

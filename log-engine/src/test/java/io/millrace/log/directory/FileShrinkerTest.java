@@ -26,8 +26,14 @@ final class FileShrinkerTest {
   private final List<IOException> failures = new ArrayList<>();
   private final List<String> finished = new ArrayList<>();
   private boolean inService = true;
+  private int stepMillis;
   private final FileShrinker shrinker =
-      new FileShrinker(disk, loop, clock, () -> inService, failures::add);
+      new FileShrinker(disk, loop, clock, this::beginStep, failures::add);
+
+  private boolean beginStep() {
+    clock.advanceMillis(stepMillis);
+    return inService;
+  }
 
   @BeforeEach
   void renameALargeFile() throws IOException {
@@ -93,5 +99,31 @@ final class FileShrinkerTest {
 
     assertThat(finished).hasSize(1);
     assertThat(sizeOf("a.deleted")).isEqualTo(SIZE);
+  }
+
+  @Test
+  void pause_isThreeTimesAsLongAsTheStep() throws IOException {
+    stepMillis = 10;
+    shrink("a.deleted");
+    ManualLoop.runAll(loop);
+
+    clock.advanceMillis(29);
+    ManualLoop.runAll(loop);
+    assertThat(sizeOf("a.deleted")).isEqualTo(2L * FileShrinker.STEP_BYTES);
+
+    clock.advanceMillis(1);
+    ManualLoop.runAll(loop);
+    assertThat(sizeOf("a.deleted")).isEqualTo(FileShrinker.STEP_BYTES);
+  }
+
+  @Test
+  void fileThatCannotBeOpened_isLeftToTheDeletion() {
+    disk.deny("");
+
+    shrink("a.deleted");
+    ManualLoop.runAll(loop);
+
+    assertThat(finished).hasSize(1);
+    assertThat(failures).isEmpty();
   }
 }
