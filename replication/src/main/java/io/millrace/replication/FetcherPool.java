@@ -11,7 +11,7 @@ import io.millrace.replication.follower.FetcherConfig;
 import io.millrace.replication.follower.ReplicaFetcher;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The fetchers of this broker: for each leader that it follows, one for each purpose. Those that
@@ -36,8 +36,8 @@ final class FetcherPool {
   /** How many targets each fetcher has. */
   private final Map<Source, Integer> targets = new HashMap<>();
 
-  /** How many fetchers copy moved partitions. Their loops read it. */
-  private final AtomicInteger movers = new AtomicInteger();
+  /** How many fetchers there are for each purpose. Their loops read it. */
+  private final Map<Purpose, Integer> counts = new ConcurrentHashMap<>();
 
   FetcherPool(ReplicaContext context, EventLoop loop, FetcherSource connections) {
     this.loop = loop;
@@ -66,14 +66,8 @@ final class FetcherPool {
     fetchers.computeIfAbsent(source, this::start).add(target);
   }
 
-  private void countMover(Source source, int change) {
-    if (source.purpose() == Purpose.MOVE || source.purpose() == Purpose.URGENT_MOVE) {
-      movers.addAndGet(change);
-    }
-  }
-
   private ReplicaFetcher start(Source source) {
-    countMover(source, 1);
+    counts.merge(source.purpose(), 1, Integer::sum);
     int leaderId = source.leaderId();
     return new ReplicaFetcher(
         leaderId,
@@ -87,14 +81,18 @@ final class FetcherPool {
     return switch (purpose) {
       case FOLLOW -> CopyLimit.NONE;
       case CATCH_UP -> throttle;
-      case MOVE -> pace(MovePace.Speed.GENTLE);
-      case URGENT_MOVE -> pace(MovePace.Speed.URGENT);
+      case MOVE -> pace(MovePace.Speed.GENTLE, purpose);
+      case URGENT_MOVE -> pace(MovePace.Speed.URGENT, purpose);
     };
   }
 
-  private MovePace pace(MovePace.Speed speed) {
+  private MovePace pace(MovePace.Speed speed, Purpose purpose) {
     return new MovePace(
-        speed, throttle, id -> throttle.appliesTo(id, config.nodeId()), clock, movers::get);
+        speed,
+        throttle,
+        id -> throttle.appliesTo(id, config.nodeId()),
+        clock,
+        () -> counts.getOrDefault(purpose, 0));
   }
 
   void unassign(TopicPartitionId id) {
@@ -110,7 +108,7 @@ final class FetcherPool {
     fetcher.remove(assignment.target());
     if (targets.merge(assignment.source(), -1, Integer::sum) == 0) {
       fetchers.remove(assignment.source());
-      countMover(assignment.source(), -1);
+      counts.merge(assignment.source().purpose(), -1, Integer::sum);
       fetcher.close();
     }
   }

@@ -22,9 +22,12 @@ final class MovePace implements CopyLimit {
   /** A fetch takes this much for each millisecond that the quickest one has taken. */
   private static final int BYTES_PER_MILLISECOND = 128 << 10;
 
+  /** One fetch in this many has the smallest size, to find out how quick a fetch can be. */
+  private static final int FETCHES_PER_PROBE = 8;
+
   private static final long LONGEST_REST_NANOS = 1_000_000_000L;
 
-  /** The values are measured in decision 172. */
+  /** docs/performance.md shows what each speed costs producers. */
   enum Speed {
     /** Producers hardly notice the copy. */
     GENTLE(256 << 10, 6),
@@ -49,12 +52,13 @@ final class MovePace implements CopyLimit {
   private long sentNanos;
   private long restUntilNanos;
   private long quickestNanos = Long.MAX_VALUE;
+  private long fetches;
   private boolean copied;
 
   /**
    * @param throttle the limit of the operator
    * @param isThrottled whether that limit applies to a partition
-   * @param leaders from how many leaders this broker copies moved partitions now
+   * @param leaders from how many leaders this broker copies moved partitions at this speed now
    */
   MovePace(
       Speed speed,
@@ -76,6 +80,7 @@ final class MovePace implements CopyLimit {
     long now = clock.monotonicNanos();
     if (copied) {
       copied = false;
+      fetches++;
       long took = now - sentNanos;
       quickestNanos = Math.min(quickestNanos, took);
       long rest = took * speed.restFactor * Math.max(1, leaders.getAsInt());
@@ -93,6 +98,9 @@ final class MovePace implements CopyLimit {
   public int bytesPerFetch(TopicPartitionId id) {
     if (isThrottled.test(id)) {
       return Math.min(MAX_BYTES_PER_FETCH, throttle.bytesPerFetch(id));
+    }
+    if (fetches % FETCHES_PER_PROBE == 0) {
+      return speed.minBytesPerFetch;
     }
     double bytes = quickestNanos / 1e6 * BYTES_PER_MILLISECOND;
     return (int) Math.max(speed.minBytesPerFetch, Math.min(MAX_BYTES_PER_FETCH, bytes));

@@ -53,6 +53,18 @@ class MovePaceTest {
   }
 
   @Test
+  void slowNetwork_getsSmallFetches_evenAfterASlowStart() {
+    MovePace pace = pace(Speed.GENTLE, 1);
+    restAfterFetch(pace, 500);
+
+    for (int fetch = 0; fetch < 10; fetch++) {
+      restAfterFetch(pace, 1 + pace.bytesPerFetch(MOVED) / 100_000);
+    }
+
+    assertThat(pace.bytesPerFetch(MOVED)).isEqualTo(384 << 10);
+  }
+
+  @Test
   void urgentCopy_hasLargeFetchesAndShortRests() {
     MovePace pace = pace(Speed.URGENT, 1);
 

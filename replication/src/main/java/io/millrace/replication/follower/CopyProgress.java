@@ -21,16 +21,19 @@ public final class CopyProgress {
    */
   private static final int FETCHES_UNTIL_FAR = 4;
 
-  /**
-   * A move cannot keep up with producers once the fetches after which the lag grew outnumber the
-   * others by this many.
-   */
-  private static final int LOST_UNTIL_OUTRUN = 10;
+  /** The progress of a move is judged over this many fetches, because producers write in bursts. */
+  private static final int FETCHES_PER_ROUND = 100;
+
+  /** Producers outrun a move if its lag shrinks by less than this share of what it copies. */
+  private static final double MIN_GAIN = 0.25;
 
   private final long bytesPerFetch;
   private final BooleanSupplier isThrottled;
-  private long missingBefore = Long.MAX_VALUE;
-  private int lost;
+
+  // The current round.
+  private int fetches;
+  private long copiedOffsets;
+  private long missingAtStart;
 
   /**
    * @param bytesPerFetch a replica that is at most one fetch behind is close to its leader
@@ -63,12 +66,22 @@ public final class CopyProgress {
     if (mayFollow && missingBytes <= (double) allowed * bytesPerFetch) {
       return Purpose.FOLLOW;
     }
-    lost = missingOffsets > missingBefore ? lost + 1 : Math.max(0, lost - 1);
-    missingBefore = missingOffsets;
-    if (now != Purpose.FOLLOW && lost < LOST_UNTIL_OUTRUN) {
+    if (now == Purpose.FOLLOW || now == Purpose.CATCH_UP) {
+      return Purpose.CATCH_UP;
+    }
+    if (!isOutrun(fetchedOffsets, missingOffsets)) {
       return now;
     }
-    lost = 0;
     return now == Purpose.MOVE ? Purpose.URGENT_MOVE : Purpose.CATCH_UP;
+  }
+
+  private boolean isOutrun(long fetchedOffsets, long missingOffsets) {
+    if (fetches == 0) {
+      missingAtStart = missingOffsets + fetchedOffsets;
+      copiedOffsets = 0;
+    }
+    copiedOffsets += fetchedOffsets;
+    fetches = (fetches + 1) % FETCHES_PER_ROUND;
+    return fetches == 0 && missingAtStart - missingOffsets < copiedOffsets * MIN_GAIN;
   }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.replication.follower.FetchTarget.Purpose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CopyProgressTest {
 
@@ -42,21 +44,26 @@ class CopyProgressTest {
     assertThat(progress.next(Purpose.MOVE, 0, 0, 0)).isEqualTo(Purpose.FOLLOW);
   }
 
-  @Test
-  void moveThatCannotKeepUpWithProducers_becomesUrgent_andThenHasNoPauses() {
+  /** Copies 10 offsets with each of 100 fetches, while a burst arrives before every tenth. */
+  private Purpose afterRound(Purpose start, int offsetsPerBurst) {
+    Purpose purpose = start;
     long missing = 10_000;
-    for (int burst = 0; burst < 20; burst++) { // now and then more arrives than is copied
-      assertThat(next(Purpose.MOVE, missing += 10)).isEqualTo(Purpose.MOVE);
-      assertThat(next(Purpose.MOVE, missing -= 15)).isEqualTo(Purpose.MOVE);
+    for (int fetch = 1; fetch <= 100; fetch++) {
+      missing += (fetch % 10 == 0 ? offsetsPerBurst : 0) - 10;
+      purpose = progress.next(purpose, 10, 100, missing);
     }
-    Purpose purpose = Purpose.MOVE;
-    for (int i = 0; i < 12; i++) {
-      purpose = next(purpose, missing += 10);
-    }
-    assertThat(purpose).isEqualTo(Purpose.URGENT_MOVE);
-    for (int i = 0; i < 10; i++) {
-      purpose = next(purpose, missing += 10);
-    }
-    assertThat(purpose).isEqualTo(Purpose.CATCH_UP);
+    return purpose;
+  }
+
+  @Test
+  void moveThatGainsOnProducers_keepsItsPace() {
+    assertThat(afterRound(Purpose.MOVE, 70)).isEqualTo(Purpose.MOVE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {80, 130})
+  void moveThatHardlyGainsOnProducers_becomesUrgent_andThenHasNoPauses(int offsetsPerBurst) {
+    assertThat(afterRound(Purpose.MOVE, offsetsPerBurst)).isEqualTo(Purpose.URGENT_MOVE);
+    assertThat(afterRound(Purpose.URGENT_MOVE, offsetsPerBurst)).isEqualTo(Purpose.CATCH_UP);
   }
 }
