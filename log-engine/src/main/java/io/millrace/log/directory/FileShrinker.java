@@ -7,7 +7,6 @@ import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.log.storage.TooManyOpenFilesException;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -108,16 +107,18 @@ final class FileShrinker {
         return false;
       }
       // In each step and after opening, because another file may have been given this name.
-      flush(renamedIn);
+      if (!flush(renamedIn)) {
+        return false;
+      }
       file.truncate((size - 1) / STEP_BYTES * STEP_BYTES);
       return true;
     }
   }
 
-  private void flush(String directory) throws IOException {
+  private boolean flush(String directory) throws IOException {
     try {
-      storage.syncDirectory(directory);
-    } catch (NoSuchFileException | TooManyOpenFilesException e) {
+      return storage.syncDirectoryIfPresent(directory);
+    } catch (TooManyOpenFilesException e) {
       throw e;
     } catch (IOException e) {
       failure.accept(e); // the kernel reports a lost write only once

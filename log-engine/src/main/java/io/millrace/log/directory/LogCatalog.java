@@ -24,7 +24,6 @@ import io.millrace.log.storage.TooManyOpenFilesException;
 import io.millrace.log.tail.LogTail;
 import io.millrace.log.tail.TailCache;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -586,14 +585,14 @@ final class LogCatalog {
     }
   }
 
-  private List<String> segmentsIn(String directory) throws IOException {
+  private List<String> segmentsIn(String directory) {
     try {
       return storage.list(directory).stream()
           .filter(name -> name.contains(SegmentFiles.LOG))
           .map(name -> AtomicFile.join(directory, name))
           .toList();
-    } catch (NoSuchFileException e) {
-      return List.of(); // removed together with an earlier log of this partition
+    } catch (IOException e) {
+      return List.of(); // it may be gone already; the deletion that follows reports a failed disk
     }
   }
 

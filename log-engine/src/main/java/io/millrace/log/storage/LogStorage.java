@@ -87,6 +87,16 @@ public interface LogStorage {
   /** Makes creations, renames and deletions in a directory durable; the empty path is the root. */
   void syncDirectory(String directory) throws IOException;
 
+  /** As {@link #syncDirectory}, but returns false if the directory is gone. */
+  default boolean syncDirectoryIfPresent(String directory) throws IOException {
+    try {
+      syncDirectory(directory);
+      return true;
+    } catch (NoSuchFileException e) {
+      return false;
+    }
+  }
+
   /** The size of the file system, or {@link Long#MAX_VALUE} when unknown. */
   long totalBytes() throws IOException;
 
