@@ -30,11 +30,20 @@ final class BrokerCordonCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    long arriving;
     try (Admin admin = cluster.admin()) {
       BrokerSurvey.configure(
           cluster, admin, broker.id(), List.of(ConfigChange.set("cordoned.log.dirs", "*")));
+      arriving =
+          BrokerSurvey.moves(cluster, admin, move -> move.addingReplicas().contains(broker.id()));
     }
     console.say("Broker " + broker.id() + " gets no new replicas.");
+    if (arriving > 0) {
+      console.say(
+          "Partitions still moving to it: "
+              + arriving
+              + ". To stop them, run: millrace reassign cancel");
+    }
     if (console.json()) {
       console.printJson(Map.of("broker", broker.id(), "cordoned", true));
     }

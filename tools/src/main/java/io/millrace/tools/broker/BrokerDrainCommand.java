@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
       "",
       "The drain continues even if the command is interrupted; run it again to see the progress.",
       "'broker uncordon' stops it. Producers and consumers continue. A broker that is down can be drained",
-      "too, if other brokers have its records."
+      "too, if other brokers have its records. 'reassign throttle' sets the speed."
     })
 final class BrokerDrainCommand implements Callable<Integer> {
 
@@ -90,7 +90,7 @@ final class BrokerDrainCommand implements Callable<Integer> {
     if (console.json() || (!Console.isInteractive() && looks % LOOKS_PER_LINE != 0)) {
       return;
     }
-    Long bytes = BrokerSurvey.sizes(cluster, admin, List.of(survey.broker(id))).get(id);
+    Long bytes = survey.sizes(cluster, admin, List.of(survey.broker(id))).get(id);
     String line =
         "Broker "
             + id

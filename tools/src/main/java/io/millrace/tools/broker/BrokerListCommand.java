@@ -39,7 +39,7 @@ final class BrokerListCommand implements Callable<Integer> {
   public Integer call() {
     try (Admin admin = cluster.admin()) {
       BrokerSurvey survey = BrokerSurvey.read(cluster, admin);
-      Map<Integer, Long> sizes = BrokerSurvey.sizes(cluster, admin, survey.brokers());
+      Map<Integer, Long> sizes = survey.sizes(cluster, admin, survey.brokers());
       if (console.json()) {
         console.printJson(json(survey, sizes));
         return ExitCode.OK;

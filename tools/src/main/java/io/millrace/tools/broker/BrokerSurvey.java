@@ -6,8 +6,10 @@ import io.millrace.client.ConfigChange;
 import io.millrace.client.ConfigResource;
 import io.millrace.client.LogDirectory;
 import io.millrace.client.PartitionDescription;
+import io.millrace.client.PartitionReassignment;
 import io.millrace.client.QuorumDescription;
 import io.millrace.client.TopicDescription;
+import io.millrace.client.TopicPartition;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.ExitCode;
@@ -17,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The brokers of a cluster and their replicas. */
@@ -32,6 +35,8 @@ final class BrokerSurvey {
   /** The partitions without a leader, such as orders-0, by the brokers of their replicas. */
   private final Map<Integer, List<String>> leaderless = new HashMap<>();
 
+  private final Map<TopicPartition, List<Integer>> placement = new HashMap<>();
+
   private BrokerSurvey(List<BrokerInfo> brokers) {
     this.brokers = brokers;
   }
@@ -40,6 +45,8 @@ final class BrokerSurvey {
     BrokerSurvey survey = new BrokerSurvey(cluster.await(admin.describeCluster()).brokers());
     for (TopicDescription topic : ListedTopics.all(cluster, admin)) {
       for (PartitionDescription partition : topic.partitions()) {
+        survey.placement.put(
+            new TopicPartition(topic.name(), partition.partition()), partition.replicas());
         for (int id : partition.replicas()) {
           survey.replicas.merge(id, 1, Integer::sum);
           if (!partition.hasLeader()) {
@@ -94,8 +101,11 @@ final class BrokerSurvey {
     return leaderless.getOrDefault(broker, List.of());
   }
 
-  /** The bytes in the logs of each live broker that answers in time. */
-  static Map<Integer, Long> sizes(ClusterOptions cluster, Admin admin, List<BrokerInfo> brokers) {
+  /**
+   * The bytes in the replicas of each live broker that answers in time. Logs that were moved away
+   * and wait for their deletion do not count.
+   */
+  Map<Integer, Long> sizes(ClusterOptions cluster, Admin admin, List<BrokerInfo> brokers) {
     Map<Integer, Long> sizes = new HashMap<>();
     admin
         .describeLogDirectories(
@@ -111,8 +121,10 @@ final class BrokerSurvey {
                 sizes.put(
                     broker,
                     directories.stream()
-                        .flatMap(directory -> directory.sizes().values().stream())
-                        .mapToLong(Long::longValue)
+                        .flatMap(directory -> directory.sizes().entrySet().stream())
+                        .filter(
+                            log -> placement.getOrDefault(log.getKey(), List.of()).contains(broker))
+                        .mapToLong(Map.Entry::getValue)
                         .sum());
               }
             });
@@ -129,6 +141,16 @@ final class BrokerSurvey {
         + node
         + " NEW-ID"
         + (voters.size() == 1 ? "" : ", or: millrace quorum remove " + node);
+  }
+
+  /** How many moves in progress match; 0 if the cluster does not tell. */
+  static long moves(ClusterOptions cluster, Admin admin, Predicate<PartitionReassignment> filter) {
+    return cluster
+        .await(admin.listPartitionReassignments().exceptionally(failure -> Map.of()))
+        .values()
+        .stream()
+        .filter(filter)
+        .count();
   }
 
   /** Changes the broker configs that control replica placement. */

@@ -30,6 +30,7 @@ final class BrokerUncordonCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    long leaving;
     try (Admin admin = cluster.admin()) {
       BrokerSurvey.configure(
           cluster,
@@ -38,9 +39,16 @@ final class BrokerUncordonCommand implements Callable<Integer> {
           List.of(
               ConfigChange.delete("cordoned.log.dirs"),
               ConfigChange.delete("broker.drain.enable")));
+      leaving =
+          BrokerSurvey.moves(cluster, admin, move -> move.removingReplicas().contains(broker.id()));
     }
     console.say("Broker " + broker.id() + " can get new replicas.");
-    console.say("To move existing partitions to it, run: millrace reassign apply");
+    console.say(
+        leaving > 0
+            ? "Partitions still moving off it: "
+                + leaving
+                + ". To stop them, run: millrace reassign cancel"
+            : "To move existing partitions to it, run: millrace reassign apply");
     if (console.json()) {
       console.printJson(Map.of("broker", broker.id(), "cordoned", false));
     }

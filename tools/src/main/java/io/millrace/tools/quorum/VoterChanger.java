@@ -8,6 +8,7 @@ import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.ListedTopics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,10 +84,16 @@ final class VoterChanger {
     console.say("Voters: " + voters);
     if (voters.size() == 2) {
       console.say("The quorum stops if one of the two fails. Add a third voter.");
-    } else if (voters.size() == 3) {
+    } else if (voters.size() == 3 && hasPartitionWithFewReplicas()) {
       console.say(
           "With three brokers, each partition can have three replicas: millrace reassign apply -r 3");
     }
+  }
+
+  private boolean hasPartitionWithFewReplicas() {
+    return ListedTopics.all(cluster, admin).stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .anyMatch(partition -> partition.replicas().size() < 3);
   }
 
   private Replica awaitObserver(int node) {
