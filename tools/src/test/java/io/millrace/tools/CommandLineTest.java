@@ -71,6 +71,7 @@ class CommandLineTest {
           "reassign plan",
           "reassign apply",
           "reassign status",
+          "reassign throttle",
           "reassign cancel",
           "secure",
           "secure check",

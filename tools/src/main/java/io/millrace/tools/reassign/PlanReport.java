@@ -21,9 +21,6 @@ import java.util.stream.Collectors;
 record PlanReport(
     ClusterView view, Map<TopicPartition, List<Integer>> targets, long bytesPerSecond) {
 
-  /** What a broker receives without a throttle; measured on two cores that are half idle. */
-  static final long USUAL_BYTES_PER_SECOND = 15L << 20;
-
   void print(Console console) {
     Table moves = new Table("PARTITION", "FROM", "TO", ">TO COPY");
     targets.forEach(

@@ -8,7 +8,6 @@ import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
-import io.millrace.tools.output.ByteCount;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;
@@ -36,10 +35,9 @@ import picocli.CommandLine.Parameters;
     footerHeading = "%nExamples:%n",
     footer = {
       "  millrace reassign apply",
-      "  millrace reassign apply --brokers 1,2,3 --throttle 50000000",
+      "  millrace reassign apply --brokers 1,2,3 --throttle 200M",
       "  millrace reassign apply --topic orders --replication-factor 3",
       "  millrace reassign apply plan.json --no-wait",
-      "  millrace reassign apply --throttle 100000000     changes the speed of moves in progress",
       "",
       "Producers and consumers continue during a move. The cluster runs the moves, so they continue",
       "if this command is interrupted. 'reassign status' shows them, 'reassign cancel' stops them."
@@ -58,11 +56,12 @@ final class ReassignApplyCommand implements Callable<Integer> {
 
   @Option(
       names = "--throttle",
-      paramLabel = "BYTES",
+      paramLabel = "RATE",
       description =
-          "Bytes per second that each broker may send, and may receive, for all moves in progress. Without"
-              + " it, moves are slow enough that producers hardly notice them. The limit is removed when"
-              + " the last move has ended.")
+          "Bytes per second that each broker may send, and may receive, for all moves. Without it, moves"
+              + " are slow enough that producers hardly notice them. See 'reassign throttle'.")
+  private @Nullable String rate;
+
   private @Nullable Long throttle;
 
   @Option(names = "--no-wait", description = "Start the moves and exit.")
@@ -70,10 +69,7 @@ final class ReassignApplyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (throttle != null && throttle < 1) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "--throttle is " + throttle + ", expected 1 or more", null);
-    }
+    throttle = rate == null ? null : Throttle.parse(rate);
     Map<TopicPartition, List<Integer>> fromFile = file == null ? null : read(file);
     try (Admin admin = cluster.admin()) {
       PlanInput input =
@@ -85,10 +81,7 @@ final class ReassignApplyCommand implements Callable<Integer> {
                   : new TreeSet<>(fromFile.keySet().stream().map(TopicPartition::topic).toList()));
       ClusterView view = input.view();
       Map<TopicPartition, PartitionReassignment> moving = input.moving();
-      if (throttle != null && file == null && !options.areGiven() && !moving.isEmpty()) {
-        // A new plan could undo the moves in progress.
-        return awaitEarlier(admin, moving.keySet());
-      }
+
       Map<TopicPartition, List<Integer>> targets =
           fromFile != null ? fromFile : options.plan(view, moving);
       if (targets.isEmpty() && moving.isEmpty()) {
@@ -100,7 +93,7 @@ final class ReassignApplyCommand implements Callable<Integer> {
       if (targets.isEmpty()) {
         return awaitEarlier(admin, moving.keySet());
       }
-      long speed = throttle == null ? PlanReport.USUAL_BYTES_PER_SECOND : throttle;
+      long speed = throttle == null ? Throttle.expectedSpeed(cluster, admin) : throttle;
       PlanReport report = new PlanReport(view, targets, speed);
       TargetCheck.run(cluster, admin, console, view, report.received());
       console.say(report.summary());
@@ -136,7 +129,7 @@ final class ReassignApplyCommand implements Callable<Integer> {
     setThrottle(admin);
     console.say("No new moves. Partitions still being moved: " + moving.size());
     if (throttle != null) {
-      console.say("They are now limited to " + ByteCount.text(throttle) + "/s for each broker.");
+      console.say(Throttle.describe(throttle));
     }
     if (noWait) {
       done(Map.of(), Map.of());

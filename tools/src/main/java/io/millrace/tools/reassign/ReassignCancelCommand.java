@@ -1,6 +1,7 @@
 package io.millrace.tools.reassign;
 
 import io.millrace.client.Admin;
+import io.millrace.client.PartitionReassignment;
 import io.millrace.client.TopicPartition;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.Console;
@@ -9,6 +10,7 @@ import io.millrace.tools.cli.TopicArguments;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -36,7 +38,9 @@ final class ReassignCancelCommand implements Callable<Integer> {
   public Integer call() {
     try (Admin admin = cluster.admin()) {
       Map<TopicPartition, Optional<List<Integer>>> cancellations = new TreeMap<>();
-      for (TopicPartition partition : cluster.await(admin.listPartitionReassignments()).keySet()) {
+      Map<TopicPartition, PartitionReassignment> moving =
+          cluster.await(admin.listPartitionReassignments());
+      for (TopicPartition partition : moving.keySet()) {
         if (topics.names().isEmpty() || topics.names().contains(partition.topic())) {
           cancellations.put(partition, Optional.empty());
         }
@@ -53,8 +57,20 @@ final class ReassignCancelCommand implements Callable<Integer> {
         console.say("No partition is being moved.");
       } else {
         console.say("Cancelled " + cancelled + (cancelled == 1 ? " move." : " moves."));
+        moving.keySet().stream()
+            .filter(cancellations::containsKey)
+            .map(partition -> Objects.requireNonNull(moving.get(partition)).reason())
+            .filter(reason -> !reason.isEmpty())
+            .findFirst()
+            .ifPresent(this::explainRestart);
       }
       return refused.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
+  }
+
+  private void explainRestart(String reason) {
+    console.say("The cluster began moves because " + reason + ", and may begin them again.");
+    console.say(
+        "'millrace broker cordon' stops filling a new broker; 'broker uncordon' stops a drain.");
   }
 }

@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
       ReassignPlanCommand.class,
       ReassignApplyCommand.class,
       ReassignStatusCommand.class,
+      ReassignThrottleCommand.class,
       ReassignCancelCommand.class,
     },
     footerHeading = "%nExamples:%n",
@@ -21,6 +22,7 @@ import picocli.CommandLine.Command;
       "  millrace reassign apply                       balances the cluster",
       "  millrace reassign apply --brokers 1,2,3       moves everything to these brokers",
       "  millrace reassign status",
+      "  millrace reassign throttle 200M               sets the speed of all moves",
       "  millrace reassign cancel"
     })
 public final class ReassignCommand extends CommandGroup {}

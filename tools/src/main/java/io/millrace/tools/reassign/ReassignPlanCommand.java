@@ -39,10 +39,13 @@ final class ReassignPlanCommand implements Callable<Integer> {
       Map<TopicPartition, List<Integer>> targets = options.plan(view, input.moving());
       if (console.json()) {
         console.printJson(PlanFile.json(targets));
+      } else if (targets.isEmpty() && !input.moving().isEmpty()) {
+        console.say(
+            "Nothing needs to move besides the moves in progress. See: millrace reassign status");
       } else if (targets.isEmpty()) {
         console.say("The partitions are balanced. Nothing needs to move.");
       } else {
-        new PlanReport(view, targets, PlanReport.USUAL_BYTES_PER_SECOND).print(console);
+        new PlanReport(view, targets, Throttle.expectedSpeed(cluster, admin)).print(console);
         console.say("Start the moves: millrace reassign apply, with the same options.");
       }
       return ExitCode.OK;

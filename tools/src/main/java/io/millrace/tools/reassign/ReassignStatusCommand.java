@@ -98,10 +98,7 @@ final class ReassignStatusCommand implements Callable<Integer> {
             view.brokers(), view.partitions(), ClusterView.sizes(cluster, admin, view.brokers())),
         System.nanoTime());
     console.say(progress.line());
-    Long limit = Throttle.get(cluster, admin);
-    if (limit != null) {
-      console.say("Limited to " + ByteCount.text(limit) + "/s for each broker.");
-    }
+    console.say(Throttle.describe(Throttle.get(cluster, admin)));
   }
 
   private static String reason(PartitionReassignment move) {
@@ -117,13 +114,14 @@ final class ReassignStatusCommand implements Callable<Integer> {
     return move.addingReplicas().stream().mapToLong(id -> view.copied(partition, id)).sum();
   }
 
-  /** The target replicas that are not in sync. */
+  /** The target replicas that are not in sync, except for those that are being copied. */
   private static String waitsFor(
       TopicPartition partition, PartitionReassignment move, ClusterView view) {
     PartitionDescription state = view.partitions().get(partition);
     List<String> missing = new ArrayList<>();
     for (int id : move.targetReplicas()) {
-      if (state == null || !state.inSyncReplicas().contains(id)) {
+      boolean copying = view.isAlive(id) && move.addingReplicas().contains(id);
+      if (!copying && (state == null || !state.inSyncReplicas().contains(id))) {
         missing.add(view.isAlive(id) ? "broker " + id : "broker " + id + " (down)");
       }
     }

@@ -4,10 +4,20 @@ import io.millrace.client.Admin;
 import io.millrace.client.ConfigChange;
 import io.millrace.client.ConfigEntry;
 import io.millrace.client.ConfigResource;
+import io.millrace.client.MillraceException;
+import io.millrace.protocol.ErrorCode;
 import io.millrace.tools.cli.ClusterOptions;
+import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.output.ByteCount;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,27 +30,80 @@ final class Throttle {
   private static final ConfigResource ALL_BROKERS =
       new ConfigResource(ConfigResource.Type.BROKER, "");
 
+  private static final Pattern SYNTAX = Pattern.compile("(\\d{1,18}) ?([KMG])?(IB|B)?(?:/S)?");
+
+  /** Beyond any network. The largest value of the config would mean that there is no throttle. */
+  private static final long MAX_RATE = 1L << 50;
+
+  /** What a broker receives without a throttle; measured on two cores that are half idle. */
+  private static final long USUAL_BYTES_PER_SECOND = 15L << 20;
+
   private Throttle() {}
 
-  static void set(ClusterOptions cluster, Admin admin, long bytesPerSecond) {
+  /**
+   * Reads bytes per second, such as 50000000, 50M or 50MB/s.
+   *
+   * @throws CommandFailure if the text is no such rate
+   */
+  static long parse(String text) {
+    Matcher rate = SYNTAX.matcher(text.toUpperCase(Locale.ROOT));
+    if (!rate.matches() || Long.parseLong(rate.group(1)) == 0) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "the throttle is '"
+              + text
+              + "', expected 1 or more bytes per second, such as 50000000 or 50M",
+          null);
+    }
+    int power = rate.group(2) == null ? 0 : "KMG".indexOf(rate.group(2)) + 1;
+    double unit = Math.pow("B".equals(rate.group(3)) ? 1000 : 1024, power);
+    return (long) Math.min(MAX_RATE, Long.parseLong(rate.group(1)) * unit);
+  }
+
+  static String describe(@Nullable Long bytesPerSecond) {
+    return bytesPerSecond == null
+        ? "Moves are slow, so that producers hardly notice them. To speed them up: millrace reassign throttle 200M"
+        : "Each broker moves up to " + ByteCount.text(bytesPerSecond) + "/s.";
+  }
+
+  /** The bytes per second to expect of each broker. */
+  static long expectedSpeed(ClusterOptions cluster, Admin admin) {
+    return Objects.requireNonNullElse(get(cluster, admin), USUAL_BYTES_PER_SECOND);
+  }
+
+  /**
+   * @param bytesPerSecond null removes the limit
+   */
+  static void set(ClusterOptions cluster, Admin admin, @Nullable Long bytesPerSecond) {
+    ConfigChange change =
+        bytesPerSecond == null
+            ? ConfigChange.delete(RATE)
+            : ConfigChange.set(RATE, bytesPerSecond.toString());
     admin
-        .alterConfigs(
-            Map.of(ALL_BROKERS, List.of(ConfigChange.set(RATE, Long.toString(bytesPerSecond)))),
-            false)
+        .alterConfigs(Map.of(ALL_BROKERS, List.of(change)), false)
         .values()
         .forEach(cluster::await);
   }
 
-  /** Bytes per second of each broker; null if there is no limit. */
+  /** Bytes per second of each broker; null if there is no limit, or the user may not see it. */
   static @Nullable Long get(ClusterOptions cluster, Admin admin) {
     for (CompletableFuture<List<ConfigEntry>> answer :
         admin.describeConfigs(List.of(ALL_BROKERS)).values()) {
-      for (ConfigEntry entry : cluster.await(answer)) {
+      for (ConfigEntry entry : cluster.await(answer.exceptionally(Throttle::noneIfForbidden))) {
         if (entry.name().equals(RATE) && entry.value() != null) {
           return Long.valueOf(entry.value());
         }
       }
     }
     return null;
+  }
+
+  private static List<ConfigEntry> noneIfForbidden(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    if (cause instanceof MillraceException refused
+        && refused.error() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
+      return List.of();
+    }
+    throw new CompletionException(cause);
   }
 }

@@ -37,6 +37,11 @@ class ClusterChangesIT extends SharedCluster {
     start(4);
     assertThat(run(AWAIT_HEALTH)).contains(address(4));
 
+    assertThat(run("reassign throttle 20M")).contains("up to 20 MiB/s");
+    awaitOutput("reassign throttle", "up to 20 MiB/s");
+    run("reassign throttle auto");
+    awaitOutput("reassign throttle", "Moves are slow");
+
     assertThat(run("reassign plan")).containsPattern("partitions change, .* to copy");
     run("reassign apply");
     assertThat(run("reassign plan")).contains("The partitions are balanced");

@@ -50,7 +50,8 @@ class ReassignIT {
         killAndRestart(load, cluster.node(cluster.controller()));
         assertThat(cluster.admin().listPartitionReassignments().reassignments().get()).isNotEmpty();
 
-        reassign(cluster, "apply", "--throttle", "100000000");
+        reassign(cluster, "throttle", "100M");
+        reassign(cluster, "status", "--wait");
         assertThat(replicas(cluster)).hasSize(PARTITIONS).containsOnly(AFTER);
         load.finish();
         load.verify();
