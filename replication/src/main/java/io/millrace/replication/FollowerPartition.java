@@ -81,8 +81,9 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     this.leaderId = state.leader();
     this.leaderEpoch = state.leaderEpoch();
     this.nodeId = nodeId;
-    this.purpose = firstPurpose(state, nodeId);
+    this.purpose = state.isr().contains(nodeId) ? Purpose.FOLLOW : purposeIfBehind(state, nodeId);
     this.progress = progress;
+    progress.setSlowest(purposeIfBehind(state, nodeId));
     this.onPurpose = onPurpose;
     this.appendedEnd = logEnd;
     this.snapshot = snapshotOf(state);
@@ -111,10 +112,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     return new FollowerPartition(this, other);
   }
 
-  private static Purpose firstPurpose(PartitionImage state, int nodeId) {
-    if (state.isr().contains(nodeId)) {
-      return Purpose.FOLLOW;
-    }
+  private static Purpose purposeIfBehind(PartitionImage state, int nodeId) {
     if (!state.isBeingAdded(nodeId)) {
       return Purpose.CATCH_UP;
     }
@@ -133,6 +131,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   void onState(PartitionImage state) {
     snapshot = snapshotOf(state);
     eligible = state.eligible().contains(nodeId);
+    progress.setSlowest(purposeIfBehind(state, nodeId));
     if (isInSync() && purpose != Purpose.FOLLOW) {
       onPurpose.accept(this, Purpose.FOLLOW);
     }
@@ -229,6 +228,15 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
       if (next == purpose) {
         tellWhenDurable();
       } else {
+        if (purpose != Purpose.FOLLOW && next != Purpose.FOLLOW) {
+          LOG.info(
+              "move changes its pace partition={} from={} to={} lag={} isr={}",
+              log.id(),
+              purpose,
+              next,
+              leadersHighWatermark - appendedEnd,
+              snapshot.isr());
+        }
         onPurpose.accept(this, next); // the next target reports the fetch position
       }
     } catch (RuntimeException | Error e) {

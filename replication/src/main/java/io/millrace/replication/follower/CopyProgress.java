@@ -2,13 +2,14 @@ package io.millrace.replication.follower;
 
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.replication.follower.FetchTarget.Purpose;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
  * How a replica approaches its leader. Decides for what purpose it is fetched next.
  *
  * <pre>
- *   MOVE --is outrun by producers--> URGENT_MOVE --is outrun--> CATCH_UP
+ *   MOVE --is outrun by producers--> URGENT_MOVE --is outrun--> CATCH_UP, and back when they pause
  *   any --comes close--> FOLLOW --falls far behind--> CATCH_UP
  * </pre>
  */
@@ -27,8 +28,17 @@ public final class CopyProgress {
   /** Producers outrun a move if its lag shrinks by less than this share of what it copies. */
   private static final double MIN_GAIN = 0.25;
 
+  /** A move that gains this share would also gain at the next slower pace. */
+  private static final double AMPLE_GAIN = 0.9;
+
+  private static final List<Purpose> BY_SPEED =
+      List.of(Purpose.MOVE, Purpose.URGENT_MOVE, Purpose.CATCH_UP);
+
   private final long bytesPerFetch;
   private final BooleanSupplier isThrottled;
+
+  /** An index in {@link #BY_SPEED}. */
+  private int slowest = BY_SPEED.indexOf(Purpose.CATCH_UP);
 
   // The current round.
   private int fetches;
@@ -43,6 +53,11 @@ public final class CopyProgress {
   public CopyProgress(long bytesPerFetch, BooleanSupplier isThrottled) {
     this.isThrottled = isThrottled;
     this.bytesPerFetch = bytesPerFetch;
+  }
+
+  /** Sets the purpose for which the replica is fetched if it is far behind and not outrun. */
+  public void setSlowest(Purpose purpose) {
+    slowest = BY_SPEED.indexOf(purpose);
   }
 
   /**
@@ -66,22 +81,26 @@ public final class CopyProgress {
     if (mayFollow && missingBytes <= (double) allowed * bytesPerFetch) {
       return Purpose.FOLLOW;
     }
-    if (now == Purpose.FOLLOW || now == Purpose.CATCH_UP) {
-      return Purpose.CATCH_UP;
+    if (now == Purpose.FOLLOW || isThrottled.getAsBoolean()) {
+      fetches = 0; // the lag says nothing about the pace
+      return BY_SPEED.get(slowest);
     }
-    if (!isOutrun(fetchedOffsets, missingOffsets)) {
-      return now;
-    }
-    return now == Purpose.MOVE ? Purpose.URGENT_MOVE : Purpose.CATCH_UP;
+    int speed = BY_SPEED.indexOf(now) + changeOfSpeed(fetchedOffsets, missingOffsets);
+    return BY_SPEED.get(Math.max(slowest, Math.min(BY_SPEED.size() - 1, speed)));
   }
 
-  private boolean isOutrun(long fetchedOffsets, long missingOffsets) {
+  /** 1 to speed up, -1 to slow down; always 0 in the middle of a round. */
+  private int changeOfSpeed(long fetchedOffsets, long missingOffsets) {
     if (fetches == 0) {
       missingAtStart = missingOffsets + fetchedOffsets;
       copiedOffsets = 0;
     }
     copiedOffsets += fetchedOffsets;
     fetches = (fetches + 1) % FETCHES_PER_ROUND;
-    return fetches == 0 && missingAtStart - missingOffsets < copiedOffsets * MIN_GAIN;
+    if (fetches != 0) {
+      return 0;
+    }
+    double gain = (double) (missingAtStart - missingOffsets) / copiedOffsets;
+    return gain < MIN_GAIN ? 1 : gain >= AMPLE_GAIN ? -1 : 0;
   }
 }

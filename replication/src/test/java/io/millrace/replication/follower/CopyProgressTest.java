@@ -19,11 +19,13 @@ class CopyProgressTest {
 
   @Test
   void replicaFollows_whenOneFetchIsLeft_andCatchesUpAgain_whenSeveralAre() {
+    progress.setSlowest(Purpose.MOVE);
     assertThat(next(Purpose.MOVE, 101)).isEqualTo(Purpose.MOVE);
     assertThat(next(Purpose.URGENT_MOVE, 101)).isEqualTo(Purpose.URGENT_MOVE);
     assertThat(next(Purpose.CATCH_UP, 101)).isEqualTo(Purpose.CATCH_UP);
     assertThat(next(Purpose.MOVE, 100)).isEqualTo(Purpose.FOLLOW);
     assertThat(next(Purpose.FOLLOW, 400)).isEqualTo(Purpose.FOLLOW);
+    progress.setSlowest(Purpose.CATCH_UP);
     assertThat(next(Purpose.FOLLOW, 401)).isEqualTo(Purpose.CATCH_UP);
   }
 
@@ -31,7 +33,9 @@ class CopyProgressTest {
   void throttledReplica_followsOnlyWhenNothingIsMissing() {
     throttled = true;
 
+    progress.setSlowest(Purpose.MOVE);
     assertThat(next(Purpose.MOVE, 1)).isEqualTo(Purpose.MOVE);
+    progress.setSlowest(Purpose.CATCH_UP);
     assertThat(next(Purpose.CATCH_UP, 1)).isEqualTo(Purpose.CATCH_UP);
     assertThat(next(Purpose.CATCH_UP, 0)).isEqualTo(Purpose.FOLLOW);
     assertThat(next(Purpose.FOLLOW, 1)).isEqualTo(Purpose.FOLLOW);
@@ -57,13 +61,41 @@ class CopyProgressTest {
 
   @Test
   void moveThatGainsOnProducers_keepsItsPace() {
+    progress.setSlowest(Purpose.MOVE);
+
     assertThat(afterRound(Purpose.MOVE, 70)).isEqualTo(Purpose.MOVE);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {80, 130})
   void moveThatHardlyGainsOnProducers_becomesUrgent_andThenHasNoPauses(int offsetsPerBurst) {
+    progress.setSlowest(Purpose.MOVE);
+
     assertThat(afterRound(Purpose.MOVE, offsetsPerBurst)).isEqualTo(Purpose.URGENT_MOVE);
     assertThat(afterRound(Purpose.URGENT_MOVE, offsetsPerBurst)).isEqualTo(Purpose.CATCH_UP);
+  }
+
+  @Test
+  void move_slowsDownAgainWhenProducersPause() {
+    progress.setSlowest(Purpose.MOVE);
+
+    assertThat(afterRound(Purpose.CATCH_UP, 50)).isEqualTo(Purpose.CATCH_UP);
+    assertThat(afterRound(Purpose.CATCH_UP, 0)).isEqualTo(Purpose.URGENT_MOVE);
+    assertThat(afterRound(Purpose.URGENT_MOVE, 0)).isEqualTo(Purpose.MOVE);
+  }
+
+  @Test
+  void throttledMove_doesNotCountAsOutrun() {
+    progress.setSlowest(Purpose.MOVE);
+    throttled = true;
+
+    assertThat(afterRound(Purpose.MOVE, 500)).isEqualTo(Purpose.MOVE);
+  }
+
+  @Test
+  void move_staysUrgentWhileACopyIsMissing() {
+    progress.setSlowest(Purpose.URGENT_MOVE);
+
+    assertThat(afterRound(Purpose.MOVE, 0)).isEqualTo(Purpose.URGENT_MOVE);
   }
 }
