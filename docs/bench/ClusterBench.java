@@ -30,7 +30,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * Figures of growing and restarting a cluster, with an unmodified kafka-clients. Prints one line {@code figure VALUE TITLE} per figure and run;
  * {@code docs/bench/cluster} makes a table of them.
  *
- * <p>Arguments: WORKLOAD PEER_SCRIPT DIRECTORY GIGABYTES.
+ * <p>Arguments: WORKLOAD PEER_SCRIPT DIRECTORY GIGABYTES KILLS.
  */
 public final class ClusterBench {
 
@@ -72,6 +72,7 @@ public final class ClusterBench {
       switch (args[0]) {
         case "grow" -> bench.grow(Double.parseDouble(args[3]));
         case "rolling" -> bench.rollingRestart();
+        case "failover" -> bench.failover(Integer.parseInt(args[4]));
         case "rejoin" -> bench.rejoin();
         case "sparse" -> bench.sparse();
         case "many-partitions" -> bench.manyPartitions();
@@ -165,6 +166,55 @@ public final class ClusterBench {
     figure(failures.get(), "failed sends");
   }
 
+  /** Kills the controller and another node in turn. Each of them leads two partitions at that time. */
+  private void failover(int kills) throws Exception {
+    startLoad(500);
+    Thread.sleep(5_000);
+    double[] leader = new double[kills];
+    double[] controller = new double[kills];
+    for (int i = 0; i < kills; i++) {
+      leader[i] = pauseAfterKilling((controller() + i % 2) % 3 + 1);
+      controller[i] = pauseAfterKilling(controller());
+      System.err.printf(Locale.ROOT, "%d of %d: leader %.3f s, controller %.3f s%n", i + 1, kills, leader[i], controller[i]);
+    }
+    distribution(leader, "kill -9 of a leader: longest pause of a partition, s");
+    distribution(controller, "kill -9 of the controller: longest pause of a partition, s");
+    figure(failures.get(), "failed sends");
+  }
+
+  /** Returns when the node leads its partitions again. */
+  private double pauseAfterKilling(int node) throws Exception {
+    long began = System.nanoTime();
+    run(script, "stop-node", directory, String.valueOf(node), "KILL");
+    awaitNewAcks();
+    double pause = longestPause(began);
+    acks.clear();
+    peer("start-node", node);
+    await(100, () -> brokers() == 3 && inSync("load", 3));
+    await(100, this::electPreferredLeaders);
+    awaitNewAcks();
+    Thread.sleep(500 + new Random().nextInt(500)); // so that kills are not in step with heartbeats
+    return pause;
+  }
+
+  private boolean electPreferredLeaders() throws Exception {
+    admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
+    return partitions("load").stream().allMatch(partition -> partition.replicas().get(0).equals(partition.leader()));
+  }
+
+  private void awaitNewAcks() throws Exception {
+    long now = System.nanoTime();
+    await(50, () -> acks.stream().filter(ack -> ack.dueNanos > now).mapToInt(Ack::partition).distinct().count() == LOAD_PARTITIONS);
+  }
+
+  private static void distribution(double[] values, String title) {
+    Arrays.sort(values);
+    Arrays.stream(values).forEach(value -> figure(value, title));
+    if (values.length >= 100) {
+      figure(values[(int) Math.ceil(values.length * 0.99) - 1], title + ", p99");
+    }
+  }
+
   private void rejoin() throws Exception {
     create("many", 2_000);
     write("many", 2_000, 2_000, 100);
@@ -221,7 +271,7 @@ public final class ClusterBench {
     figure(secondsSince(began), "creating 100,000 partitions with one replica, s");
     figure((liveHeapBytes() - emptyHeap) / 100_000.0, "live heap of all nodes per partition, bytes");
 
-    int controller = admin.describeMetadataQuorum().quorumInfo().get().leaderId();
+    int controller = controller();
     began = System.nanoTime();
     run("kill", "-KILL", pids().get(controller - 1));
     await(50, () -> partitions("many-99").stream().anyMatch(partition -> partition.leader() == null || partition.leader().id() < 0));
@@ -323,6 +373,10 @@ public final class ClusterBench {
   private KafkaProducer<byte[], byte[]> producer(int lingerMs, int batchBytes) {
     Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap, "linger.ms", lingerMs, "batch.size", batchBytes);
     return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+  }
+
+  private int controller() throws Exception {
+    return admin.describeMetadataQuorum().quorumInfo().get().leaderId();
   }
 
   private int brokers() throws Exception {
