@@ -50,7 +50,7 @@ public final class MetadataNode implements AutoCloseable {
   private final Clock clock;
   private final RatisQuorum.FatalHandler fatal;
   private final ControllerNetwork network;
-  private final ThreadEventLoop clientLoop;
+  private final NetworkLoops clientThread;
   private final RemoteMetadataClient client;
   private final CompletableFuture<Void> started;
   private final CompletableFuture<Void> removed = new CompletableFuture<>();
@@ -73,7 +73,8 @@ public final class MetadataNode implements AutoCloseable {
         new ControllerNetwork(
             new NetworkLoops("metadata-network-" + config.nodeId(), NETWORK_THREADS),
             config.trust());
-    this.clientLoop = loop("metadata-client-" + config.nodeId(), clock);
+    // The client's loop serves its own connections, so a message wakes only one thread.
+    this.clientThread = new NetworkLoops("metadata-client-" + config.nodeId(), 1);
     Path directory = config.directory();
     this.known = directory == null ? null : new KnownVoters(directory);
     this.client =
@@ -85,8 +86,8 @@ public final class MetadataNode implements AutoCloseable {
               learned = changed;
               rememberVoters();
             },
-            network,
-            clientLoop,
+            new ControllerNetwork(clientThread, config.trust()),
+            clientThread.nextLoop(),
             clock,
             config.controller().sessions().timeout());
     QuorumConfig quorum = config.voter();
@@ -245,16 +246,11 @@ public final class MetadataNode implements AutoCloseable {
       open.close();
       own.loop.close();
     }
-    clientLoop.close();
+    clientThread.shutdown().completeOnTimeout(null, STOP_SECONDS, TimeUnit.SECONDS).join();
     if (known != null) {
       known.awaitStored();
     }
     network.loops().close();
-  }
-
-  private static ThreadEventLoop loop(String name, Clock clock) {
-    return new ThreadEventLoop(
-        name, clock, (loop, failure) -> LOG.error("Task failed, loop={}", loop.name(), failure));
   }
 
   /** The services of a voter, or of a node that can become one. */
@@ -265,7 +261,11 @@ public final class MetadataNode implements AutoCloseable {
 
     Voter(QuorumConfig quorumConfig) {
       quorum = new RatisQuorum(quorumConfig, new NetworkVoterDirectory(network), fatal);
-      loop = loop("controller-" + config.nodeId(), clock);
+      loop =
+          new ThreadEventLoop(
+              "controller-" + config.nodeId(),
+              clock,
+              (failed, failure) -> LOG.error("Task failed, loop={}", failed.name(), failure));
       // A new seed for each start, because ids must be unique.
       SplittableRandom random = new SplittableRandom(new SecureRandom().nextLong());
       controller =

@@ -217,6 +217,8 @@ final class ImageFollower {
                 () -> {
                   if (number == watchNumber && !closed) {
                     onEvent(event);
+                    // Afterwards, because the connection is not read while an event is applied.
+                    lastEvent = clock.monotonicNanos();
                   }
                 });
           } catch (RejectedExecutionException full) {
@@ -227,7 +229,6 @@ final class ImageFollower {
 
   private void onEvent(WatchEvent event) {
     heard = true;
-    lastEvent = clock.monotonicNanos();
     switch (event.getKindCase()) {
       case DELTA -> onDelta(event.getDelta());
       case SNAPSHOT -> onSnapshot(event.getSnapshot());
