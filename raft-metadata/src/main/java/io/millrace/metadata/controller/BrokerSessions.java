@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sessions of the brokers, in the memory of the active controller. A new controller gives every
@@ -53,6 +54,16 @@ final class BrokerSessions {
             session.connection == connection && connection != NONE
                 ? session.shortenedTo(now + graceNanos)
                 : session);
+  }
+
+  /** The broker whose session is on this connection, or null. */
+  @Nullable Owner ownerOf(long connection) {
+    for (Map.Entry<Integer, Session> entry : byBroker.entrySet()) {
+      if (entry.getValue().connection == connection && connection != NONE) {
+        return new Owner(entry.getKey(), entry.getValue().epoch);
+      }
+    }
+    return null;
   }
 
   /** Extends all sessions by the time in which this controller did not process heartbeats. */

@@ -171,6 +171,19 @@ public final class Controller implements AutoCloseable {
     return answer;
   }
 
+  /** The broker whose session is on this connection has applied a revision. Any thread. */
+  public void revisionApplied(long connection, long revision) {
+    boolean unused = // its next heartbeat reports the revision too
+        loop.tryExecute(
+            () -> {
+              BrokerSessions.Owner owner = sessions.ownerOf(connection);
+              if (owner != null) {
+                revisions.report(owner.brokerId(), revision);
+                checkRevisions();
+              }
+            });
+  }
+
   /** A connection broke. The broker that used it has a grace period to reconnect. Any thread. */
   public void connectionLost(long connection) {
     loop.execute(() -> sessions.connectionLost(connection, clock.monotonicNanos()));

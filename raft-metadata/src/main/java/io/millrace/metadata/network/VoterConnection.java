@@ -152,6 +152,12 @@ public final class VoterConnection implements AutoCloseable {
     return answer;
   }
 
+  /** Tells the controller that this broker has applied a revision. There is no answer. */
+  public void reportApplied(long revision) {
+    Request report = Request.newBuilder().setAppliedRevision(revision).build();
+    channel.writeAndFlush(ControllerProtocol.frame(channel.alloc(), report));
+  }
+
   /**
    * Follows the metadata until {@link #endWatch} or the end of the connection. A connection has one
    * watch.

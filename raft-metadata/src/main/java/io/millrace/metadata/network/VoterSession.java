@@ -95,6 +95,8 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
                     ctx, service.log(), request.getId(), request.getWatch().getAfterRevision());
       }
       case OPERATION -> answerLater(ctx, request.getId(), control(request.getOperation()));
+      case APPLIED_REVISION ->
+          service.controller().revisionApplied(connection, request.getAppliedRevision());
       case RAFT ->
           answerLater(
               ctx,

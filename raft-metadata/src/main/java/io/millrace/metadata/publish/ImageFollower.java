@@ -43,7 +43,7 @@ final class ImageFollower {
   private volatile MetadataImage image = MetadataImage.EMPTY;
   private volatile int leaderHint = -1;
 
-  private Runnable advanced = () -> {};
+  private ImageListener advanced = (delta, next) -> {};
   private boolean closed;
   private int nextVoter;
   private long watchNumber;
@@ -77,7 +77,7 @@ final class ImageFollower {
    *
    * @param onAdvance called on the loop after the listeners have received a new image
    */
-  void start(Runnable onAdvance) {
+  void start(ImageListener onAdvance) {
     advanced = onAdvance;
     check();
   }
@@ -317,7 +317,7 @@ final class ImageFollower {
       tell(listener, step);
     }
     completeWaiters(clock.monotonicNanos());
-    advanced.run();
+    tell(advanced, step);
   }
 
   private static void tell(ImageListener listener, ImageReplay.Step step) {

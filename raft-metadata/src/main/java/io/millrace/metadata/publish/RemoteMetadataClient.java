@@ -79,7 +79,8 @@ public final class RemoteMetadataClient implements MetadataClient {
             follower::leaderHint,
             follower::followLeader);
     this.session =
-        new SessionKeeper(calls, loop, clock, () -> follower.image().revision(), sessionTimeout);
+        new SessionKeeper(
+            calls, connections, loop, clock, () -> follower.image().revision(), sessionTimeout);
   }
 
   /** Starts to follow the metadata. Call once. */

@@ -3,6 +3,8 @@ package io.millrace.metadata.publish;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.SingleWriter;
+import io.millrace.metadata.image.MetadataDelta;
+import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.request.Heartbeat;
 import io.millrace.metadata.request.RegisterBroker;
 import io.millrace.metadata.request.Result;
@@ -34,6 +36,7 @@ final class SessionKeeper {
   private static final long REPLACED_AGAIN_NANOS = 10_000_000_000L;
 
   private final ControllerCalls calls;
+  private final VoterConnections connections;
   private final EventLoop loop;
   private final Clock clock;
   private final LongSupplier imageRevision;
@@ -44,6 +47,7 @@ final class SessionKeeper {
   private @Nullable RegisterBroker registration;
   private long firstRefusal = -1;
   private String refusal = "";
+  private long term;
   private boolean beating;
   private boolean silent;
   private long silentSince;
@@ -55,11 +59,13 @@ final class SessionKeeper {
    */
   SessionKeeper(
       ControllerCalls calls,
+      VoterConnections connections,
       EventLoop loop,
       Clock clock,
       LongSupplier imageRevision,
       Duration sessionTimeout) {
     this.calls = calls;
+    this.connections = connections;
     this.loop = loop;
     this.clock = clock;
     this.imageRevision = imageRevision;
@@ -99,11 +105,15 @@ final class SessionKeeper {
 
   /**
    * There is a new image. Tells the controller at once, because answers to clients wait until all
-   * brokers have the change.
+   * brokers have the change. That needs a heartbeat only if the broker's own state or the
+   * controller may have changed.
    */
-  void imageAdvanced() {
-    if (!beating) {
+  void imageAdvanced(MetadataDelta delta, MetadataImage image) {
+    if (isFenced() || !delta.brokers().isEmpty() || image.term() != term) {
+      term = image.term();
       beat();
+    } else {
+      connections.reportApplied(calls.controllerId(), image.revision());
     }
   }
 
@@ -216,7 +226,7 @@ final class SessionKeeper {
               } else {
                 onBeat(own, answer.response(), sentAt);
                 if (imageRevision.getAsLong() > revision) {
-                  imageAdvanced();
+                  beat();
                 }
               }
             });

@@ -106,6 +106,14 @@ final class VoterConnections implements ControllerCalls.Voters {
     return ready.thenCompose(connection -> connection.call(request, timeoutNanos));
   }
 
+  /** Reports a revision if there is a connection. Otherwise the next heartbeat reports it. */
+  void reportApplied(int voter, long revision) {
+    CompletableFuture<VoterConnection> known = open.get(voter);
+    if (known != null) {
+      known.thenAccept(connection -> connection.reportApplied(revision));
+    }
+  }
+
   /** The connection to a voter; completes on a network thread. */
   CompletableFuture<VoterConnection> to(int nodeId) {
     assert loop.owns("to");

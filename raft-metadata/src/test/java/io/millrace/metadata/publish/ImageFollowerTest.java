@@ -86,7 +86,7 @@ class ImageFollowerTest {
               broken -> {});
       Clock standing = new SimulatedScheduler(new SplittableRandom(1)); // no source is ever silent
       ImageFollower follower = new ImageFollower(connections, loop, standing);
-      loop.execute(() -> follower.start(() -> {}));
+      loop.execute(() -> follower.start((delta, image) -> {}));
       assertThat(first.nextRequest().getWatch().getEnd()).isFalse();
       scenario.run(follower, first, leader);
       loop.execute(follower::close);
