@@ -22,6 +22,7 @@ import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.apache.ratis.util.Timestamp;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,11 +39,15 @@ final class FollowerFeed extends LogAppenderBase {
   private static final long MIN_BACKOFF_MILLIS = 10;
   private static final long MAX_BACKOFF_MILLIS = 200;
 
+  /** While entries keep coming, the follower learns of commits at this interval. */
+  private static final long COMMIT_INTERVAL_MILLIS = 200;
+
   private final RaftTransport transport;
 
   /** Replaces the signal of Ratis, which is lost if it comes just before the thread waits. */
   private final Semaphore work = new Semaphore(0);
 
+  private Timestamp commitSent = Timestamp.currentTime();
   private boolean awaitsReply;
 
   /** After a failure, only heartbeats are sent until one is answered. */
@@ -62,7 +67,7 @@ final class FollowerFeed extends LogAppenderBase {
     this.transport = transport;
   }
 
-  /** Any thread. Commits do not wake the thread; followers learn of them with the next request. */
+  /** Any thread. Commits do not wake the thread; followers learn of them with a later request. */
   @Override
   public void notifyLogAppender() {
     if (shouldSendAppendEntries()) {
@@ -107,7 +112,7 @@ final class FollowerFeed extends LogAppenderBase {
     int count = request.getEntriesCount();
     getFollower().updateLastRpcSendTime(count == 0);
     AppendEntriesReplyProto reply =
-        AppendEntriesReplyProto.parseFrom(await(transport.send(request)));
+        AppendEntriesReplyProto.parseFrom(await(transport.send(groupCommits(request))));
     hasFailed = false;
     long nextBefore = getFollower().getNextIndex();
     switch (reply.getResult()) {
@@ -126,6 +131,18 @@ final class FollowerFeed extends LogAppenderBase {
       case UNRECOGNIZED -> {}
     }
     return getFollower().getNextIndex() < nextBefore;
+  }
+
+  /** No request waits for a follower to apply an entry, and applying several at once is cheaper. */
+  private AppendEntriesRequestProto groupCommits(AppendEntriesRequestProto request) {
+    if (request.getEntriesCount() > 0 && commitSent.elapsedTimeMs() < COMMIT_INTERVAL_MILLIS) {
+      return request.toBuilder()
+          .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
+          .clearCommitInfos()
+          .build();
+    }
+    commitSent = Timestamp.currentTime();
+    return request;
   }
 
   private void acknowledged(long index) {
