@@ -5,9 +5,6 @@ import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.ErrorCode;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.ByteBufOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -66,15 +63,7 @@ final class ControllerProtocol {
   }
 
   static ByteBuf frame(ByteBufAllocator allocator, MessageLite message) {
-    int size = message.getSerializedSize();
-    ByteBuf frame = allocator.buffer(4 + size);
-    frame.writeInt(size);
-    try {
-      message.writeTo(new ByteBufOutputStream(frame));
-    } catch (IOException impossible) {
-      frame.release();
-      throw new UncheckedIOException(impossible);
-    }
-    return frame;
+    byte[] bytes = message.toByteArray();
+    return allocator.buffer(4 + bytes.length).writeInt(bytes.length).writeBytes(bytes);
   }
 }

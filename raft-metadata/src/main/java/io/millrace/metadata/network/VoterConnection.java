@@ -9,6 +9,7 @@ import io.millrace.protocol.network.FrameDecoder;
 import io.millrace.protocol.tls.NodeTrust;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -230,7 +231,7 @@ public final class VoterConnection implements AutoCloseable {
 
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, ByteBuf frame) throws IOException {
-      Response response = Response.parseFrom(frame.nioBuffer());
+      Response response = Response.parseFrom(ByteBufUtil.getBytes(frame));
       if (response.hasWatch()) {
         if (response.getId() == watchId && watcher != null) {
           watcher.accept(response.getWatch());

@@ -16,6 +16,7 @@ import io.millrace.metadata.request.Operations;
 import io.millrace.metadata.request.RegisterBroker;
 import io.millrace.protocol.tls.NodeRule;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import java.util.concurrent.CompletableFuture;
@@ -70,7 +71,7 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
   @Override
   protected void channelRead0(ChannelHandlerContext ctx, ByteBuf frame)
       throws InvalidProtocolBufferException {
-    Request request = Request.parseFrom(frame.nioBuffer());
+    Request request = Request.parseFrom(ByteBufUtil.getBytes(frame));
     long now = clock.monotonicNanos();
     if (now - lastRead > SILENCE_NANOS) {
       burstEnd = now + BURST_NANOS;

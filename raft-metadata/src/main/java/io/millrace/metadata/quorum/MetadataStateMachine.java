@@ -171,8 +171,7 @@ final class MetadataStateMachine extends BaseStateMachine {
 
   private static @Nullable KvCommand commandOf(LogEntryProto entry) {
     try {
-      return KvCommand.parseFrom(
-          entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
+      return KvCommand.parseFrom(entry.getStateMachineLogEntry().getLogData().toByteArray());
     } catch (InvalidProtocolBufferException e) {
       LOG.error(
           "Ignoring an entry of the metadata log that is not a command, index={}",

@@ -138,8 +138,7 @@ final class Proposals implements AutoCloseable {
       if (reply != null && reply.isSuccess()) {
         mayBeApplied = true;
         try {
-          KvResult result =
-              KvResult.parseFrom(reply.getMessage().getContent().asReadOnlyByteBuffer());
+          KvResult result = KvResult.parseFrom(reply.getMessage().getContent().toByteArray());
           if (result.getStatus() != KvResult.Status.STATUS_UNSPECIFIED) {
             answer.complete(result);
             return;
