@@ -4,6 +4,7 @@ import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.IdleThreadExecutor;
 import io.millrace.concurrent.RateLimitedLog;
 import io.millrace.protocol.network.FrameDecoder;
+import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.protocol.tls.NodeRule;
 import io.millrace.protocol.tls.NodeTrust;
 import io.millrace.protocol.tls.PendingHandshakes;
@@ -79,6 +80,7 @@ public final class ControllerListener implements AutoCloseable {
         .channel(network.loops().serverChannelType())
         .option(ChannelOption.SO_REUSEADDR, true)
         .option(ChannelOption.SO_BACKLOG, 256)
+        .childOption(ChannelOption.ALLOCATOR, NetworkLoops.ALLOCATOR)
         .childOption(ChannelOption.TCP_NODELAY, true)
         .childOption(ChannelOption.SO_KEEPALIVE, true)
         .childHandler(

@@ -6,6 +6,7 @@ import io.millrace.metadata.network.proto.WatchCall;
 import io.millrace.metadata.network.proto.WatchEvent;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.protocol.network.FrameDecoder;
+import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.protocol.tls.NodeTrust;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
@@ -89,6 +90,7 @@ public final class VoterConnection implements AutoCloseable {
     new Bootstrap()
         .group(network.loops().group())
         .channel(network.loops().channelType())
+        .option(ChannelOption.ALLOCATOR, NetworkLoops.ALLOCATOR)
         .option(ChannelOption.TCP_NODELAY, true)
         .option(ChannelOption.SO_KEEPALIVE, true)
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectTimeout.toMillis())
