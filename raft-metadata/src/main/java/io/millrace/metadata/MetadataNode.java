@@ -5,6 +5,7 @@ import io.millrace.concurrent.ThreadEventLoop;
 import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.network.ControllerListener;
 import io.millrace.metadata.network.ControllerNetwork;
+import io.millrace.metadata.network.NetworkPortProbe;
 import io.millrace.metadata.network.NetworkVoterDirectory;
 import io.millrace.metadata.network.VoterService;
 import io.millrace.metadata.publish.MetadataClient;
@@ -269,7 +270,14 @@ public final class MetadataNode implements AutoCloseable {
       // A new seed for each start, because ids must be unique.
       SplittableRandom random = new SplittableRandom(new SecureRandom().nextLong());
       controller =
-          new Controller(quorum, loop, clock, random, config.controller(), config.validator());
+          new Controller(
+              quorum,
+              loop,
+              clock,
+              random,
+              config.controller(),
+              config.validator(),
+              new NetworkPortProbe(network.loops()));
     }
 
     /** Stops the quorum and the controller. The loop is closed after the connections. */

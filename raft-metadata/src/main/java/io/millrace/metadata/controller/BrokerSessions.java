@@ -72,8 +72,8 @@ final class BrokerSessions {
   }
 
   /**
-   * The broker is leaving. Its session ends, but stays in the list, so that the broker is fenced
-   * also if the write for its last heartbeat fails.
+   * The broker is leaving or dead. Its session ends, but stays in the list, so that the broker is
+   * fenced even if the first attempt fails.
    */
   void expire(int brokerId, long now) {
     byBroker.computeIfPresent(
@@ -101,6 +101,12 @@ final class BrokerSessions {
   boolean isReachable(int brokerId) {
     Session session = byBroker.get(brokerId);
     return session != null && (session.connection != NONE || !session.heard);
+  }
+
+  /** Whether this registration has a session without a connection. */
+  boolean isDisconnected(Owner owner) {
+    Session session = byBroker.get(owner.brokerId);
+    return session != null && session.epoch == owner.epoch && session.connection == NONE;
   }
 
   /** Whether the session has not ended, and its connection is open. */

@@ -63,11 +63,15 @@ public final class Controller implements AutoCloseable {
   private static final int REBALANCE_LIMIT = 1_000;
   private static final long RETURN_SETTLE_NANOS = 10_000_000_000L;
 
+  /** In this time, a live broker usually reconnects, and a dying process closes its ports. */
+  private static final long PROBE_DELAY_NANOS = 120_000_000;
+
   private final MetadataLog log;
   private final EventLoop loop;
   private final Clock clock;
   private final ControllerConfig config;
   private final SplittableRandom random;
+  private final PortProbe probe;
   private final BatchWriter writer;
   private final BrokerSessions sessions;
   private final BrokerRevisions revisions = new BrokerRevisions();
@@ -88,6 +92,7 @@ public final class Controller implements AutoCloseable {
   /**
    * @param random the seed of ids and placement
    * @param validator checks dynamic configs
+   * @param probe checks a broker whose connection has broken
    */
   public Controller(
       MetadataLog log,
@@ -95,11 +100,13 @@ public final class Controller implements AutoCloseable {
       Clock clock,
       SplittableRandom random,
       ControllerConfig config,
-      ConfigValidator validator) {
+      ConfigValidator validator,
+      PortProbe probe) {
     this.log = log;
     this.loop = loop;
     this.clock = clock;
     this.config = config;
+    this.probe = probe;
     this.random = random.split();
     this.writer =
         new BatchWriter(
@@ -186,7 +193,32 @@ public final class Controller implements AutoCloseable {
 
   /** A connection broke. The broker that used it has a grace period to reconnect. Any thread. */
   public void connectionLost(long connection) {
-    loop.execute(() -> sessions.connectionLost(connection, clock.monotonicNanos()));
+    loop.execute(
+        () -> {
+          BrokerSessions.Owner owner = sessions.ownerOf(connection);
+          if (owner != null) {
+            sessions.connectionLost(connection, clock.monotonicNanos());
+            loop.schedule(() -> fenceIfPortsAreClosed(owner), PROBE_DELAY_NANOS);
+          }
+        });
+  }
+
+  /** A broker whose ports are closed will not reconnect, so there is no need to wait for it. */
+  private void fenceIfPortsAreClosed(BrokerSessions.Owner owner) {
+    BrokerImage broker = image.cluster().broker(owner.brokerId());
+    if (broker == null || broker.fenced() || !sessions.isDisconnected(owner)) {
+      return;
+    }
+    probe
+        .allRefuse(broker.endpoints())
+        .thenAcceptAsync(
+            refused -> {
+              if (refused && sessions.isDisconnected(owner) && fencing.add(broker.id())) {
+                sessions.expire(broker.id(), clock.monotonicNanos());
+                fence(owner, "its ports are closed");
+              }
+            },
+            loop);
   }
 
   private <R extends ControllerResponse> void handleOnLoop(
@@ -339,6 +371,9 @@ public final class Controller implements AutoCloseable {
             broker.epoch(),
             dead ? 0 : config.sessions().takeoverGrace().toNanos(),
             now);
+        if (dead) {
+          fenceIfPortsAreClosed(new BrokerSessions.Owner(broker.id(), broker.epoch()));
+        }
       }
     }
     balancing.clear();
@@ -476,7 +511,7 @@ public final class Controller implements AutoCloseable {
       if (broker == null || broker.fenced() || broker.epoch() != owner.epoch()) {
         sessions.end(owner.brokerId());
       } else if (fencing.add(owner.brokerId())) {
-        fence(owner);
+        fence(owner, sessions.isDisconnected(owner) ? "no connection" : "no heartbeat");
       }
     }
     if (!config.rebalanceInterval().isZero()) {
@@ -492,11 +527,12 @@ public final class Controller implements AutoCloseable {
     sessionTimer = loop.schedule(this::checkSessions, SESSION_CHECK_NANOS);
   }
 
-  private void fence(BrokerSessions.Owner owner) {
+  private void fence(BrokerSessions.Owner owner, String reason) {
     LOG.info(
-        "Fencing a broker whose session ended, broker={} epoch={}",
+        "Fencing a broker whose session ended, broker={} epoch={} reason={}",
         owner.brokerId(),
-        owner.epoch());
+        owner.epoch(),
+        reason);
     // The broker may have returned before this is decided.
     write(
             "fence",

@@ -87,7 +87,7 @@ final class VoterLine implements VoterDirectory.Line {
   /**
    * Refused connections and timeouts have the same exception type and differ only in the message.
    */
-  private static boolean refused(@Nullable Throwable failure) {
+  static boolean refused(@Nullable Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof ConnectException
           && String.valueOf(cause.getMessage()).contains("refused")) {

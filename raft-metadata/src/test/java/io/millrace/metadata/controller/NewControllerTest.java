@@ -39,7 +39,8 @@ class NewControllerTest {
             time,
             random,
             uncleanElectionAllowed(),
-            ConfigValidator.PERMISSIVE);
+            ConfigValidator.PERMISSIVE,
+            PortProbe.NONE);
     controller.start();
 
     quorum.elect(1);
@@ -58,7 +59,14 @@ class NewControllerTest {
     SimulatedQuorum quorum = new SimulatedQuorum(time.loop("quorum"), random, Weather.FAIR);
     CountingLoop loop = new CountingLoop(time.loop("controller"));
     ListenedLog log = new ListenedLog(quorum.node(1));
-    new Controller(log, loop, time, random, ControllerConfig.DEFAULTS, ConfigValidator.PERMISSIVE)
+    new Controller(
+            log,
+            loop,
+            time,
+            random,
+            ControllerConfig.DEFAULTS,
+            ConfigValidator.PERMISSIVE,
+            PortProbe.NONE)
         .start();
     time.runFor(SimulatedControllers.SECOND);
     loop.submitted.set(0);

@@ -42,6 +42,9 @@ final class SimulatedControllers {
    */
   final List<Long> differences = new ArrayList<>();
 
+  /** The result of every probe of a broker. */
+  final CompletableFuture<Boolean> portsRefuse = new CompletableFuture<>();
+
   private final MetadataLog recorded;
   private final EventLoop brokerLoop;
   private final Map<Integer, Controller> controllers = new HashMap<>();
@@ -64,7 +67,8 @@ final class SimulatedControllers {
               time,
               random,
               config,
-              ConfigValidator.PERMISSIVE);
+              ConfigValidator.PERMISSIVE,
+              endpoints -> portsRefuse);
       controller.start();
       controllers.put(id, controller);
     }

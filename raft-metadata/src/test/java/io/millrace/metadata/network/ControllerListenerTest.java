@@ -7,6 +7,7 @@ import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ThreadEventLoop;
 import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.controller.ControllerConfig;
+import io.millrace.metadata.controller.PortProbe;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.kv.AppliedLog;
 import io.millrace.metadata.kv.KvView;
@@ -64,7 +65,8 @@ class ControllerListenerTest {
           Clock.system(),
           new SplittableRandom(1),
           ControllerConfig.DEFAULTS,
-          ConfigValidator.PERMISSIVE);
+          ConfigValidator.PERMISSIVE,
+          PortProbe.NONE);
   private static final CreateTopics CREATE_TOPIC =
       new CreateTopics(List.of(new NewTopic("t", 1, 1)), false);
 

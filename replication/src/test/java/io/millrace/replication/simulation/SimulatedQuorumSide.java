@@ -3,6 +3,7 @@ package io.millrace.replication.simulation;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.controller.ControllerConfig;
+import io.millrace.metadata.controller.PortProbe;
 import io.millrace.metadata.kv.MetadataLog;
 import io.millrace.metadata.kv.MetadataLogListener;
 import io.millrace.metadata.request.ConfigValidator;
@@ -55,7 +56,8 @@ final class SimulatedQuorumSide {
                   false,
                   false,
                   Duration.ZERO),
-              ConfigValidator.PERMISSIVE);
+              ConfigValidator.PERMISSIVE,
+              PortProbe.NONE);
       controller.start();
       controllers.put(id, controller);
     }

@@ -1,0 +1,67 @@
+package io.millrace.metadata.network;
+
+import io.millrace.metadata.controller.PortProbe;
+import io.millrace.metadata.image.Endpoint;
+import io.millrace.protocol.network.NetworkLoops;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * Opens a TCP connection to each address of a broker, and closes it without sending anything.
+ * Thread-safe.
+ */
+public final class NetworkPortProbe implements PortProbe {
+
+  private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
+
+  private final NetworkLoops loops;
+
+  public NetworkPortProbe(NetworkLoops loops) {
+    this.loops = loops;
+  }
+
+  @Override
+  public CompletableFuture<Boolean> allRefuse(List<Endpoint> endpoints) {
+    return all(endpoints.stream().map(this::refuses)).exceptionally(unknownHost -> false);
+  }
+
+  private CompletableFuture<Boolean> refuses(Endpoint endpoint) {
+    return loops
+        .lookUp(endpoint.host())
+        .thenCompose(
+            addresses ->
+                all(Stream.of(addresses).map(address -> refuses(address, endpoint.port()))));
+  }
+
+  private CompletableFuture<Boolean> refuses(InetAddress address, int port) {
+    CompletableFuture<Boolean> refused = new CompletableFuture<>();
+    ChannelFutureListener report =
+        done -> {
+          refused.complete(VoterLine.refused(done.cause()));
+          if (done.isSuccess()) {
+            done.channel().close();
+          }
+        };
+    new Bootstrap()
+        .group(loops.group())
+        .channel(loops.channelType())
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+        .handler(new ChannelInboundHandlerAdapter())
+        .connect(address, port)
+        .addListener(report);
+    return refused;
+  }
+
+  /** False if there are none. */
+  private static CompletableFuture<Boolean> all(Stream<CompletableFuture<Boolean>> results) {
+    return results
+        .reduce((first, second) -> first.thenCombine(second, Boolean::logicalAnd))
+        .orElseGet(() -> CompletableFuture.completedFuture(false));
+  }
+}
