@@ -24,6 +24,11 @@ final class BrokerSessions {
   private final long graceNanos;
   private final Map<Integer, Session> byBroker = new TreeMap<>();
 
+  /**
+   * Sessions that ended without a heartbeat. They count until half of all brokers have sent one.
+   */
+  private int endedUnheard;
+
   BrokerSessions(long ttlNanos, long graceNanos) {
     this.ttlNanos = ttlNanos;
     this.graceNanos = graceNanos;
@@ -34,6 +39,7 @@ final class BrokerSessions {
 
   void clear() {
     byBroker.clear();
+    endedUnheard = 0;
   }
 
   /** The broker has registered or sent a heartbeat over this connection. */
@@ -56,6 +62,11 @@ final class BrokerSessions {
                 : session);
   }
 
+  /** The broker will not reconnect. */
+  void endGrace(int brokerId, long now) {
+    byBroker.computeIfPresent(brokerId, (id, session) -> session.shortenedTo(now));
+  }
+
   /** The broker whose session is on this connection, or null. */
   @Nullable Owner ownerOf(long connection) {
     for (Map.Entry<Integer, Session> entry : byBroker.entrySet()) {
@@ -72,8 +83,8 @@ final class BrokerSessions {
   }
 
   /**
-   * The broker is leaving or dead. Its session ends, but stays in the list, so that the broker is
-   * fenced even if the first attempt fails.
+   * The broker is leaving. Its session ends, but stays in the list, so that the broker is fenced
+   * even if the first attempt fails.
    */
   void expire(int brokerId, long now) {
     byBroker.computeIfPresent(
@@ -86,7 +97,10 @@ final class BrokerSessions {
   }
 
   void end(int brokerId) {
-    byBroker.remove(brokerId);
+    Session ended = byBroker.remove(brokerId);
+    if (ended != null && !ended.heard) {
+      endedUnheard++;
+    }
   }
 
   boolean isAlive(int brokerId, long now) {
@@ -124,7 +138,10 @@ final class BrokerSessions {
   /** The sessions that have ended. They stay in the list until {@link #end} or {@link #touch}. */
   List<Owner> expired(long now) {
     long heard = byBroker.values().stream().filter(Session::heard).count();
-    boolean enoughHeard = 2 * heard >= byBroker.size();
+    boolean enoughHeard = 2 * heard >= byBroker.size() + endedUnheard;
+    if (enoughHeard) {
+      endedUnheard = 0;
+    }
     List<Owner> expired = new ArrayList<>();
     byBroker.forEach(
         (id, session) -> {

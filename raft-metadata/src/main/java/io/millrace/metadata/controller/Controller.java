@@ -214,7 +214,7 @@ public final class Controller implements AutoCloseable {
         .thenAcceptAsync(
             refused -> {
               if (refused && sessions.isDisconnected(owner) && fencing.add(broker.id())) {
-                sessions.expire(broker.id(), clock.monotonicNanos());
+                sessions.endGrace(broker.id(), clock.monotonicNanos());
                 fence(owner, "its ports are closed");
               }
             },

@@ -78,4 +78,16 @@ class BrokerSessionsTest {
     assertThat(sessions.expired(600)).containsExactly(new Owner(1, 11));
     assertThat(sessions.expired(TTL)).containsExactly(new Owner(1, 11), new Owner(2, 12));
   }
+
+  @Test
+  void fencingADeadController_doesNotShortenTheSessionOfASlowBroker() {
+    takeOver();
+    sessions.touch(2, 12, 6, 100);
+
+    sessions.endGrace(1, 100);
+    assertThat(sessions.expired(GRACE)).containsExactly(new Owner(1, 11));
+    sessions.end(1);
+
+    assertThat(sessions.expired(TTL - 1)).isEmpty();
+  }
 }

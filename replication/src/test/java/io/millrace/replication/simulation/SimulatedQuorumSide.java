@@ -3,7 +3,6 @@ package io.millrace.replication.simulation;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.controller.ControllerConfig;
-import io.millrace.metadata.controller.PortProbe;
 import io.millrace.metadata.kv.MetadataLog;
 import io.millrace.metadata.kv.MetadataLogListener;
 import io.millrace.metadata.request.ConfigValidator;
@@ -57,7 +56,7 @@ final class SimulatedQuorumSide {
                   false,
                   Duration.ZERO),
               ConfigValidator.PERMISSIVE,
-              PortProbe.NONE);
+              endpoints -> CompletableFuture.completedFuture(random.nextBoolean()));
       controller.start();
       controllers.put(id, controller);
     }
