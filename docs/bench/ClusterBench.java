@@ -307,7 +307,9 @@ public final class ClusterBench {
                     new ProducerRecord<>(topic, partition, null, value),
                     (metadata, failure) -> {
                       count(failure);
-                      acks.add(new Ack(partition, due, System.nanoTime()));
+                      if (failure == null) {
+                        acks.add(new Ack(partition, due, System.nanoTime()));
+                      }
                     });
               }
             })
