@@ -158,7 +158,10 @@ public final class VoterConnection implements AutoCloseable {
   /** Tells the controller that this broker has applied a revision. There is no answer. */
   public void reportApplied(long revision) {
     Request report = Request.newBuilder().setAppliedRevision(revision).build();
-    channel.writeAndFlush(ControllerProtocol.frame(channel.alloc(), report));
+    // Through the queue, so that it does not overtake a heartbeat with an older revision.
+    onLoop(
+        new CompletableFuture<>(),
+        () -> channel.writeAndFlush(ControllerProtocol.frame(channel.alloc(), report)));
   }
 
   /**

@@ -127,7 +127,7 @@ final class ControllerCalls {
                 loop.execute(() -> answered(call, attempt, target, response, error));
               } catch (RejectedExecutionException closed) {
                 call.answer.completeExceptionally(
-                    new IllegalStateException("the metadata client is closed or overloaded"));
+                    new IllegalStateException("the metadata client is closed"));
               }
             });
     call.patience = loop.schedule(() -> checkSilence(call, attempt, target), SILENCE_NANOS);

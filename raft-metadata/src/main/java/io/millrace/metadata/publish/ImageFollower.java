@@ -22,9 +22,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Follows the metadata from one voter at a time. This is the leader of the quorum if it is known,
- * because the others learn of a commit only with the next heartbeat. If a voter does not answer or
- * is behind this node, the next one is used. The image never moves backwards: older revisions and
- * terms are ignored.
+ * because the others learn of a commit only later. If a voter does not answer or is behind this
+ * node, the next one is used. The image never moves backwards: older revisions and terms are
+ * ignored.
  *
  * <p>Runs on the client's loop; the image may be read from any thread.
  */
@@ -221,8 +221,8 @@ final class ImageFollower {
                     lastEvent = clock.monotonicNanos();
                   }
                 });
-          } catch (RejectedExecutionException full) {
-            connection.close(); // an event was lost; a new watch starts at the last revision
+          } catch (RejectedExecutionException stopping) {
+            connection.close();
           }
         });
   }

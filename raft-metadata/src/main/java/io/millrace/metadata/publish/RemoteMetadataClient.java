@@ -222,8 +222,7 @@ public final class RemoteMetadataClient implements MetadataClient {
                           }
                         }));
     if (!accepted) {
-      result.completeExceptionally(
-          new RejectedExecutionException("the metadata client is closed or overloaded"));
+      result.completeExceptionally(new RejectedExecutionException("the metadata client is closed"));
     }
     return result;
   }

@@ -49,6 +49,7 @@ final class SessionKeeper {
   private String refusal = "";
   private long term;
   private boolean beating;
+  private boolean needsBeat;
   private boolean silent;
   private long silentSince;
   private boolean closed;
@@ -111,6 +112,7 @@ final class SessionKeeper {
   void imageAdvanced(MetadataDelta delta, MetadataImage image) {
     if (isFenced() || !delta.brokers().isEmpty() || image.term() != term) {
       term = image.term();
+      needsBeat = true;
       beat();
     } else {
       connections.reportApplied(calls.controllerId(), image.revision());
@@ -203,6 +205,7 @@ final class SessionKeeper {
       return;
     }
     beating = true;
+    needsBeat = false;
     if (timer != null) {
       timer.cancel();
     }
@@ -225,8 +228,11 @@ final class SessionKeeper {
                 timer = loop.schedule(this::beat, FENCED_BEAT_NANOS);
               } else {
                 onBeat(own, answer.response(), sentAt);
-                if (imageRevision.getAsLong() > revision) {
+                if (needsBeat) {
                   beat();
+                } else if (imageRevision.getAsLong() > revision) {
+                  // The heartbeat may have been repeated, or have gone to another controller.
+                  connections.reportApplied(calls.controllerId(), imageRevision.getAsLong());
                 }
               }
             });

@@ -114,7 +114,7 @@ final class VoterConnections implements ControllerCalls.Voters {
     }
   }
 
-  /** The connection to a voter; completes on a network thread. */
+  /** The connection to a voter; may complete on any thread. */
   CompletableFuture<VoterConnection> to(int nodeId) {
     assert loop.owns("to");
     if (closed) {
