@@ -18,8 +18,8 @@ final class ExampleProgram implements AutoCloseable {
     this.output = output;
   }
 
-  /** Starts the example in the directory, for the cluster with this bootstrap server. */
-  static ExampleProgram start(String name, Path directory, String bootstrap) throws IOException {
+  /** Starts the example in the directory, with this argument instead of the one in its README. */
+  static ExampleProgram start(String name, Path directory, String argument) throws IOException {
     Path link = directory.resolve("examples");
     if (!Files.exists(link)) {
       Files.createSymbolicLink(link, EXAMPLES);
@@ -29,7 +29,7 @@ final class ExampleProgram implements AutoCloseable {
         readme.lines().filter(line -> line.startsWith("    mvn ")).findFirst().orElseThrow();
     Path output = Files.createTempFile(directory, name, ".log");
     Process process =
-        new ProcessBuilder("sh", "-c", "exec" + command + " -Dexec.args=" + bootstrap)
+        new ProcessBuilder("sh", "-c", "exec" + command + " -Dexec.args=" + argument)
             .directory(directory.toFile())
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
