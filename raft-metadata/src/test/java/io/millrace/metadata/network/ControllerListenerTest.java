@@ -9,6 +9,7 @@ import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.controller.ControllerConfig;
 import io.millrace.metadata.controller.PortProbe;
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.kv.AppliedLog;
 import io.millrace.metadata.kv.KvView;
 import io.millrace.metadata.kv.MetadataLog;
@@ -27,10 +28,14 @@ import io.millrace.metadata.quorum.proto.RaftCall;
 import io.millrace.metadata.quorum.proto.VoterStatus;
 import io.millrace.metadata.request.AlterConfigs;
 import io.millrace.metadata.request.ConfigValidator;
+import io.millrace.metadata.request.ControllerRequest;
 import io.millrace.metadata.request.CreateTopics;
 import io.millrace.metadata.request.CreateTopics.NewTopic;
+import io.millrace.metadata.request.Heartbeat;
 import io.millrace.metadata.request.Operations;
+import io.millrace.metadata.request.RegisterBroker;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.network.NetworkLoops;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -62,7 +67,7 @@ class ControllerListenerTest {
       new Controller(
           log,
           loop,
-          Clock.system(),
+          new StoppedClock(),
           new SplittableRandom(1),
           ControllerConfig.DEFAULTS,
           ConfigValidator.PERMISSIVE,
@@ -167,16 +172,10 @@ class ControllerListenerTest {
                     List.of(new AlterConfigs.Change("a", AlterConfigs.Operation.SET, "1")),
                     false)),
             false);
-    Request.Builder request =
-        Request.newBuilder()
-            .setOperation(
-                OperationCall.newBuilder()
-                    .setNumber(Operations.number(change))
-                    .setRequest(Operations.encode(change)));
     log.full = true;
 
     try (VoterConnection connection = connect()) {
-      Response response = connection.call(request, 5_000_000_000L).get(10, TimeUnit.SECONDS);
+      Response response = send(connection, change).get();
       assertThat(response.getRejected()).contains("at most 3145728");
     }
   }
@@ -267,12 +266,41 @@ class ControllerListenerTest {
     }
   }
 
+  @Test
+  void change_isAnsweredWhenTheBrokerReportsItsRevision() throws Exception {
+    try (VoterConnection broker = connect()) {
+      List<Endpoint> endpoints = List.of(new Endpoint("P", "h", 1, "PLAINTEXT"));
+      long epoch =
+          send(broker, new RegisterBroker(1, new Uuid(1, 1), new Uuid(2, 2), null, endpoints))
+              .get()
+              .getRevision();
+      Heartbeat heartbeat = new Heartbeat(1, epoch, epoch, false);
+      send(broker, heartbeat).get();
+      CompletableFuture<Response> created = send(broker, CREATE_TOPIC);
+      long revision = send(broker, heartbeat).get().getRevision();
+      assertThat(created).isNotDone();
+
+      broker.reportApplied(revision);
+
+      assertThat(created.get().getRevision()).isEqualTo(revision);
+    }
+  }
+
   private static Request.Builder call(int operation) {
     return Request.newBuilder()
         .setOperation(
             OperationCall.newBuilder()
                 .setNumber(operation)
                 .setRequest(Operations.encode(CREATE_TOPIC)));
+  }
+
+  private static CompletableFuture<Response> send(
+      VoterConnection connection, ControllerRequest<?> request) {
+    OperationCall.Builder call =
+        OperationCall.newBuilder()
+            .setNumber(Operations.number(request))
+            .setRequest(Operations.encode(request));
+    return connection.call(Request.newBuilder().setOperation(call), 30_000_000_000L);
   }
 
   private VoterConnection connect() throws Exception {
@@ -355,6 +383,19 @@ class ControllerListenerTest {
     @Override
     public long wallMillis() {
       return System.currentTimeMillis();
+    }
+  }
+
+  /** With this clock, the controller never stops waiting for a broker. */
+  private static final class StoppedClock implements Clock {
+    @Override
+    public long monotonicNanos() {
+      return 0;
+    }
+
+    @Override
+    public long wallMillis() {
+      return 0;
     }
   }
 

@@ -423,6 +423,23 @@ class RatisQuorumTest {
     }
   }
 
+  @Test
+  void followers_applyEntries_whileTheLeaderKeepsWriting() {
+    try (TestVoters voters = new TestVoters(directory, 3)) {
+      voters.startAll();
+      RatisQuorum follower = voters.voter(voters.awaitLeader() % 3 + 1);
+
+      long revision = voters.put("/a", "1").getRevision();
+
+      TestVoters.await(
+          "the follower to apply the entry",
+          () -> {
+            voters.put("/b", "1"); // so that no heartbeat is due
+            return follower.view().revision() >= revision;
+          });
+    }
+  }
+
   /** Checks what a follower of the log was told. */
   private static final class Recorder implements MetadataLogListener {
     private final List<Long> revisions = new CopyOnWriteArrayList<>();
