@@ -9,6 +9,7 @@ import io.millrace.metadata.network.proto.Request;
 import io.millrace.metadata.network.proto.Response;
 import io.millrace.metadata.request.ControllerRequest;
 import io.millrace.metadata.request.ControllerResponse;
+import io.millrace.metadata.request.Heartbeat;
 import io.millrace.metadata.request.Operations;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -36,6 +37,9 @@ final class ControllerCalls {
 
   /** A controller that has not answered any request for this long is probably gone. */
   private static final long SILENCE_NANOS = 3_000_000_000L;
+
+  /** Well below the time that a new controller waits for the first heartbeat. */
+  private static final long SEARCH_NANOS = 300_000_000L;
 
   private final Voters voters;
   private final EventLoop loop;
@@ -79,6 +83,9 @@ final class ControllerCalls {
 
     /** Sends a request. Fails if there is no answer in time, or no connection. */
     CompletableFuture<Response> call(int voter, Request.Builder request, long timeoutNanos);
+
+    /** Closes the connection to a voter. The next request opens a new one. */
+    void disconnect(int voter);
   }
 
   /** An answer and the revision that contains its effect. */
@@ -95,7 +102,29 @@ final class ControllerCalls {
       ControllerRequest<R> request, String actor, BooleanSupplier waiting, long timeoutNanos) {
     Call<R> call = new Call<>(request, actor, waiting, clock.monotonicNanos() + timeoutNanos);
     attempt(call);
+    if (request instanceof Heartbeat) {
+      searchLater(call);
+    }
     return call.answer;
+  }
+
+  /**
+   * While a heartbeat has no answer, the other voters get copies of it. The controller may be
+   * frozen or cut off, and its successor would fence this broker before the heartbeat times out.
+   */
+  private void searchLater(Call<?> call) {
+    EventLoop.Timer timer =
+        loop.schedule(
+            () -> {
+              if (call.waiting.getAsBoolean()) {
+                voters.ids().stream()
+                    .filter(voter -> voter != call.target)
+                    .forEach(voter -> send(call, Call.COPY, voter, SILENCE_NANOS));
+                searchLater(call);
+              }
+            },
+            SEARCH_NANOS);
+    call.answer.whenComplete((answer, failure) -> timer.cancel());
   }
 
   private void attempt(Call<?> call) {
@@ -119,8 +148,14 @@ final class ControllerCalls {
     }
     int target = target();
     int attempt = ++call.attempts;
+    call.target = target;
+    send(call, attempt, target, left);
+    call.patience = loop.schedule(() -> checkSilence(call, attempt, target), SILENCE_NANOS);
+  }
+
+  private void send(Call<?> call, int attempt, int target, long timeoutNanos) {
     voters
-        .call(target, message(call), left)
+        .call(target, message(call), timeoutNanos)
         .whenComplete(
             (response, error) -> {
               try {
@@ -130,7 +165,6 @@ final class ControllerCalls {
                     new IllegalStateException("the metadata client is closed"));
               }
             });
-    call.patience = loop.schedule(() -> checkSilence(call, attempt, target), SILENCE_NANOS);
   }
 
   private void checkSilence(Call<?> call, int attempt, int target) {
@@ -186,6 +220,11 @@ final class ControllerCalls {
       } else {
         failed(call, target, String.valueOf(error));
       }
+    } else if (error != null
+        && error.getCause() instanceof TimeoutException
+        && call.isAnswered()
+        && target != controllerId) {
+      voters.disconnect(target); // after a network failure, TCP could take minutes to resend
     }
   }
 
@@ -219,6 +258,9 @@ final class ControllerCalls {
   }
 
   private static final class Call<R extends ControllerResponse> {
+    /** Not the number of any attempt, so a failure does not cause a retry. */
+    static final int COPY = -1;
+
     final ControllerRequest<R> request;
     final String actor;
     final BooleanSupplier waiting;
@@ -226,6 +268,7 @@ final class ControllerCalls {
     final CompletableFuture<Answer<R>> answer = new CompletableFuture<>();
     String lastFailure = "nothing tried";
     int attempts;
+    int target = -1;
     EventLoop.@Nullable Timer patience;
 
     Call(ControllerRequest<R> request, String actor, BooleanSupplier waiting, long deadline) {
@@ -233,6 +276,10 @@ final class ControllerCalls {
       this.actor = actor;
       this.waiting = waiting;
       this.deadline = deadline;
+    }
+
+    boolean isAnswered() {
+      return answer.isDone() && !answer.isCompletedExceptionally();
     }
 
     /** Later failures of the current attempt are ignored. */

@@ -215,7 +215,7 @@ final class SessionKeeper {
         .ask(
             new Heartbeat(own.brokerId(), epoch(), revision, false),
             actor(own.brokerId()),
-            () -> true,
+            () -> !closed,
             BEAT_TIMEOUT_NANOS)
         .whenComplete(
             (answer, error) -> {

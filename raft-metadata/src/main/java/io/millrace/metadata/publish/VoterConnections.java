@@ -106,11 +106,20 @@ final class VoterConnections implements ControllerCalls.Voters {
     return ready.thenCompose(connection -> connection.call(request, timeoutNanos));
   }
 
+  @Override
+  public void disconnect(int voter) {
+    ifConnected(voter, VoterConnection::close);
+  }
+
   /** Reports a revision if there is a connection. Otherwise the next heartbeat reports it. */
   void reportApplied(int voter, long revision) {
+    ifConnected(voter, connection -> connection.reportApplied(revision));
+  }
+
+  private void ifConnected(int voter, Consumer<VoterConnection> action) {
     CompletableFuture<VoterConnection> known = open.get(voter);
     if (known != null) {
-      known.thenAccept(connection -> connection.reportApplied(revision));
+      known.thenAccept(action);
     }
   }
 

@@ -7,6 +7,7 @@ import io.millrace.metadata.controller.ControllerUnavailableException;
 import io.millrace.metadata.network.proto.Request;
 import io.millrace.metadata.network.proto.Response;
 import io.millrace.metadata.network.proto.Unavailable;
+import io.millrace.metadata.request.Heartbeat;
 import io.millrace.metadata.request.Operations;
 import io.millrace.metadata.request.Result;
 import io.millrace.metadata.request.UnregisterBroker;
@@ -15,11 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 /** Which attempts are made for a request. Voter 1 is the active controller. */
 class ControllerCallsTest {
   private static final long SECOND = 1_000_000_000L;
+  private static final Heartbeat HEARTBEAT = new Heartbeat(4, 1, 1, false);
 
   private final SimulatedScheduler time = new SimulatedScheduler(new SplittableRandom(1));
   private final EventLoop loop = time.loop("client");
@@ -129,6 +132,29 @@ class ControllerCallsTest {
     assertThat(second).isCompletedWithValue(Result.OK);
   }
 
+  @Test
+  void heartbeat_findsTheSuccessorOfAFrozenController_beforeItTimesOut() {
+    ActiveController voters = new ActiveController(List.of(1, 2, 3), 1);
+    ControllerCalls client =
+        new ControllerCalls(voters, loop, time, () -> "", () -> 1, answered -> {});
+    ask(client, 8);
+    time.runFor(SECOND);
+
+    voters.frozen = 1;
+    loop.execute(() -> client.ask(HEARTBEAT, "a test", () -> true, 2 * SECOND));
+    time.runFor(SECOND);
+    assertThat(client.controllerId()).as("it may only be slow").isEqualTo(1);
+
+    voters.active = 3;
+    time.runFor(SECOND / 2);
+    assertThat(client.controllerId()).isEqualTo(3);
+
+    voters.asked.clear();
+    time.runFor(10 * SECOND);
+    assertThat(voters.asked).isEmpty();
+    assertThat(voters.disconnected).containsExactly(1);
+  }
+
   /** Only the active controller carries out requests. The others do not know which one it is. */
   private final class ActiveController implements ControllerCalls.Voters {
     List<Integer> ids;
@@ -137,6 +163,11 @@ class ControllerCallsTest {
 
     /** Whether it rejects the next request as delayed. */
     boolean suspicious;
+
+    /** The voter that does not answer. */
+    int frozen = -1;
+
+    final List<Integer> disconnected = new ArrayList<>();
 
     ActiveController(List<Integer> ids, int active) {
       this.ids = ids;
@@ -149,16 +180,27 @@ class ControllerCallsTest {
     }
 
     @Override
+    public void disconnect(int voter) {
+      disconnected.add(voter);
+    }
+
+    @Override
     public CompletableFuture<Response> call(int voter, Request.Builder request, long timeoutNanos) {
       CompletableFuture<Response> answer = new CompletableFuture<>();
       Response.Builder response = Response.newBuilder();
       asked.add(voter);
+      if (voter == frozen) {
+        loop.schedule(() -> answer.completeExceptionally(new TimeoutException()), timeoutNanos);
+        return answer.copy();
+      }
       if (suspicious) {
         suspicious = false;
         response.setUnavailable(
             Unavailable.newBuilder().setLeaderId(ControllerUnavailableException.SAME_VOTER));
       } else if (voter == active) {
-        response.setOperation(Operations.encode(Result.OK));
+        boolean isHeartbeat = request.getOperation().getNumber() == Operations.number(HEARTBEAT);
+        response.setOperation(
+            Operations.encode(isHeartbeat ? new Heartbeat.Response(Result.OK, false) : Result.OK));
       } else {
         response.setUnavailable(Unavailable.newBuilder().setLeaderId(-1));
       }
@@ -176,6 +218,9 @@ class ControllerCallsTest {
     public List<Integer> ids() {
       return List.of(1, 2, 3);
     }
+
+    @Override
+    public void disconnect(int voter) {}
 
     @Override
     public CompletableFuture<Response> call(int voter, Request.Builder request, long timeoutNanos) {
