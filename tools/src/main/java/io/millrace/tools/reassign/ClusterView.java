@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -63,16 +64,20 @@ record ClusterView(
         .describeLogDirectories(alive)
         .forEach(
             (broker, answer) -> {
-              List<LogDirectory> directories =
-                  cluster.await(
-                      answer
-                          .completeOnTimeout(List.of(), ANSWER_SECONDS, TimeUnit.SECONDS)
-                          .exceptionally(failure -> List.of()));
+              List<LogDirectory> directories = awaitOrEmpty(cluster, answer);
               Map<TopicPartition, Long> all = new HashMap<>();
               directories.forEach(directory -> all.putAll(directory.sizes()));
               sizes.put(broker, all);
             });
     return sizes;
+  }
+
+  /** The answer of a broker; empty if it fails or is late. */
+  static <T> List<T> awaitOrEmpty(ClusterOptions cluster, CompletableFuture<List<T>> answer) {
+    return cluster.await(
+        answer
+            .completeOnTimeout(List.of(), ANSWER_SECONDS, TimeUnit.SECONDS)
+            .exceptionally(failure -> List.of()));
   }
 
   boolean isAlive(int broker) {

@@ -97,6 +97,7 @@ final class ReassignApplyCommand implements Callable<Integer> {
       PlanReport report = new PlanReport(view, targets, speed);
       TargetCheck.run(cluster, admin, console, view, report.received());
       console.say(report.summary());
+      Throttle.warnOfKafkaThrottle(cluster, admin, console);
       Map<TopicPartition, Optional<List<Integer>>> requests = new TreeMap<>();
       targets.forEach((partition, target) -> requests.put(partition, Optional.of(target)));
       setThrottle(admin);

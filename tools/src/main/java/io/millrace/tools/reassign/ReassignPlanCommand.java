@@ -46,6 +46,7 @@ final class ReassignPlanCommand implements Callable<Integer> {
         console.say("The partitions are balanced. Nothing needs to move.");
       } else {
         new PlanReport(view, targets, Throttle.expectedSpeed(cluster, admin)).print(console);
+        Throttle.warnOfKafkaThrottle(cluster, admin, console);
         console.say("Start the moves: millrace reassign apply, with the same options.");
       }
       return ExitCode.OK;

@@ -99,6 +99,7 @@ final class ReassignStatusCommand implements Callable<Integer> {
         System.nanoTime());
     console.say(progress.line());
     console.say(Throttle.describe(Throttle.get(cluster, admin)));
+    Throttle.warnOfKafkaThrottle(cluster, admin, console);
   }
 
   private static String reason(PartitionReassignment move) {

@@ -45,11 +45,13 @@ final class ReassignThrottleCommand implements Callable<Integer> {
       } else {
         Throttle.set(cluster, admin, limit);
       }
+      console.say(Throttle.describe(limit));
+      Throttle.warnOfKafkaThrottle(cluster, admin, console);
     }
     if (console.json()) {
       console.printJson(Collections.singletonMap("bytesPerSecond", limit));
     }
-    console.say(Throttle.describe(limit));
+
     return ExitCode.OK;
   }
 }

@@ -8,12 +8,15 @@ import io.millrace.client.MillraceException;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.output.ByteCount;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.regex.Matcher;
@@ -38,6 +41,9 @@ final class Throttle {
   /** What a broker receives without a throttle; measured on two cores that are half idle. */
   private static final long USUAL_BYTES_PER_SECOND = 15L << 20;
 
+  private static final List<String> KAFKA_RATES =
+      List.of("leader.replication.throttled.rate", "follower.replication.throttled.rate");
+
   private Throttle() {}
 
   /**
@@ -52,7 +58,7 @@ final class Throttle {
           ExitCode.USAGE,
           "the throttle is '"
               + text
-              + "', expected 1 or more bytes per second, such as 50000000 or 50M",
+              + "', expected a positive whole number of bytes per second, such as 50000000 or 50M",
           null);
     }
     int power = rate.group(2) == null ? 0 : "KMG".indexOf(rate.group(2)) + 1;
@@ -96,6 +102,44 @@ final class Throttle {
       }
     }
     return null;
+  }
+
+  /** Kafka's tool leaves its throttle in place until it runs with {@code --verify}. */
+  static void warnOfKafkaThrottle(ClusterOptions cluster, Admin admin, Console console) {
+    if (console.json()) {
+      return;
+    }
+    List<ConfigResource> brokers =
+        cluster.await(admin.describeCluster()).brokers().stream()
+            .filter(broker -> !broker.fenced())
+            .map(
+                broker ->
+                    new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(broker.id())))
+            .toList();
+    Map<String, Long> rates = new TreeMap<>();
+    admin
+        .describeConfigs(brokers)
+        .forEach(
+            (broker, answer) -> {
+              for (ConfigEntry entry : ClusterView.awaitOrEmpty(cluster, answer)) {
+                if (KAFKA_RATES.contains(entry.name())
+                    && entry.source() == ConfigEntry.Source.DYNAMIC_BROKER
+                    && entry.value() != null) {
+                  rates.merge(broker.name(), Long.valueOf(entry.value().trim()), Math::min);
+                }
+              }
+            });
+    if (!rates.isEmpty()) {
+      console.say(
+          "A throttle from Kafka's tools can limit moves to "
+              + ByteCount.text(Collections.min(rates.values()))
+              + "/s. To remove it:");
+      console.say(
+          "  millrace configs alter --broker "
+              + String.join(" --broker ", rates.keySet())
+              + " --delete-config "
+              + String.join(",", KAFKA_RATES));
+    }
   }
 
   private static List<ConfigEntry> noneIfForbidden(Throwable failure) {

@@ -12,9 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -61,6 +64,26 @@ class ReassignIT {
     }
   }
 
+  @Test
+  void throttleOfKafkasTools_isReported() throws Exception {
+    try (ProcessCluster cluster = ProcessCluster.start(directory, 1)) {
+      assertThat(reassign(cluster, "throttle")).doesNotContain("Kafka");
+
+      ConfigEntry rate = new ConfigEntry("follower.replication.throttled.rate", "1048576");
+      cluster
+          .admin()
+          .incrementalAlterConfigs(
+              Map.of(
+                  new ConfigResource(ConfigResource.Type.BROKER, "1"),
+                  List.of(new AlterConfigOp(rate, AlterConfigOp.OpType.SET))))
+          .all()
+          .get();
+
+      assertThat(reassign(cluster, "throttle", "200M"))
+          .contains("can limit moves to 1.0 MiB/s", "configs alter --broker 1 --delete-config");
+    }
+  }
+
   /** Restarts the nodes when the others have taken over. */
   private static void killAndRestart(Workload load, NodeProcess... victims) throws Exception {
     for (NodeProcess victim : victims) {
@@ -84,8 +107,8 @@ class ReassignIT {
         directory.resolve("plan.json"), "{\"version\":1,\"partitions\":[" + partitions + "]}");
   }
 
-  /** Runs {@code millrace reassign}. */
-  private static void reassign(ProcessCluster cluster, String... arguments) {
+  /** Runs {@code millrace reassign}, and returns its output. */
+  private static String reassign(ProcessCluster cluster, String... arguments) {
     CommandLine commandLine = Main.commandLine();
     StringWriter out = new StringWriter();
     commandLine.setOut(new PrintWriter(out));
@@ -97,6 +120,7 @@ class ReassignIT {
     all[all.length - 1] = cluster.bootstrap();
     int code = commandLine.execute(all);
     assertThat(code).as("%s", out).isZero();
+    return out.toString();
   }
 
   private static List<List<Integer>> replicas(ProcessCluster cluster) throws Exception {
