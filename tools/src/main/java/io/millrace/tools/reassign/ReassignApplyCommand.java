@@ -93,6 +93,7 @@ final class ReassignApplyCommand implements Callable<Integer> {
       if (targets.isEmpty()) {
         return awaitEarlier(admin, moving.keySet());
       }
+      TargetCheck.checkMinInSync(cluster, admin, input, targets);
       long speed = throttle == null ? Throttle.expectedSpeed(cluster, admin) : throttle;
       PlanReport report = new PlanReport(view, targets, speed);
       TargetCheck.run(cluster, admin, console, view, report.received());

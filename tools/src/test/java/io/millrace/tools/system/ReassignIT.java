@@ -3,6 +3,7 @@ package io.millrace.tools.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.tools.Main;
+import io.millrace.tools.cli.ExitCode;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -47,7 +48,7 @@ class ReassignIT {
         load.awaitProgress(4_000); // more than a throttled broker copies at once
         cluster.awaitBrokers(4);
 
-        reassign(cluster, "apply", plan().toString(), "--throttle", "1000", "--no-wait");
+        reassign(cluster, "apply", plan(AFTER).toString(), "--throttle", "1000", "--no-wait");
         killAndRestart(load, cluster.node(1), cluster.node(4));
         cluster.awaitBrokers(4);
         killAndRestart(load, cluster.node(cluster.controller()));
@@ -84,6 +85,19 @@ class ReassignIT {
     }
   }
 
+  @Test
+  void planBelowMinInSyncReplicas_isRefused() throws Exception {
+    try (ProcessCluster cluster =
+        ProcessCluster.start(directory, 2, Map.of("min.insync.replicas", "2"))) {
+      cluster.createTopic(TOPIC, PARTITIONS, 2);
+
+      String output = reassign(cluster, ExitCode.FAILED, "apply", plan(List.of(1)).toString());
+
+      assertThat(output).contains("with 1 replica, but min.insync.replicas is 2");
+      assertThat(replicas(cluster)).allMatch(replicas -> replicas.size() == 2);
+    }
+  }
+
   /** Restarts the nodes when the others have taken over. */
   private static void killAndRestart(Workload load, NodeProcess... victims) throws Exception {
     for (NodeProcess victim : victims) {
@@ -95,13 +109,13 @@ class ReassignIT {
     }
   }
 
-  private Path plan() throws Exception {
+  private Path plan(List<Integer> replicas) throws Exception {
     String partitions =
         IntStream.range(0, PARTITIONS)
             .mapToObj(
                 partition ->
                     "{\"topic\":\"%s\",\"partition\":%d,\"replicas\":%s}"
-                        .formatted(TOPIC, partition, AFTER))
+                        .formatted(TOPIC, partition, replicas))
             .collect(Collectors.joining(","));
     return Files.writeString(
         directory.resolve("plan.json"), "{\"version\":1,\"partitions\":[" + partitions + "]}");
@@ -109,6 +123,10 @@ class ReassignIT {
 
   /** Runs {@code millrace reassign}, and returns its output. */
   private static String reassign(ProcessCluster cluster, String... arguments) {
+    return reassign(cluster, ExitCode.OK, arguments);
+  }
+
+  private static String reassign(ProcessCluster cluster, int exitCode, String... arguments) {
     CommandLine commandLine = Main.commandLine();
     StringWriter out = new StringWriter();
     commandLine.setOut(new PrintWriter(out));
@@ -119,7 +137,7 @@ class ReassignIT {
     all[all.length - 2] = "--bootstrap-server";
     all[all.length - 1] = cluster.bootstrap();
     int code = commandLine.execute(all);
-    assertThat(code).as("%s", out).isZero();
+    assertThat(code).as("%s", out).isEqualTo(exitCode);
     return out.toString();
   }
 
