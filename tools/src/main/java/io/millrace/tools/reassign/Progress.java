@@ -28,6 +28,7 @@ final class Progress {
   private long copied;
   private long observedNanos;
   private double bytesPerSecond = -1;
+  private double growthPerSecond;
   private boolean isObserved;
 
   /**
@@ -44,6 +45,7 @@ final class Progress {
    */
   void observe(Map<TopicPartition, PartitionReassignment> moving, ClusterView view, long nowNanos) {
     long before = copied;
+    long totalBefore = total;
     partitionsLeft = moving.size();
     long left = 0;
     for (Map.Entry<TopicPartition, PartitionReassignment> move : moving.entrySet()) {
@@ -58,8 +60,10 @@ final class Progress {
     copied = Math.max(0, total - left);
     if (isObserved && nowNanos - observedNanos > 0) {
       double speed = Math.max(0, copied - before) * 1e9 / (nowNanos - observedNanos);
-      bytesPerSecond =
-          bytesPerSecond < 0 ? speed : bytesPerSecond + WEIGHT * (speed - bytesPerSecond);
+      double growth = (total - totalBefore) * 1e9 / (nowNanos - observedNanos);
+      double weight = bytesPerSecond < 0 ? 1 : WEIGHT;
+      bytesPerSecond += weight * (speed - bytesPerSecond);
+      growthPerSecond += weight * (growth - growthPerSecond);
     }
     observedNanos = nowNanos;
     isObserved = true;
@@ -67,6 +71,13 @@ final class Progress {
 
   boolean isDone() {
     return partitionsLeft == 0;
+  }
+
+  private String timeLeft() {
+    double gain = bytesPerSecond - growthPerSecond;
+    return gain < 1
+        ? "not catching up"
+        : Ages.text(Math.round((total - copied) / gain) * 1000) + " left";
   }
 
   /** One line: a bar, the bytes, the speed, the time left and the partitions. */
@@ -85,9 +96,7 @@ final class Progress {
         .append(ByteCount.text(total));
     if (!isDone() && bytesPerSecond >= 1) {
       line.append("  ").append(ByteCount.text((long) bytesPerSecond)).append("/s");
-      line.append("  ")
-          .append(Ages.text(((long) ((total - copied) / bytesPerSecond)) * 1000))
-          .append(" left");
+      line.append("  ").append(timeLeft());
     }
     return line.append("  ")
         .append(partitions - partitionsLeft)

@@ -44,14 +44,30 @@ class ProgressTest {
     assertThat(progress.line()).endsWith("100%  0 B of 0 B  1 of 1 partition done");
   }
 
+  @Test
+  void timeLeft_allowsForNewRecords() {
+    Progress progress = new Progress(1);
+    progress.observe(Map.of(ONE, toThree), view(100, 0, 0), 0);
+
+    progress.observe(Map.of(ONE, toThree), view(140, 50, 0), SECOND);
+    assertThat(progress.line()).contains("50 MiB/s  9.0s left");
+
+    progress.observe(Map.of(ONE, toThree), view(500, 100, 0), 2 * SECOND);
+    assertThat(progress.line()).contains("50 MiB/s  not catching up");
+  }
+
   /** Both partitions have 1 GiB on broker 1, and these MiB on broker 3. */
   private static ClusterView view(long copiedOfOne, long copiedOfTwo) {
+    return view(1024, copiedOfOne, copiedOfTwo);
+  }
+
+  private static ClusterView view(long size, long copiedOfOne, long copiedOfTwo) {
     return new ClusterView(
         List.of(),
         Map.of(ONE, led(0), TWO, led(1)),
         Map.of(
             1,
-            Map.of(ONE, 1L << 30, TWO, 1L << 30),
+            Map.of(ONE, size << 20, TWO, size << 20),
             3,
             Map.of(ONE, copiedOfOne << 20, TWO, copiedOfTwo << 20)));
   }
