@@ -7,7 +7,9 @@ import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.groups.GroupText;
 import io.millrace.tools.output.ByteCount;
+import io.millrace.tools.reassign.ClusterView;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -90,17 +92,18 @@ final class BrokerDrainCommand implements Callable<Integer> {
     if (console.json() || (!Console.isInteractive() && looks % LOOKS_PER_LINE != 0)) {
       return;
     }
-    Long bytes = survey.sizes(cluster, admin, List.of(survey.broker(id))).get(id);
+    var moving = cluster.await(admin.listPartitionReassignments());
+    long bytes = ClusterView.read(cluster, admin, List.of()).bytesToMoveOff(id, moving);
     String line =
         "Broker "
             + id
             + ": "
             + Math.max(0, total - survey.replicas(id))
             + " of "
-            + total
-            + " partitions moved"
-            + (bytes == null ? "" : ", " + ByteCount.text(bytes) + " left")
-            + obstacle(admin, survey, looks);
+            + GroupText.count(total, "partition")
+            + " moved"
+            + (bytes == 0 ? "" : ", " + ByteCount.text(bytes) + " left")
+            + obstacle(survey, looks >= LOOKS_PER_LINE && moving.isEmpty());
     if (Console.isInteractive()) {
       console.err().print("\r\033[K" + line);
       console.err().flush();
@@ -110,14 +113,12 @@ final class BrokerDrainCommand implements Callable<Integer> {
   }
 
   /** A sentence about what holds up the drain; empty if nothing does. */
-  private String obstacle(Admin admin, BrokerSurvey survey, int looks) {
+  private String obstacle(BrokerSurvey survey, boolean nothingMoves) {
     List<String> stuck = survey.leaderless(broker.id());
     if (!stuck.isEmpty()) {
       return ". " + stuck.get(0) + " has no leader, so it cannot be copied";
     }
-    return looks >= LOOKS_PER_LINE && cluster.await(admin.listPartitionReassignments()).isEmpty()
-        ? ". Waiting for a broker that is up and has enough disk space"
-        : "";
+    return nothingMoves ? ". Waiting for a broker that is up and has enough disk space" : "";
   }
 
   private void report(BrokerInfo state, int total, int left, @Nullable String voterAdvice) {

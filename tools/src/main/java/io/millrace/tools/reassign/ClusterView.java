@@ -4,6 +4,7 @@ import io.millrace.client.Admin;
 import io.millrace.client.BrokerInfo;
 import io.millrace.client.LogDirectory;
 import io.millrace.client.PartitionDescription;
+import io.millrace.client.PartitionReassignment;
 import io.millrace.client.TopicDescription;
 import io.millrace.client.TopicPartition;
 import io.millrace.metadata.placement.Replicas;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param brokers all registered brokers, also those that are down
  * @param sizes bytes of each replica, by broker; a broker that does not answer is missing
  */
-record ClusterView(
+public record ClusterView(
     List<BrokerInfo> brokers,
     Map<TopicPartition, PartitionDescription> partitions,
     Map<Integer, Map<TopicPartition, Long>> sizes) {
@@ -36,7 +37,7 @@ record ClusterView(
   /**
    * @param topics the topics to look at, if they still exist; empty for all
    */
-  static ClusterView read(ClusterOptions cluster, Admin admin, Collection<String> topics) {
+  public static ClusterView read(ClusterOptions cluster, Admin admin, Collection<String> topics) {
     List<BrokerInfo> brokers = cluster.await(admin.describeCluster()).brokers();
     List<TopicDescription> found =
         topics.isEmpty()
@@ -104,6 +105,25 @@ record ClusterView(
   long copied(TopicPartition partition, int broker) {
     return Math.min(
         bytes(partition), sizes.getOrDefault(broker, Map.of()).getOrDefault(partition, 0L));
+  }
+
+  /** The bytes that still have to be copied before a broker is empty. */
+  public long bytesToMoveOff(int broker, Map<TopicPartition, PartitionReassignment> moving) {
+    long left = 0;
+    for (Map.Entry<TopicPartition, PartitionDescription> entry : partitions.entrySet()) {
+      TopicPartition partition = entry.getKey();
+      if (entry.getValue().replicas().contains(broker)) {
+        PartitionReassignment move = moving.get(partition);
+        List<Integer> successors =
+            move != null && move.removingReplicas().contains(broker)
+                ? move.addingReplicas()
+                : List.of();
+        left +=
+            bytes(partition)
+                - successors.stream().mapToLong(id -> copied(partition, id)).min().orElse(0);
+      }
+    }
+    return left;
   }
 
   List<Replicas> replicas() {

@@ -56,6 +56,11 @@ class ProgressTest {
     assertThat(progress.line()).contains("50 MiB/s  not catching up");
   }
 
+  @Test
+  void bytesLeftInADrain_excludeWhatIsCopied_andIncludeWaitingPartitions() {
+    assertThat(view(100, 30, 0).bytesToMoveOff(1, Map.of(ONE, toThree))).isEqualTo(170L << 20);
+  }
+
   /** Both partitions have 1 GiB on broker 1, and these MiB on broker 3. */
   private static ClusterView view(long copiedOfOne, long copiedOfTwo) {
     return view(1024, copiedOfOne, copiedOfTwo);
