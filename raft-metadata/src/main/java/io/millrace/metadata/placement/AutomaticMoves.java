@@ -225,7 +225,7 @@ public final class AutomaticMoves {
       return "broker " + id + " was removed";
     }
     if (image.isDrained(id)) {
-      return "broker " + id + " is drained";
+      return "broker " + id + " is being drained";
     }
     return broker.membership() == Membership.LOST
         ? "broker " + id + " was away too long"

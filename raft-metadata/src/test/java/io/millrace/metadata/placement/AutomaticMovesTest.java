@@ -113,7 +113,7 @@ class AutomaticMovesTest {
       assertThat(replicas(copied(apply(each, AutomaticMoves.start(each, moves(each))))))
           .doesNotContainKey(6);
     }
-    assertThat(moves(drained)).allMatch(move -> move.reason().equals("broker 6 is drained"));
+    assertThat(moves(drained)).allMatch(move -> move.reason().equals("broker 6 is being drained"));
     assertThat(moves(lost)).allMatch(move -> move.reason().equals("broker 6 was away too long"));
     assertThat(moves(removed)).allMatch(move -> move.reason().equals("broker 6 was removed"));
   }

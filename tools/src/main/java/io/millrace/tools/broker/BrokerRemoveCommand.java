@@ -6,6 +6,7 @@ import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.groups.GroupText;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -46,7 +47,7 @@ final class BrokerRemoveCommand implements Callable<Integer> {
       if (replicas > 0 && !force) {
         throw new CommandFailure(
             ExitCode.FAILED,
-            "broker " + id + " has replicas of " + replicas + " partitions",
+            "broker " + id + " has replicas of " + GroupText.count(replicas, "partition"),
             "Move them to other brokers first: millrace broker drain " + id);
       }
       String voterAdvice = BrokerSurvey.voterAdvice(cluster, admin, id);

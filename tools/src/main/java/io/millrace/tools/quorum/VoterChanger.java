@@ -86,7 +86,7 @@ final class VoterChanger {
       console.say("The quorum stops if one of the two fails. Add a third voter.");
     } else if (voters.size() == 3 && hasPartitionWithFewReplicas()) {
       console.say(
-          "With three brokers, each partition can have three replicas: millrace reassign apply -r 3");
+          "Some partitions have fewer than three replicas. To add more: millrace reassign apply -r 3");
     }
   }
 

@@ -69,7 +69,8 @@ final class ReassignCancelCommand implements Callable<Integer> {
   }
 
   private void explainRestart(String reason) {
-    console.say("The cluster began moves because " + reason + ", and may begin them again.");
+    console.say(
+        "The cluster starts these moves again if their reason still applies: " + reason + ".");
     console.say(
         "'millrace broker cordon' stops filling a new broker; 'broker uncordon' stops a drain.");
   }
