@@ -11,7 +11,9 @@ import io.millrace.metadata.request.ControllerRequest;
 import io.millrace.metadata.request.ControllerResponse;
 import io.millrace.metadata.request.Heartbeat;
 import io.millrace.metadata.request.Operations;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -47,6 +49,10 @@ final class ControllerCalls {
   private final Supplier<String> clusterId;
   private final IntSupplier hint;
   private final IntConsumer onAnswered;
+
+  /** Voters that have not responded since a heartbeat to them timed out. */
+  private final Set<Integer> silentVoters = new HashSet<>();
+
   private volatile int controllerId = -1;
   private int rotation;
   private long lastAnswer;
@@ -109,8 +115,8 @@ final class ControllerCalls {
   }
 
   /**
-   * While a heartbeat has no answer, the other voters get copies of it. The controller may be
-   * frozen or cut off, and its successor would fence this broker before the heartbeat times out.
+   * Until a heartbeat is answered, the other voters get copies of it. The controller may be frozen
+   * or cut off, and its successor would fence this broker before the heartbeat times out.
    */
   private void searchLater(Call<?> call) {
     EventLoop.Timer timer =
@@ -204,11 +210,24 @@ final class ControllerCalls {
       int target,
       @Nullable Response response,
       @Nullable Throwable error) {
+    if (response != null) {
+      silentVoters.remove(target);
+    } else if (call.request instanceof Heartbeat
+        && error != null
+        && error.getCause() instanceof TimeoutException) {
+      silentVoters.add(target);
+    }
+    if (call.isAnswered()) {
+      return; // a second answer could be a late one from a former controller
+    }
     if (response != null && !response.hasUnavailable()) {
       // Also from an earlier attempt, whose effect is the one that counts.
       controllerId = target;
       lastAnswer = clock.monotonicNanos();
       onAnswered.accept(target);
+      // After a network failure, TCP could take minutes to resend on these connections.
+      silentVoters.forEach(voters::disconnect);
+      silentVoters.clear();
       call.complete(response);
     } else if (call.attempts == attempt && !call.answer.isDone()) {
       if (response != null) {
@@ -220,11 +239,6 @@ final class ControllerCalls {
       } else {
         failed(call, target, String.valueOf(error));
       }
-    } else if (error != null
-        && error.getCause() instanceof TimeoutException
-        && call.isAnswered()
-        && target != controllerId) {
-      voters.disconnect(target); // after a network failure, TCP could take minutes to resend
     }
   }
 

@@ -152,7 +152,26 @@ class ControllerCallsTest {
     voters.asked.clear();
     time.runFor(10 * SECOND);
     assertThat(voters.asked).isEmpty();
+
+    ask(client, 8);
+    time.runFor(SECOND);
     assertThat(voters.disconnected).containsExactly(1);
+  }
+
+  @Test
+  void lateAnswerOfAFormerController_isIgnored() {
+    ActiveController voters = new ActiveController(List.of(1, 2, 3), 1);
+    ControllerCalls client =
+        new ControllerCalls(voters, loop, time, () -> "", () -> -1, answered -> {});
+    voters.delayNanos = SECOND;
+    loop.execute(() -> client.ask(HEARTBEAT, "a test", () -> true, 2 * SECOND));
+    time.runFor(SECOND / 10);
+
+    voters.delayNanos = 1;
+    voters.active = 2;
+    time.runFor(2 * SECOND);
+
+    assertThat(client.controllerId()).isEqualTo(2);
   }
 
   /** Only the active controller carries out requests. The others do not know which one it is. */
@@ -163,6 +182,8 @@ class ControllerCallsTest {
 
     /** Whether it rejects the next request as delayed. */
     boolean suspicious;
+
+    long delayNanos = 1_000_000;
 
     /** The voter that does not answer. */
     int frozen = -1;
@@ -204,7 +225,7 @@ class ControllerCallsTest {
       } else {
         response.setUnavailable(Unavailable.newBuilder().setLeaderId(-1));
       }
-      loop.schedule(() -> answer.complete(response.build()), 1_000_000);
+      loop.schedule(() -> answer.complete(response.build()), delayNanos);
       return answer;
     }
   }
