@@ -2,8 +2,10 @@ package io.millrace.metadata.controller;
 
 import io.millrace.concurrent.ConfinedTo;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +27,10 @@ final class BrokerSessions {
   private final Map<Integer, Session> byBroker = new TreeMap<>();
 
   /**
-   * Sessions that ended without a heartbeat. They count until half of all brokers have sent one.
+   * Brokers that were fenced before their first heartbeat. They count towards the total while
+   * others are awaited.
    */
-  private int endedUnheard;
+  private final Set<Integer> endedUnheard = new HashSet<>();
 
   BrokerSessions(long ttlNanos, long graceNanos) {
     this.ttlNanos = ttlNanos;
@@ -39,11 +42,12 @@ final class BrokerSessions {
 
   void clear() {
     byBroker.clear();
-    endedUnheard = 0;
+    endedUnheard.clear();
   }
 
   /** The broker has registered or sent a heartbeat over this connection. */
   void touch(int brokerId, long epoch, long connection, long now) {
+    endedUnheard.remove(brokerId);
     byBroker.put(brokerId, new Session(epoch, connection, now + ttlNanos, now + ttlNanos, true));
   }
 
@@ -99,7 +103,7 @@ final class BrokerSessions {
   void end(int brokerId) {
     Session ended = byBroker.remove(brokerId);
     if (ended != null && !ended.heard) {
-      endedUnheard++;
+      endedUnheard.add(brokerId);
     }
   }
 
@@ -138,9 +142,9 @@ final class BrokerSessions {
   /** The sessions that have ended. They stay in the list until {@link #end} or {@link #touch}. */
   List<Owner> expired(long now) {
     long heard = byBroker.values().stream().filter(Session::heard).count();
-    boolean enoughHeard = 2 * heard >= byBroker.size() + endedUnheard;
-    if (enoughHeard) {
-      endedUnheard = 0;
+    boolean enoughHeard = 2 * heard >= byBroker.size() + endedUnheard.size();
+    if (enoughHeard || heard == byBroker.size()) {
+      endedUnheard.clear();
     }
     List<Owner> expired = new ArrayList<>();
     byBroker.forEach(
