@@ -41,6 +41,9 @@ final class BrokerDrainCommand implements Callable<Integer> {
   /** Without a terminal, progress is printed only once in this many polls. */
   private static final int LOOKS_PER_LINE = 10;
 
+  /** On a terminal, it is updated this often. Each update asks all brokers for their sizes. */
+  private static final int LOOKS_PER_UPDATE = 3;
+
   @Mixin private ClusterOptions cluster;
   @Mixin private Console console;
   @Mixin private BrokerArgument broker;
@@ -89,10 +92,12 @@ final class BrokerDrainCommand implements Callable<Integer> {
 
   private void show(Admin admin, BrokerSurvey survey, int total, int looks) {
     int id = broker.id();
-    if (console.json() || (!Console.isInteractive() && looks % LOOKS_PER_LINE != 0)) {
+    if (console.json()
+        || looks % (Console.isInteractive() ? LOOKS_PER_UPDATE : LOOKS_PER_LINE) != 0) {
       return;
     }
-    var moving = cluster.await(admin.listPartitionReassignments());
+    var moving =
+        cluster.await(admin.listPartitionReassignments().exceptionally(failure -> Map.of()));
     long bytes = ClusterView.read(cluster, admin, List.of()).bytesToMoveOff(id, moving);
     String line =
         "Broker "
@@ -131,7 +136,12 @@ final class BrokerDrainCommand implements Callable<Integer> {
       answer.put("voter", voterAdvice != null);
       console.printJson(answer);
     } else if (left > 0) {
-      console.say(left + " partitions are moving off broker " + id + ". To see the progress, run");
+      console.say(
+          "Moving "
+              + GroupText.count(left, "partition")
+              + " off broker "
+              + id
+              + ". To see the progress, run");
       console.say("this command again without --no-wait.");
     } else {
       console.say("Broker " + id + " has no partitions left.");

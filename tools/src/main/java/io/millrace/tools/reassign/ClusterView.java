@@ -2,7 +2,6 @@ package io.millrace.tools.reassign;
 
 import io.millrace.client.Admin;
 import io.millrace.client.BrokerInfo;
-import io.millrace.client.LogDirectory;
 import io.millrace.client.PartitionDescription;
 import io.millrace.client.PartitionReassignment;
 import io.millrace.client.TopicDescription;
@@ -61,11 +60,9 @@ public record ClusterView(
     List<Integer> alive =
         brokers.stream().filter(broker -> !broker.fenced()).map(BrokerInfo::id).toList();
     Map<Integer, Map<TopicPartition, Long>> sizes = new HashMap<>();
-    admin
-        .describeLogDirectories(alive)
+    awaitAll(cluster, admin.describeLogDirectories(alive))
         .forEach(
-            (broker, answer) -> {
-              List<LogDirectory> directories = awaitOrEmpty(cluster, answer);
+            (broker, directories) -> {
               Map<TopicPartition, Long> all = new HashMap<>();
               directories.forEach(directory -> all.putAll(directory.sizes()));
               sizes.put(broker, all);
@@ -73,12 +70,17 @@ public record ClusterView(
     return sizes;
   }
 
-  /** The answer of a broker; empty if it fails or is late. */
-  static <T> List<T> awaitOrEmpty(ClusterOptions cluster, CompletableFuture<List<T>> answer) {
-    return cluster.await(
-        answer
-            .completeOnTimeout(List.of(), ANSWER_SECONDS, TimeUnit.SECONDS)
-            .exceptionally(failure -> List.of()));
+  /** The answers of brokers. Those that fail or are late are empty. */
+  static <K, T> Map<K, List<T>> awaitAll(
+      ClusterOptions cluster, Map<K, CompletableFuture<List<T>>> answers) {
+    answers
+        .values()
+        .forEach(answer -> answer.completeOnTimeout(List.of(), ANSWER_SECONDS, TimeUnit.SECONDS));
+    Map<K, List<T>> results = new HashMap<>();
+    answers.forEach(
+        (key, answer) ->
+            results.put(key, cluster.await(answer.exceptionally(failure -> List.of()))));
+    return results;
   }
 
   boolean isAlive(int broker) {

@@ -69,8 +69,8 @@ final class ReassignCancelCommand implements Callable<Integer> {
   }
 
   private void explainRestart(String reason) {
-    console.say(
-        "The cluster starts these moves again if their reason still applies: " + reason + ".");
+    console.say("The cluster started these moves because " + reason + ".");
+    console.say("It will start them again if that is still the case.");
     console.say(
         "'millrace broker cordon' stops filling a new broker; 'broker uncordon' stops a drain.");
   }

@@ -101,7 +101,7 @@ final class TargetCheck {
                 + GroupText.count(replicas, "replica")
                 + ", but min.insync.replicas is "
                 + entry.value(),
-            "Nothing was moved. If you intend this, first run: millrace configs alter --topic "
+            "Nothing was moved. To do this anyway, first run: millrace configs alter --topic "
                 + topic
                 + " min.insync.replicas="
                 + replicas);

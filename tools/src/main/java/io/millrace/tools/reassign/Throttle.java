@@ -117,11 +117,10 @@ final class Throttle {
                     new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(broker.id())))
             .toList();
     Map<String, Long> rates = new TreeMap<>();
-    admin
-        .describeConfigs(brokers)
+    ClusterView.awaitAll(cluster, admin.describeConfigs(brokers))
         .forEach(
-            (broker, answer) -> {
-              for (ConfigEntry entry : ClusterView.awaitOrEmpty(cluster, answer)) {
+            (broker, configs) -> {
+              for (ConfigEntry entry : configs) {
                 if (KAFKA_RATES.contains(entry.name())
                     && entry.source() == ConfigEntry.Source.DYNAMIC_BROKER
                     && entry.value() != null) {
