@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +51,9 @@ public final class DirectoryLogManager implements LogManager {
   private final CleanerBudget cleanerBudget;
   private final List<Served> directories = new CopyOnWriteArrayList<>();
   private final Map<String, String> failedAtStart = new HashMap<>();
+
+  /** Incremented while a moved log is in both directories. */
+  private final AtomicLong completedCopies = new AtomicLong();
 
   /** Logs that could not be opened, with their directories. */
   private final Map<TopicPartitionId, Unopened> unopened = new ConcurrentHashMap<>();
@@ -412,6 +416,7 @@ public final class DirectoryLogManager implements LogManager {
       throw new LogStorageException("log " + id + " has no copy");
     }
     holder.completeCopy(copy);
+    completedCopies.incrementAndGet();
     replaced.run();
     deleteFrom(former);
   }
@@ -437,7 +442,12 @@ public final class DirectoryLogManager implements LogManager {
   @Override
   public List<DirectoryStatus> directories() {
     List<DirectoryStatus> all = new ArrayList<>();
-    directories.forEach(served -> all.add(served.runtime().status()));
+    long before;
+    do { // a log that changes its directory meanwhile could be missed in both
+      before = completedCopies.get();
+      all.clear();
+      directories.forEach(served -> all.add(served.runtime().status()));
+    } while (completedCopies.get() != before);
     failedAtStart.forEach(
         (path, reason) ->
             all.add(new DirectoryStatus(path, reason, false, -1, -1, -1, List.of(), List.of())));
