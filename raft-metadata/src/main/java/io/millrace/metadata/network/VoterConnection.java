@@ -144,6 +144,7 @@ public final class VoterConnection implements AutoCloseable {
         answer,
         () -> {
           long id = answers.nextId++;
+          request.setSentAfterNanos(answers.connectionAgeNanos);
           Future<?> timeout =
               channel
                   .eventLoop()
@@ -220,6 +221,7 @@ public final class VoterConnection implements AutoCloseable {
     private final Map<Long, Pending> pending = new HashMap<>();
     private long nextId = 1;
     private long watchId;
+    private long connectionAgeNanos;
     private @Nullable Consumer<WatchEvent> watcher;
 
     Answers(VoterAddress voter) {
@@ -243,6 +245,7 @@ public final class VoterConnection implements AutoCloseable {
         }
         return;
       }
+      connectionAgeNanos = response.getConnectionAgeNanos();
       Pending asked = pending.remove(response.getId());
       if (asked != null) {
         asked.timeout.cancel(false);

@@ -30,8 +30,9 @@ import org.slf4j.LoggerFactory;
  * answer. When it ends, the controller is told, and the grace period of the broker begins.
  *
  * <p>The network can deliver a request long after the sender has given up on it, and its client has
- * made a newer change through another node. Such requests arrive together after a period without
- * traffic. They are not executed. A sender that still waits repeats them.
+ * made a newer change through another node. So each request carries the time of the last answer
+ * that its sender had received. If that is too long ago, the request is not executed. A sender that
+ * still waits repeats it.
  *
  * <p>Confined to the channel's loop.
  */
@@ -50,6 +51,7 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
   private final Clock clock;
   private final long connection;
   private final int node;
+  private final long opened;
   private @Nullable WatchStream watch;
   private int inFlight;
   private long lastRead;
@@ -64,7 +66,8 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
     this.service = service;
     this.clock = clock;
     this.connection = connection;
-    this.lastRead = clock.monotonicNanos();
+    this.opened = clock.monotonicNanos();
+    this.lastRead = opened;
     this.burstEnd = lastRead;
   }
 
@@ -95,7 +98,8 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
                 : new WatchStream(
                     ctx, service.log(), request.getId(), request.getWatch().getAfterRevision());
       }
-      case OPERATION -> answerLater(ctx, request.getId(), control(request.getOperation()));
+      case OPERATION ->
+          answerLater(ctx, request.getId(), control(request.getOperation(), mayBeDelayed(request)));
       case APPLIED_REVISION ->
           service.controller().revisionApplied(connection, request.getAppliedRevision());
       case RAFT ->
@@ -129,7 +133,16 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
     return "node " + claimed + " has the certificate of node " + node;
   }
 
-  private CompletableFuture<Response.Builder> control(OperationCall call) {
+  /**
+   * Requests of earlier builds have no time. They are suspect if they arrive right after a silence.
+   */
+  private boolean mayBeDelayed(Request request) {
+    return request.hasSentAfterNanos()
+        ? lastRead - opened - request.getSentAfterNanos() > SILENCE_NANOS
+        : lastRead - burstEnd < 0;
+  }
+
+  private CompletableFuture<Response.Builder> control(OperationCall call, boolean mayBeDelayed) {
     ControllerRequest<?> request;
     try {
       request = Operations.decodeRequest(call.getNumber(), call.getRequest());
@@ -150,7 +163,7 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
                   "this voter does not belong to cluster " + call.getClusterId(),
                   QuorumStatus.NO_LEADER)));
     }
-    if (lastRead - burstEnd < 0 && !(request instanceof Heartbeat)) {
+    if (mayBeDelayed && !(request instanceof Heartbeat)) {
       return CompletableFuture.completedFuture(
           unavailable(
               new ControllerUnavailableException(
@@ -205,7 +218,8 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
             Unavailable.newBuilder().setLeaderId(leader).setReason(String.valueOf(cause)));
   }
 
-  private static void answer(ChannelHandlerContext ctx, long id, Response.Builder response) {
+  private void answer(ChannelHandlerContext ctx, long id, Response.Builder response) {
+    response.setConnectionAgeNanos(clock.monotonicNanos() - opened);
     ctx.writeAndFlush(ControllerProtocol.frame(ctx.alloc(), response.setId(id).build()));
   }
 

@@ -37,6 +37,7 @@ import io.millrace.metadata.request.RegisterBroker;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.network.NetworkLoops;
+import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -284,6 +285,30 @@ class ControllerListenerTest {
 
       assertThat(created.get().getRevision()).isEqualTo(revision);
     }
+  }
+
+  @Test
+  void delayedRequests_areNotExecuted_evenIfTheyArriveSlowly() throws Exception {
+    try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
+      socket.setSoTimeout(30_000);
+      socket.getOutputStream().write(ControllerProtocol.MAGIC);
+      Request request = call(8).setSentAfterNanos(0).build();
+      exchange(socket, request);
+      clock.skip(Duration.ofSeconds(10));
+
+      for (int i = 0; i < 3; i++) {
+        assertThat(exchange(socket, request).getUnavailable().getReason()).contains("delayed");
+        clock.skip(Duration.ofMillis(200));
+      }
+    }
+  }
+
+  private static Response exchange(Socket socket, Request request) throws IOException {
+    DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+    out.writeInt(request.getSerializedSize());
+    request.writeTo(out);
+    DataInputStream in = new DataInputStream(socket.getInputStream());
+    return Response.parseFrom(in.readNBytes(in.readInt()));
   }
 
   private static Request.Builder call(int operation) {
