@@ -27,6 +27,7 @@ import java.util.function.IntConsumer;
 final class VoterConnections implements ControllerCalls.Voters {
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
+  private static final CompletableFuture<?> NOTHING_SENT = CompletableFuture.completedFuture(null);
 
   private final ControllerNetwork network;
   private final EventLoop loop;
@@ -34,6 +35,10 @@ final class VoterConnections implements ControllerCalls.Voters {
   private final Consumer<List<VoterAddress>> onChanged;
   private final IntConsumer onBroken;
   private final Map<Integer, CompletableFuture<VoterConnection>> open = new HashMap<>();
+
+  /** For each voter, completes when the latest request has been sent or has failed. */
+  private final Map<Integer, CompletableFuture<?>> lastSent = new HashMap<>();
+
   private List<VoterAddress> voters;
 
   /** Whether a controller has named the voters. */
@@ -103,7 +108,14 @@ final class VoterConnections implements ControllerCalls.Voters {
           () -> ready.completeExceptionally(new IOException("no connection in time")),
           Math.min(timeoutNanos, 2 * CONNECT_TIMEOUT.toNanos()));
     }
-    return ready.thenCompose(connection -> connection.call(request, timeoutNanos));
+    // Requests that wait for the same future would be sent in reverse order.
+    CompletableFuture<CompletableFuture<Response>> sent =
+        lastSent
+            .getOrDefault(voter, NOTHING_SENT)
+            .thenCompose(earlier -> ready)
+            .thenApply(connection -> connection.call(request, timeoutNanos));
+    lastSent.put(voter, sent.handle((answer, failure) -> null));
+    return sent.thenCompose(answer -> answer);
   }
 
   @Override
