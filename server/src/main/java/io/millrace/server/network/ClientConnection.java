@@ -431,7 +431,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     // A throttled client must not hold reserved memory, so such a frame is read to its end.
     boolean throttled = pause.isActive() && reserved == 0;
     boolean memory = !throttled && mustWaitForMemory(ctx);
-    boolean read = !throttled && !memory && held.isEmpty() && hasRoom(ctx);
+    boolean read = !throttled && !memory && mayHoldMore() && hasRoom(ctx);
     if (ctx.channel().config().isAutoRead() != read) {
       ctx.channel().config().setAutoRead(read);
       if (read && reserved > 0) {
@@ -442,6 +442,17 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
       waitsForMemory = true;
       shared.budget().whenRoom(() -> onMemoryFreed(ctx));
     }
+  }
+
+  /**
+   * A few small requests behind a barrier do not stop the reading. Only a read shows that the
+   * client has closed the connection, and its change must not be retried after that (decision 097).
+   */
+  private boolean mayHoldMore() {
+    return held.isEmpty()
+        || (held.size() < shared.maxQueuedRequests()
+            && held.stream().mapToLong(ByteBuf::readableBytes).sum() + frames.arrivedBytes()
+                < SMALL_REQUEST_BYTES);
   }
 
   /**

@@ -44,7 +44,7 @@ class ClientConnectionTest {
   private final List<CompletableFuture<Reply>> answers = new ArrayList<>();
   private final List<Peer> peers = new ArrayList<>();
   private final List<String> heard = new ArrayList<>();
-  private final MemoryBudget budget = new MemoryBudget(10);
+  private MemoryBudget budget = new MemoryBudget(10);
   private final Quotas quotas = new Quotas(Clock.system());
   private Permissions permissions = Permissions.all();
   private final RequestProcessor never =
@@ -164,11 +164,30 @@ class ClientConnectionTest {
     answers.get(0).complete(Reply.NONE);
     client.runPendingTasks();
     assertThat(answers).hasSize(2);
-    assertThat(client.config().isAutoRead()).isFalse();
 
     answers.get(1).complete(Reply.NONE);
     client.runPendingTasks();
     assertThat(answers).hasSize(4);
+  }
+
+  @Test
+  void connectionBehindAnAdministrativeChange_isReadUpToALimit_soThatItsEndIsNoticed() {
+    budget = new MemoryBudget(1 << 20);
+    EmbeddedChannel many = connect();
+    EmbeddedChannel large = connect();
+    for (EmbeddedChannel client : List.of(many, large)) {
+      client.writeInbound(frame(CreateTopicsRequest.builder().build(), (short) 7), fetch());
+      assertThat(client.config().isAutoRead()).isTrue();
+    }
+
+    many.writeInbound(Stream.generate(ClientConnectionTest::fetch).limit(100).toArray());
+    FetchRequest padded = FetchRequest.builder().rackId("x".repeat(30_000)).build();
+    large.writeInbound(Stream.generate(() -> frame(padded, FETCH_VERSION)).limit(3).toArray());
+
+    for (EmbeddedChannel client : List.of(many, large)) {
+      assertThat(client.config().isAutoRead()).isFalse();
+      client.close();
+    }
   }
 
   @Test
