@@ -2,7 +2,6 @@ package io.millrace.tools.reassign;
 
 import io.millrace.client.Admin;
 import io.millrace.client.PartitionDescription;
-import io.millrace.client.PartitionReassignment;
 import io.millrace.client.TopicPartition;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
@@ -80,10 +79,12 @@ final class ReassignApplyCommand implements Callable<Integer> {
                   ? options.topics()
                   : new TreeSet<>(fromFile.keySet().stream().map(TopicPartition::topic).toList()));
       ClusterView view = input.view();
-      Map<TopicPartition, PartitionReassignment> moving = input.moving();
+      // Earlier moves matter only if they concern the partitions of this command.
+      Set<TopicPartition> moving = new HashSet<>(input.moving().keySet());
+      moving.retainAll(fromFile != null ? fromFile.keySet() : view.partitions().keySet());
 
       Map<TopicPartition, List<Integer>> targets =
-          fromFile != null ? fromFile : options.plan(view, moving);
+          fromFile != null ? fromFile : options.plan(view, input.moving());
       if (targets.isEmpty() && moving.isEmpty()) {
         console.say(
             (fromFile == null ? "The partitions are balanced." : "The plan is empty.")
@@ -91,7 +92,7 @@ final class ReassignApplyCommand implements Callable<Integer> {
         return done(targets, Map.of());
       }
       if (targets.isEmpty()) {
-        return awaitEarlier(admin, moving.keySet());
+        return awaitEarlier(admin, moving);
       }
       TargetCheck.checkMinInSync(cluster, admin, input, targets);
       long speed = throttle == null ? Throttle.expectedSpeed(cluster, admin) : throttle;
@@ -109,7 +110,7 @@ final class ReassignApplyCommand implements Callable<Integer> {
       MoveRequests.print(console, refused);
       if (refused.size() < targets.size() && !noWait) {
         Set<TopicPartition> all = new HashSet<>(targets.keySet());
-        all.addAll(moving.keySet());
+        all.addAll(moving);
         new ProgressWatch(cluster, console, admin, all).untilDone();
         Map<TopicPartition, String> changed = changedByOthers(admin, targets);
         changed.keySet().removeAll(refused.keySet());

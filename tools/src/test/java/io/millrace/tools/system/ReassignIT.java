@@ -98,6 +98,22 @@ class ReassignIT {
     }
   }
 
+  @Test
+  void apply_doesNotWaitForTheMovesOfOtherTopics() throws Exception {
+    try (ProcessCluster cluster =
+        ProcessCluster.start(directory, 1, Map.of("auto.rebalance.enable", "false"))) {
+      cluster.createTopic(TOPIC, PARTITIONS, 1);
+      cluster.createTopic("other", 1, 1);
+      cluster.join(2);
+      cluster.awaitBrokers(2);
+      cluster.node(2).kill();
+      reassign(cluster, "apply", plan(List.of(2)).toString(), "--no-wait");
+
+      assertThat(reassign(cluster, "apply", "--topic", "other", "--brokers", "1", "--no-wait"))
+          .contains("Nothing needs to move");
+    }
+  }
+
   /** Restarts the nodes when the others have taken over. */
   private static void killAndRestart(Workload load, NodeProcess... victims) throws Exception {
     for (NodeProcess victim : victims) {
