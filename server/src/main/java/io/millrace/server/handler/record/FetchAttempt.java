@@ -334,7 +334,7 @@ final class FetchAttempt {
   private Outcome read(FetchWish wish, int limit, boolean minOneBatch) {
     PartitionLookup.Found found =
         replicaId >= 0
-            ? partitions.find(wish.topic(), wish.topicId(), wish.partition())
+            ? partitions.findFollowed(wish.topic(), wish.topicId(), wish.partition())
             : partitions.find(
                 context.permissions(),
                 AclOperation.READ,

@@ -54,6 +54,12 @@ final class PartitionLookup {
         : new Found(null, refusal.error(), String.valueOf(refusal.message()));
   }
 
+  /** For a follower. The metadata are needed only to explain a missing replica. */
+  Found findFollowed(String name, Uuid id, int partition) {
+    ReplicatedPartition found = registry.partition(id, partition);
+    return found == null ? find(name, id, partition) : new Found(found, ErrorCode.NONE);
+  }
+
   /** For a request whose permission has been checked. */
   Found find(String name, Uuid id, int partition) {
     return find(topic(name, id), id, partition);
