@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * heartbeats go on. With the default appender of Ratis they would not, and the leader would step
  * down if the disks of its followers were slow.
  *
+ * <p>A commit needs only a majority. While entries keep coming, a follower that answers after the
+ * commit gets them in groups, and flushes each group once. See decision 171.
+ *
  * <p>Runs on its own thread, which Ratis starts, and interrupts when the leadership ends.
  */
 final class FollowerFeed extends LogAppenderBase {
@@ -41,6 +44,9 @@ final class FollowerFeed extends LogAppenderBase {
 
   /** While entries keep coming, the follower learns of commits at this interval. */
   private static final long COMMIT_INTERVAL_MILLIS = 200;
+
+  /** The longest delay of a commit if a follower that gets groups is needed again. */
+  private static final long GROUP_MILLIS = 50;
 
   private final RaftTransport transport;
 
@@ -103,6 +109,7 @@ final class FollowerFeed extends LogAppenderBase {
 
   /** Sends a heartbeat instead if one is due. */
   private boolean sendEntries() throws InterruptedException, IOException, ExecutionException {
+    long logEnd = getRaftLog().getNextIndex() - 1;
     AppendEntriesRequestProto request =
         newAppendEntriesRequest(CallId.getAndIncrement(), hasFailed);
     if (request == null) {
@@ -119,8 +126,13 @@ final class FollowerFeed extends LogAppenderBase {
       case SUCCESS -> {
         getLeaderState().onFollowerCommitIndex(getFollower(), reply.getFollowerCommit());
         // A heartbeat does not show that the entries before it are flushed.
-        acknowledged(
-            count > 0 ? request.getEntries(count - 1).getIndex() : reply.getFollowerCommit());
+        long flushed =
+            count > 0 ? request.getEntries(count - 1).getIndex() : reply.getFollowerCommit();
+        boolean isSpare = count > 0 && flushed >= logEnd && isSpare(flushed);
+        acknowledged(flushed);
+        if (isSpare) {
+          Thread.sleep(GROUP_MILLIS);
+        }
         return true;
       }
       case INCONSISTENCY -> {
@@ -131,6 +143,20 @@ final class FollowerFeed extends LogAppenderBase {
       case UNRECOGNIZED -> {}
     }
     return getFollower().getNextIndex() < nextBefore;
+  }
+
+  /**
+   * Whether an entry was committed without this follower. The one that {@link LeaderWatch} makes
+   * the first candidate is never spare, because it could not win with a shorter log.
+   */
+  private boolean isSpare(long index) {
+    int follower = Voters.identity(getFollower().getPeer()).getNodeId();
+    return index <= getRaftLog().getLastCommittedIndex()
+        && getServer().getRaftConf().getCurrentPeers().stream()
+            .anyMatch(
+                peer ->
+                    !peer.getId().equals(getServer().getId())
+                        && Voters.identity(peer).getNodeId() < follower);
   }
 
   /** No request waits for a follower to apply an entry, and applying several at once is cheaper. */
