@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -107,6 +108,7 @@ public final class PartitionRegistry implements ImageListener {
   private final Map<Key, Leading> leading = new HashMap<>();
 
   private final DirectoryMoves directoryMoves;
+  private final NewFollowers newFollowers;
   private volatile LeadershipListener leadership = LeadershipListener.NONE;
   private MetadataImage applied = MetadataImage.EMPTY;
   private boolean started;
@@ -121,6 +123,7 @@ public final class PartitionRegistry implements ImageListener {
     this.logs = logs;
     this.loop = loop;
     this.fetchers = new FetcherPool(context, loop, fetcherSource);
+    this.newFollowers = new NewFollowers(loop, context.clock(), this::openFollower);
     this.directoryMoves =
         new DirectoryMoves(
             context,
@@ -192,6 +195,7 @@ public final class PartitionRegistry implements ImageListener {
     loop.execute(
         () -> {
           if (!closed && started) {
+            newFollowers.openAll();
             for (TopicImage topic : applied.topics().byName()) {
               for (PartitionImage state : topic.partitions()) {
                 if (state.replicas().contains(context.nodeId())) {
@@ -247,6 +251,7 @@ public final class PartitionRegistry implements ImageListener {
     boolean accepted =
         loop.tryExecute(
             () -> {
+              newFollowers.openAll();
               ReplicatedPartition replica = partition(topic, partition);
               answer.complete(
                   replica == null
@@ -267,7 +272,7 @@ public final class PartitionRegistry implements ImageListener {
   /**
    * Completes when the replicas of all images received so far exist. Tasks submitted to them
    * afterwards run after their roles have started. The replica of a recreated topic can appear
-   * later, because it waits for its predecessor to stop.
+   * later, because it waits for its predecessor to stop. So can {@link NewFollowers}.
    */
   public CompletableFuture<Void> settled() {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -292,6 +297,7 @@ public final class PartitionRegistry implements ImageListener {
     CompletableFuture<Void> done = new CompletableFuture<>();
     loop.execute(
         () -> {
+          newFollowers.openAll(); // so that the next start finds their logs
           closed = true;
           fetchers.close();
           List<CompletableFuture<Void>> stops = new ArrayList<>();
@@ -319,7 +325,38 @@ public final class PartitionRegistry implements ImageListener {
       applyAll(image);
       return;
     }
-    applied = image;
+    if (!delta.partitions().isEmpty()
+        && delta.partitions().stream().allMatch(change -> change.before() == null)) {
+      applied = image;
+      create(delta.partitions());
+    } else {
+      newFollowers.openAll(); // the changes may concern them
+      applied = image;
+      change(delta);
+    }
+    reconfigure(delta);
+  }
+
+  /** Leaders first, because clients and followers ask for them. */
+  private void create(List<PartitionChange> created) {
+    List<TopicPartitionId> followed = new ArrayList<>();
+    for (PartitionChange change : created) {
+      PartitionImage state = change.after();
+      if (state != null && state.leader() == context.nodeId()) {
+        applyState(idOf(change), state, true);
+      } else if (change.isOn(context.nodeId())) {
+        followed.add(idOf(change));
+      }
+    }
+    newFollowers.created(followed);
+  }
+
+  private void openFollower(TopicPartitionId id) {
+    applyState(
+        id, Objects.requireNonNull(applied.topics().partition(id.topicId(), id.partition())), true);
+  }
+
+  private void change(MetadataDelta delta) {
     // Removals first: a topic that was created again must find its name free.
     for (PartitionChange change : delta.partitions()) {
       if (!change.isOn(context.nodeId())) {
@@ -331,12 +368,9 @@ public final class PartitionRegistry implements ImageListener {
       if (after != null && change.isOn(context.nodeId())) {
         PartitionImage before = change.before();
         applyState(
-            new TopicPartitionId(change.topicId(), change.topic(), change.partition()),
-            after,
-            before == null || !before.replicas().contains(context.nodeId()));
+            idOf(change), after, before == null || !before.replicas().contains(context.nodeId()));
       }
     }
-    reconfigure(delta);
   }
 
   private boolean showsThisLife(MetadataImage image) {
@@ -590,8 +624,7 @@ public final class PartitionRegistry implements ImageListener {
 
   private void remove(PartitionChange change) {
     Key key = new Key(change.topicId(), change.partition());
-    TopicPartitionId id =
-        new TopicPartitionId(change.topicId(), change.topic(), change.partition());
+    TopicPartitionId id = idOf(change);
     boolean topicGone = change.after() == null;
     boolean wasBroken = broken.remove(key);
     ReplicatedPartition partition = partitions.remove(key);
@@ -694,6 +727,10 @@ public final class PartitionRegistry implements ImageListener {
     } else {
       fetchers.assign(target);
     }
+  }
+
+  private static TopicPartitionId idOf(PartitionChange change) {
+    return new TopicPartitionId(change.topicId(), change.topic(), change.partition());
   }
 
   private static Key keyOf(TopicPartitionId id) {

@@ -10,6 +10,7 @@ import io.millrace.log.LogDirectory;
 import io.millrace.log.LogManager;
 import io.millrace.log.LogManagerConfig;
 import io.millrace.log.LogStorageException;
+import io.millrace.log.PartitionLog;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.directory.DirectoryLogManager;
 import io.millrace.log.simulated.Batches;
@@ -36,6 +37,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class PartitionRegistryTest {
@@ -283,5 +285,111 @@ class PartitionRegistryTest {
     }
 
     assertThat(resumed).isEqualTo(1);
+  }
+
+  @Test
+  void followersOfTopicsInQuickSuccession_areOpenedWhenTheBurstEnds() {
+    Creations cluster = new Creations();
+    TopicPartitionId first = cluster.create(2);
+    TopicPartitionId second = cluster.create(2);
+    TopicPartitionId led = cluster.create(1);
+    assertThat(cluster.opened()).containsExactlyInAnyOrder(first, led);
+
+    cluster.pass(40);
+
+    assertThat(cluster.opened()).containsExactlyInAnyOrder(first, second, led);
+  }
+
+  @Test
+  void newFollower_waitsAtMost200Milliseconds() {
+    Creations cluster = new Creations();
+    cluster.create(2);
+    TopicPartitionId waiting = cluster.create(2);
+
+    for (int i = 0; i < 20; i++) {
+      assertThat(cluster.opened()).doesNotContain(waiting);
+      cluster.create(2);
+      cluster.pass(10);
+    }
+
+    assertThat(cluster.opened()).hasSize(22);
+  }
+
+  @Test
+  void waitingFollowerThatIsElected_leadsAtOnce() {
+    Creations cluster = new Creations();
+    cluster.create(2);
+    TopicPartitionId id = cluster.create(2);
+
+    cluster.change(id, new PartitionImage(0, List.of(1, 2), List.of(1), 1, 1, 1));
+
+    assertThat(cluster.registry.partitions())
+        .filteredOn(one -> one.role().isLeader())
+        .extracting(ReplicatedPartition::id)
+        .containsExactly(id);
+  }
+
+  @Test
+  void waitingFollowerOfADeletedTopic_leavesNoLog() {
+    Creations cluster = new Creations();
+    TopicPartitionId first = cluster.create(2);
+
+    cluster.change(cluster.create(2), null);
+    cluster.pass(200);
+
+    assertThat(cluster.opened()).containsExactly(first);
+  }
+
+  @Test
+  void waitingFollower_getsItsLogBeforeAShutdown() {
+    Creations cluster = new Creations();
+    cluster.create(2);
+    TopicPartitionId id = cluster.create(2);
+
+    CompletableFuture<Void> closed = cluster.registry.close();
+    cluster.pass(0);
+
+    assertThat(closed).isDone();
+    assertThat(cluster.opened()).contains(id);
+  }
+
+  /** Topics with one partition on the brokers 1 and 2, as broker 1 learns of them. */
+  private final class Creations {
+    private TopicsImage topics = TopicsImage.EMPTY;
+    private final LogManager logs = logs();
+    final PartitionRegistry registry = registry(logs, current(), new SilentLeaders());
+    private int count;
+
+    TopicPartitionId create(int leader) {
+      count++;
+      TopicPartitionId id = new TopicPartitionId(new Uuid(7, count), "topic" + count, 0);
+      change(id, new PartitionImage(0, List.of(1, 2), List.of(1, 2), leader, 0, 0));
+      return id;
+    }
+
+    void change(TopicPartitionId id, @Nullable PartitionImage after) {
+      PartitionImage before = topics.partition(id.topicId(), 0);
+      topics =
+          after == null
+              ? topics.without(id.topicId())
+              : topics.with(new TopicImage(id.topicId(), id.topic(), List.of(after)));
+      registry.onImage(
+          delta(List.of(new PartitionChange(id.topicId(), id.topic(), 0, before, after))),
+          current());
+      pass(0);
+    }
+
+    void pass(long millis) {
+      clock.advanceMillis(millis);
+      ManualLoop.runAll(loop, append, flush);
+    }
+
+    List<TopicPartitionId> opened() {
+      return logs.logs().stream().map(PartitionLog::id).toList();
+    }
+
+    private MetadataImage current() {
+      return new MetadataImage(1, 1, image().cluster(), topics, ConfigsImage.EMPTY, 0);
+    }
   }
 }

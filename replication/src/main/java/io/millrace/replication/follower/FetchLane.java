@@ -32,9 +32,6 @@ final class FetchLane {
   /** Whether the fetcher still fetches for this target. */
   boolean isHere;
 
-  /** Whether the append loop has reported a position. */
-  boolean hasStarted;
-
   /** Whether anything has happened since the last check for idle lanes. */
   boolean hadNews = true;
 

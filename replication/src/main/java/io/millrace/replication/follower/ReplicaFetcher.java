@@ -34,8 +34,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A partition is not fetched while its data is being flushed. The others wait briefly so that
  * they can share a fetch with it; a disk that takes longer holds up only its own partitions. If a
- * partition becomes ready while a fetch waits at the leader, that wait is ended; for new and empty
- * partitions, at most five times a second.
+ * partition becomes ready while a fetch waits at the leader, that wait is ended.
  *
  * <p>Partitions that had no activity for a second or two are idle. They wait in a fetch of their
  * own, so a round costs the same however many of them there are. That fetch has a session, so the
@@ -66,9 +65,6 @@ public final class ReplicaFetcher {
 
   private static final long MAX_IDLE_PAUSE_NANOS = 50_000_000;
 
-  /** While topics are created one after the other, their partitions join the fetch in groups. */
-  private static final long NEW_PARTITION_PAUSE_NANOS = 200_000_000;
-
   /** Most errors end as soon as the leader has the same metadata. */
   private static final long FIRST_BACKOFF_NANOS = 10_000_000;
 
@@ -84,7 +80,7 @@ public final class ReplicaFetcher {
     /** Whether the last fetch used the session. A fetch without the session does not close it. */
     boolean inSession;
 
-    /** Whether a partition that should not wait has become ready since the last fetch. */
+    /** Whether a partition has become ready since the last fetch. */
     boolean hasNewcomer;
 
     boolean waitEnded;
@@ -116,8 +112,6 @@ public final class ReplicaFetcher {
   private final Group idle = new Group();
   private boolean idleCheckDue = true;
   private boolean idlePaused;
-  private boolean newPartitionsPaused;
-  private boolean hasNewPartition;
 
   /** Set while partitions wait because of the limit. */
   private EventLoop.@Nullable Timer limitTimer;
@@ -201,9 +195,6 @@ public final class ReplicaFetcher {
     if (idleCheckDue && active.inFlight == null && limit == CopyLimit.NONE) {
       setIdleLanesAside();
     }
-    if (hasNewPartition && !newPartitionsPaused && active.inFlight != null) {
-      admitNewPartitions();
-    }
     if (active.lanes.anyReady()) {
       if (active.lanes.anyBusy() && !graceOver) {
         startGrace();
@@ -229,18 +220,6 @@ public final class ReplicaFetcher {
       group.waitEnded = true;
       endpoint.endWait(group.inFlight);
     }
-  }
-
-  private void admitNewPartitions() {
-    active.hasNewcomer = true;
-    hasNewPartition = false;
-    newPartitionsPaused = true;
-    loop.schedule(
-        () -> {
-          newPartitionsPaused = false;
-          sendIfWorthwhile();
-        },
-        NEW_PARTITION_PAUSE_NANOS);
   }
 
   private void setIdleLanesAside() {
@@ -294,7 +273,7 @@ public final class ReplicaFetcher {
     List<FetchLane> asked =
         group.lanes.askReady(
             target -> {
-              long waitNanos = limit.waitNanos(target.id());
+              long waitNanos = limit == CopyLimit.NONE ? 0 : limit.waitNanos(target.id());
               if (waitNanos > 0) {
                 shortestWait[0] = Math.min(shortestWait[0], waitNanos);
               }
@@ -313,7 +292,6 @@ public final class ReplicaFetcher {
         complete(builder, group.inSession ? group.session.prepare(builder, asked) : asked);
     group.inFlight = request;
     group.hasNewcomer = false;
-    hasNewPartition &= group != active;
     group.waitEnded = false;
     ask(request)
         .whenComplete(
@@ -517,16 +495,9 @@ public final class ReplicaFetcher {
       public void onPosition(FetchPosition position) {
         inbox.offer(
             () -> {
-              boolean isNew = !lane.hasStarted && position.fetchOffset() == 0;
-              lane.hasStarted = true;
               lane.position = position;
               lane.backoffNanos = 0;
-              if (isNew) {
-                active.lanes.become(lane, State.READY);
-                hasNewPartition = true;
-              } else {
-                becomeReady(lane);
-              }
+              becomeReady(lane);
             });
       }
 

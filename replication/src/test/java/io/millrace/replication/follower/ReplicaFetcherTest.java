@@ -86,7 +86,6 @@ class ReplicaFetcherTest {
     int starts;
     int taken;
     long logStart;
-    long logEnd;
     boolean breaks;
     boolean refuses;
     boolean following = true;
@@ -138,7 +137,7 @@ class ReplicaFetcherTest {
     @Override
     public void start(Listener listener) {
       starts++;
-      listener.onPosition(new FetchPosition(logEnd, -1, 0, 0));
+      listener.onPosition(new FetchPosition(0, -1, 0, 0));
     }
 
     @Override
@@ -519,11 +518,9 @@ class ReplicaFetcherTest {
   }
 
   @Test
-  void partitionsWithRecords_endTheWaitOfTheFetchOnce_andJoinTheNext() {
+  void addedPartitions_endTheWaitOfTheFetchOnce_andJoinTheNext() {
     for (int partition = 0; partition < 3; partition++) {
-      Target target = new Target(partition);
-      target.logEnd = 1;
-      fetcher.add(target);
+      fetcher.add(new Target(partition));
       run();
     }
     assertThat(leader.endedWaits).isEqualTo(1);
@@ -533,28 +530,6 @@ class ReplicaFetcherTest {
 
     assertThat(leader.asked).hasSize(2);
     assertThat(leader.lastAsked()).containsExactly(0, 1, 2);
-  }
-
-  @Test
-  void emptyPartitionsInQuickSuccession_joinTheFetchTogether() {
-    for (int partition = 0; partition < 2; partition++) {
-      fetcher.add(new Target(partition));
-      run();
-    }
-    assertThat(leader.endedWaits).isEqualTo(1);
-    leader.answer.complete(NO_NEWS);
-    run();
-
-    fetcher.add(new Target(2));
-    fetcher.add(new Target(3));
-    run();
-    assertThat(leader.endedWaits).isEqualTo(1);
-    clock.advanceMillis(200);
-    run();
-    assertThat(leader.endedWaits).isEqualTo(2);
-    leader.answer.complete(NO_NEWS);
-    run();
-    assertThat(leader.lastAsked()).containsExactly(0, 1, 2, 3);
   }
 
   /** Leaves a fetch of partition 0 in flight, and returns the answer to that of the 49 others. */
