@@ -45,10 +45,12 @@ final class FollowerFeed extends LogAppenderBase {
   /** While entries keep coming, the follower learns of commits at this interval. */
   private static final long COMMIT_INTERVAL_MILLIS = 200;
 
-  /** The longest delay of a commit if a follower that gets groups is needed again. */
+  /** How long a spare follower pauses. A commit that needs it waits at most this long. */
   private static final long GROUP_MILLIS = 50;
 
   private final RaftTransport transport;
+  private final SpareFollowers spares;
+  private final int followerNodeId;
 
   /** Replaces the signal of Ratis, which is lost if it comes just before the thread waits. */
   private final Semaphore work = new Semaphore(0);
@@ -68,9 +70,12 @@ final class FollowerFeed extends LogAppenderBase {
       RaftServer.Division division,
       LeaderState leader,
       FollowerInfo follower,
-      RaftTransport transport) {
+      RaftTransport transport,
+      SpareFollowers spares) {
     super(division, leader, follower);
     this.transport = transport;
+    this.spares = spares;
+    this.followerNodeId = RaftNode.nodeOf(follower.getId());
   }
 
   /** Any thread. Commits do not wake the thread; followers learn of them with a later request. */
@@ -128,9 +133,11 @@ final class FollowerFeed extends LogAppenderBase {
         // A heartbeat does not show that the entries before it are flushed.
         long flushed =
             count > 0 ? request.getEntries(count - 1).getIndex() : reply.getFollowerCommit();
-        boolean isSpare = count > 0 && flushed >= logEnd && isSpare(flushed);
+        boolean isSpare =
+            count > 0
+                && spares.flushed(followerNodeId, flushed, getRaftLog().getLastCommittedIndex());
         acknowledged(flushed);
-        if (isSpare) {
+        if (isSpare && flushed >= logEnd) { // one that catches up does not pause
           Thread.sleep(GROUP_MILLIS);
         }
         return true;
@@ -143,20 +150,6 @@ final class FollowerFeed extends LogAppenderBase {
       case UNRECOGNIZED -> {}
     }
     return getFollower().getNextIndex() < nextBefore;
-  }
-
-  /**
-   * Whether an entry was committed without this follower. The one that {@link LeaderWatch} makes
-   * the first candidate is never spare, because it could not win with a shorter log.
-   */
-  private boolean isSpare(long index) {
-    int follower = Voters.identity(getFollower().getPeer()).getNodeId();
-    return index <= getRaftLog().getLastCommittedIndex()
-        && getServer().getRaftConf().getCurrentPeers().stream()
-            .anyMatch(
-                peer ->
-                    !peer.getId().equals(getServer().getId())
-                        && Voters.identity(peer).getNodeId() < follower);
   }
 
   /** No request waits for a follower to apply an entry, and applying several at once is cheaper. */

@@ -447,7 +447,7 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
     }
   }
 
-  private static int nodeOf(RaftPeerId id) {
+  static int nodeOf(RaftPeerId id) {
     String name = id.toString();
     return Integer.parseInt(name.substring(0, name.indexOf('-')));
   }

@@ -69,6 +69,7 @@ final class RaftTransport implements RaftServerRpc, ServerFactory {
   private final Set<RaftPeerId> known;
   private final VoterDirectory directory;
   private final Map<RaftPeerId, Links> peers = new ConcurrentHashMap<>();
+  private final SpareFollowers spares = new SpareFollowers();
 
   /**
    * @param known the voters whose current addresses are known at the start
@@ -111,7 +112,7 @@ final class RaftTransport implements RaftServerRpc, ServerFactory {
   @Override
   public LogAppender newLogAppender(
       RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
-    return new FollowerFeed(division, leader, follower, this);
+    return new FollowerFeed(division, leader, follower, this, spares);
   }
 
   /**
