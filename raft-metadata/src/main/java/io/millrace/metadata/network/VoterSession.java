@@ -10,6 +10,7 @@ import io.millrace.metadata.network.proto.Response;
 import io.millrace.metadata.network.proto.Unavailable;
 import io.millrace.metadata.quorum.proto.JoinAnswer;
 import io.millrace.metadata.quorum.proto.JoinRequest;
+import io.millrace.metadata.request.AlterPartition;
 import io.millrace.metadata.request.ControllerRequest;
 import io.millrace.metadata.request.Heartbeat;
 import io.millrace.metadata.request.Operations;
@@ -163,7 +164,8 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
                   "this voter does not belong to cluster " + call.getClusterId(),
                   QuorumStatus.NO_LEADER)));
     }
-    if (mayBeDelayed && !(request instanceof Heartbeat)) {
+    // Epochs protect changes of the ISR, and producers wait for them.
+    if (mayBeDelayed && !(request instanceof Heartbeat || request instanceof AlterPartition)) {
       return CompletableFuture.completedFuture(
           unavailable(
               new ControllerUnavailableException(
