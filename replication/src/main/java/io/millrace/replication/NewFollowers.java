@@ -3,12 +3,13 @@ package io.millrace.replication;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
-import io.millrace.concurrent.IndependentTasks;
 import io.millrace.log.TopicPartitionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides when to open the followers of new partitions. Usually that is at once. While topics are
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("the registry's loop")
 final class NewFollowers {
+  private static final Logger LOG = LoggerFactory.getLogger(NewFollowers.class);
+
   /** A burst ends when no partition has been created for this long. */
   private static final long QUIET_NANOS = 40_000_000;
 
@@ -65,9 +68,13 @@ final class NewFollowers {
     cancelTimer();
     List<TopicPartitionId> group = List.copyOf(waiting);
     waiting.clear();
-    IndependentTasks replicas = new IndependentTasks();
-    group.forEach(id -> replicas.run(() -> opener.accept(id)));
-    replicas.throwLastFailure();
+    for (TopicPartitionId id : group) {
+      try {
+        opener.accept(id);
+      } catch (RuntimeException e) { // the caller's own work must go on
+        LOG.error("cannot open a new follower partition={}", id, e);
+      }
+    }
   }
 
   private void cancelTimer() {

@@ -272,7 +272,8 @@ public final class PartitionRegistry implements ImageListener {
   /**
    * Completes when the replicas of all images received so far exist. Tasks submitted to them
    * afterwards run after their roles have started. The replica of a recreated topic can appear
-   * later, because it waits for its predecessor to stop. So can {@link NewFollowers}.
+   * later, because it waits for its predecessor to stop. So can the followers of new partitions;
+   * see {@link NewFollowers}.
    */
   public CompletableFuture<Void> settled() {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -325,8 +326,7 @@ public final class PartitionRegistry implements ImageListener {
       applyAll(image);
       return;
     }
-    if (!delta.partitions().isEmpty()
-        && delta.partitions().stream().allMatch(change -> change.before() == null)) {
+    if (delta.partitions().stream().allMatch(change -> change.before() == null)) {
       applied = image;
       create(delta.partitions());
     } else {
@@ -348,7 +348,9 @@ public final class PartitionRegistry implements ImageListener {
         followed.add(idOf(change));
       }
     }
-    newFollowers.created(followed);
+    if (!created.isEmpty()) {
+      newFollowers.created(followed);
+    }
   }
 
   private void openFollower(TopicPartitionId id) {
