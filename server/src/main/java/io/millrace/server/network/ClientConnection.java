@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The connection of a client. Passes on its requests as they arrive, and sends the answers in the
  * order of the requests. Requests that follow an administrative change wait for its answer, so that
- * they see its effect and cannot overtake it.
+ * they see its effect and cannot overtake it. If the client closes the connection, its produce
+ * requests stop waiting.
  *
  * <p>It stops reading while too many requests wait for answers, the node's memory for requests is
  * used up, the client has exceeded a quota, or the peer does not read its answers. TCP then slows
@@ -445,8 +446,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * A few small requests behind a barrier do not stop the reading. Only a read shows that the
-   * client has closed the connection, and its change must not be retried after that (decision 097).
+   * A few small requests behind a barrier do not pause reading. Only a read shows that the client
+   * has closed the connection, and its change must not be retried after that (decision 097).
    */
   private boolean mayHoldMore() {
     return held.isEmpty()
