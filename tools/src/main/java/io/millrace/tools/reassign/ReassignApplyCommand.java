@@ -90,8 +90,11 @@ final class ReassignApplyCommand implements Callable<Integer> {
             (fromFile == null ? "The partitions are balanced." : "The plan is empty.")
                 + " Nothing needs to move.");
         if (throttle != null && !input.moving().isEmpty()) {
-          console.say(
-              "To limit the moves of other partitions, run: millrace reassign throttle " + rate);
+          console
+              .err()
+              .println(
+                  "To limit the moves of other partitions, run: millrace reassign throttle "
+                      + rate);
         }
         return done(targets, Map.of());
       }
