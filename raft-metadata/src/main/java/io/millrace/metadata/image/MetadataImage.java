@@ -98,6 +98,20 @@ public record MetadataImage(
     return cluster.takesReplicas(broker) && !isCordoned(broker) && !isDrained(broker);
   }
 
+  /**
+   * Whether the broker is stopping or down, but is expected to return and take replicas. New
+   * partitions use such brokers if there are too few others.
+   */
+  public boolean takesReplicasLater(int broker) {
+    BrokerImage state = cluster.broker(broker);
+    return state != null
+        && !state.isActive()
+        && state.membership() != Membership.LOST
+        && state.storage().anyGood()
+        && !isCordoned(broker)
+        && !isDrained(broker);
+  }
+
   private @Nullable String brokerConfig(int broker, String key) {
     String own = configs.get(ConfigResource.broker(broker), key);
     return own != null ? own : configs.get(ConfigResource.BROKER_DEFAULT, key);

@@ -10,25 +10,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 
 /**
  * Distributes replicas over the active brokers that take new ones. Leaders rotate over all brokers,
  * and the followers of their partitions over the others. The replicas of a partition are spread
  * evenly over the racks. Deterministic for a seed.
+ *
+ * <p>If there are too few active brokers, the remaining replicas go to brokers that are down. So a
+ * topic can be created with all its replicas during a rolling restart.
  */
 public final class ReplicaPlacer {
 
   private final List<BrokerImage> order;
+  private final List<BrokerImage> absent;
   private final int start;
 
   public ReplicaPlacer(MetadataImage image, SplittableRandom random) {
-    order = alternatingRacks(image);
+    order = alternatingRacks(image, image::takesReplicas);
+    absent = alternatingRacks(image, image::takesReplicasLater);
     start = order.isEmpty() ? 0 : random.nextInt(order.size());
   }
 
-  /** The number of available brokers. */
+  /** The number of brokers that can get replicas; 0 if none of them can lead. */
   public int brokers() {
-    return order.size();
+    return order.isEmpty() ? 0 : order.size() + absent.size();
   }
 
   /**
@@ -49,19 +55,30 @@ public final class ReplicaPlacer {
     for (int limit = 1; limit <= replicationFactor; limit++) {
       for (int i = 0; i < count - 1 && replicas.size() < replicationFactor; i++) {
         BrokerImage broker = order.get((first + 1 + (shift + i) % (count - 1)) % count);
-        if (!replicas.contains(broker.id()) && perRack.getOrDefault(rack(broker), 0) < limit) {
-          perRack.merge(rack(broker), 1, Integer::sum);
-          replicas.add(broker.id());
-        }
+        addIfRackHasRoom(broker, limit, replicas, perRack);
+      }
+    }
+    for (int limit = 1; limit <= replicationFactor; limit++) {
+      for (int i = 0; i < absent.size() && replicas.size() < replicationFactor; i++) {
+        addIfRackHasRoom(
+            absent.get((start + partition + i) % absent.size()), limit, replicas, perRack);
       }
     }
     return replicas;
   }
 
-  private static List<BrokerImage> alternatingRacks(MetadataImage image) {
+  private static void addIfRackHasRoom(
+      BrokerImage broker, int limit, List<Integer> replicas, Map<String, Integer> perRack) {
+    if (!replicas.contains(broker.id()) && perRack.getOrDefault(rack(broker), 0) < limit) {
+      perRack.merge(rack(broker), 1, Integer::sum);
+      replicas.add(broker.id());
+    }
+  }
+
+  private static List<BrokerImage> alternatingRacks(MetadataImage image, IntPredicate chosen) {
     Map<String, Deque<BrokerImage>> byRack = new TreeMap<>();
     for (BrokerImage broker : image.cluster().brokers().values()) {
-      if (image.takesReplicas(broker.id())) {
+      if (chosen.test(broker.id())) {
         byRack.computeIfAbsent(rack(broker), rack -> new ArrayDeque<>()).add(broker);
       }
     }

@@ -59,7 +59,7 @@ final class NewPartitions {
     left -= count;
   }
 
-  /** Places replicas on the brokers that are alive, if there are enough. */
+  /** Places replicas, if there are enough brokers. */
   ReplicaPlacer placer(int replicationFactor) throws RejectedException {
     ReplicaPlacer placer = new ReplicaPlacer(image, context.random());
     if (replicationFactor < 1) {
@@ -76,17 +76,20 @@ final class NewPartitions {
               + placer.brokers()
               + (placer.brokers() == 1 ? " broker can" : " brokers can")
               + " take replicas"
-              + others());
+              + others(placer));
     }
     return placer;
   }
 
   /** Why other brokers are not used. */
-  private String others() {
+  private String others(ReplicaPlacer placer) {
     List<Integer> down = new ArrayList<>();
     List<Integer> withoutDisk = new ArrayList<>();
     List<Integer> closed = new ArrayList<>();
     for (BrokerImage broker : image.cluster().brokers().values()) {
+      if (placer.brokers() > 0 && image.takesReplicasLater(broker.id())) {
+        continue;
+      }
       if (!broker.isActive()) {
         down.add(broker.id());
       } else if (!broker.takesReplicas()) {

@@ -225,6 +225,18 @@ class TopicOperationsTest {
         .isEqualTo(ErrorCode.INVALID_PARTITIONS);
   }
 
+  @Test
+  void brokerThatIsDown_getsTheReplicasThatNoOtherCanTake() {
+    TopicImage topic = topic(created(Images.fenced(three, 2), new NewTopic("t", 4, 3)), "t");
+
+    assertThat(topic.partitions())
+        .allSatisfy(
+            state -> {
+              assertThat(state.replicas()).hasSize(3).endsWith(2);
+              assertThat(state.isr()).containsExactlyInAnyOrder(1, 3);
+            });
+  }
+
   private MetadataImage created(MetadataImage image, NewTopic... topics) {
     ControlDecision<CreateTopics.Response> decision =
         decide(image, new CreateTopics(List.of(topics), false));

@@ -204,6 +204,14 @@ class BrokerFailureIT {
     }
   }
 
+  @Test
+  void topicThatIsCreatedWhileABrokerIsDown_getsAllItsReplicas() {
+    stop(2);
+    Await.until("broker 2 is fenced", LIMIT, () -> run("broker list").contains("fenced"));
+
+    assertThat(run("topics create later")).contains("replication factor 3");
+  }
+
   private static boolean accepts(KafkaProducer<String, String> producer, String topic)
       throws InterruptedException {
     return failureOfSend(producer, topic) == null;

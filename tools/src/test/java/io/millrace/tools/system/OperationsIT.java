@@ -106,7 +106,7 @@ class OperationsIT extends SharedCluster {
 
   @Test
   void cordonedBroker_keepsItsReplicas_andGetsNoNewOnes() throws Exception {
-    String create = "topics create everywhere --partitions 1 --replication-factor 3";
+    String create = "topics create everywhere --partitions 1 --replication-factor 4";
     run("topics create kept --replica-assignment 3:1");
     run("topics create outside --replica-assignment 1");
 
@@ -121,6 +121,7 @@ class OperationsIT extends SharedCluster {
       run("broker uncordon 3");
     }
     run(create);
+    run("topics delete everywhere"); // its replica on broker 4 would affect other tests
   }
 
   @Test

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * <p>The first request to its coordinator creates the topic, perhaps while the cluster is starting
  * and only one of three brokers is available. The number of replicas is fixed from then on, so the
  * topic waits for all known brokers: those that have registered, and the voters if this node is
- * both. After ten seconds it is created with the available ones.
+ * both. After ten seconds it is created on the registered ones, even if some are down.
  *
  * <p>Any thread.
  */
@@ -43,21 +43,24 @@ final class NewInternalTopic {
 
   /** The topic to create; null to wait for more brokers. */
   synchronized @Nullable NewTopic next(MetadataImage image) {
-    int active = ReplicationFactors.placeable(image);
+    int active = ReplicationFactors.active(image);
     int wanted = config.replicationFactor();
     if (!config.replicationFactorGiven() && active < wanted) {
       int known = Math.max(votersThatAreBrokers, image.cluster().brokers().size());
       if (active < Math.min(known, wanted) && !isPatienceOver()) {
         return null;
       }
+    }
+    int placeable = ReplicationFactors.placeable(image);
+    if (!config.replicationFactorGiven() && placeable < wanted) {
       LOG.info(
           "creating a topic with fewer replicas than configured topic={} replicas={}"
               + " configured={}; after adding brokers, run 'millrace reassign apply"
               + " --replication-factor N'",
           config.name(),
-          active,
+          placeable,
           wanted);
-      wanted = Math.max(1, active);
+      wanted = Math.max(1, placeable);
     }
     return new NewTopic(config.name(), config.partitions(), wanted, Map.of(), topicConfigs(wanted));
   }
