@@ -9,9 +9,13 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Determines the addresses that clients, brokers and voters connect to. */
 final class Advertised {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Advertised.class);
 
   private Advertised() {}
 
@@ -33,7 +37,10 @@ final class Advertised {
       } else {
         endpoints.add(
             new Endpoint(
-                listener.listener(), host(listener.host(), quorum), listener.port(), protocol));
+                listener.listener(),
+                clientHost(listener.host(), quorum),
+                listener.port(),
+                protocol));
       }
     }
     return endpoints;
@@ -49,7 +56,7 @@ final class Advertised {
     }
     io.millrace.server.config.Endpoint own =
         controllerEndpoint(config, quorum.controllerBind().orElseThrow());
-    return new VoterAddress(quorum.nodeId(), host(own.host(), quorum), own.port());
+    return new VoterAddress(quorum.nodeId(), controllerHost(own.host(), quorum), own.port());
   }
 
   /** The stored address of a voter. This node's own address may have been reconfigured since. */
@@ -74,16 +81,38 @@ final class Advertised {
         : new io.millrace.server.config.Endpoint(told.listener(), told.host(), bound.port());
   }
 
-  private static String host(String bound, QuorumConfig quorum) {
+  /** Clients can be on other machines even if all nodes are on this one. */
+  private static String clientHost(String bound, QuorumConfig quorum) {
     if (!isEveryInterface(bound)) {
       return bound;
     }
-    // If all voters are on localhost, the cluster is on one machine. Looking up its name could take
-    // seconds.
-    if (quorum.voters().stream().allMatch(voter -> VoterAddress.isLoopback(voter.host()))) {
-      return "localhost";
+    String name;
+    try {
+      name = nameOfThisMachine();
+    } catch (NodeStartException unknown) {
+      if (!isOnOneMachine(quorum)) {
+        throw unknown;
+      }
+      name = "localhost";
     }
-    return nameOfThisMachine();
+    if (VoterAddress.isLoopback(name)) {
+      LOG.warn(
+          "This node listens on every interface, but tells clients to connect to {}, because no other name of this machine was found. For clients on other machines, set advertised.listeners",
+          name);
+    }
+    return name;
+  }
+
+  private static String controllerHost(String bound, QuorumConfig quorum) {
+    if (!isEveryInterface(bound)) {
+      return bound;
+    }
+    // Other machines replace localhost: see VoterAddress.heardFrom.
+    return isOnOneMachine(quorum) ? "localhost" : nameOfThisMachine();
+  }
+
+  private static boolean isOnOneMachine(QuorumConfig quorum) {
+    return quorum.voters().stream().allMatch(voter -> VoterAddress.isLoopback(voter.host()));
   }
 
   private static boolean isEveryInterface(String host) {
