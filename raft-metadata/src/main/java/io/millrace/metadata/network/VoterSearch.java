@@ -6,6 +6,7 @@ import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.kv.MetadataLog;
 import io.millrace.metadata.kv.QuorumStatus;
 import io.millrace.metadata.quorum.BootstrapRule;
+import io.millrace.metadata.quorum.NameAnswers;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.quorum.proto.JoinAnswer;
 import io.millrace.metadata.quorum.proto.JoinRequest;
@@ -15,6 +16,7 @@ import io.millrace.metadata.quorum.proto.VoterStatus;
 import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.protocol.tls.NodeTrust;
 import java.io.EOFException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,36 +121,64 @@ public final class VoterSearch implements AutoCloseable {
 
   private void ask() {
     Set<InetSocketAddress> others = ConcurrentHashMap.newKeySet();
-    Map<InetSocketAddress, VoterStatus> answers = new ConcurrentHashMap<>();
-    List<CompletableFuture<?>> probes = new ArrayList<>();
-    for (InetSocketAddress server : servers) {
-      // The directory needs only the address. The id is not known yet.
-      probes.add(
-          directory
-              .probe(new VoterAddress(0, server.getHostString(), server.getPort()))
-              .handle(
-                  (status, failure) -> {
-                    if (failure == null) {
-                      answers.put(server, status);
-                    } else if (failure.getCause() instanceof EOFException) {
-                      others.add(server);
-                    }
-                    return null;
-                  }));
-    }
+    List<CompletableFuture<NameAnswers>> probes =
+        servers.stream().map(server -> probe(server, others)).toList();
     CompletableFuture.allOf(probes.toArray(CompletableFuture<?>[]::new))
         .thenRun(
             () -> {
               strangers = Set.copyOf(others);
               conclude(
                   BootstrapRule.decide(
-                      nodeId, incarnation, servers, Map.copyOf(answers), strangers));
+                      nodeId,
+                      incarnation,
+                      probes.stream().map(CompletableFuture::join).toList(),
+                      strangers));
             })
         .exceptionally(
             failure -> {
               found.completeExceptionally(failure);
               return null;
             });
+  }
+
+  /**
+   * Asks at every address of a server. Never fails.
+   *
+   * @param others gets the server if something other than a controller listens there
+   */
+  private CompletableFuture<NameAnswers> probe(
+      InetSocketAddress server, Set<InetSocketAddress> others) {
+    return network
+        .lookUp(server.getHostString())
+        .exceptionally(unknown -> new InetAddress[0])
+        .thenCompose(addresses -> probe(server, addresses, others));
+  }
+
+  private CompletableFuture<NameAnswers> probe(
+      InetSocketAddress server, InetAddress[] addresses, Set<InetSocketAddress> others) {
+    Map<InetAddress, VoterStatus> answers = new ConcurrentHashMap<>();
+    Set<InetAddress> silent = ConcurrentHashMap.newKeySet();
+    List<CompletableFuture<?>> probes = new ArrayList<>();
+    for (InetAddress address : addresses) {
+      // The directory needs only the address. The id is not known yet.
+      probes.add(
+          directory
+              .probe(new VoterAddress(0, address.getHostAddress(), server.getPort()))
+              .handle(
+                  (status, failure) -> {
+                    if (failure == null) {
+                      answers.put(address, status);
+                    } else {
+                      silent.add(address);
+                      if (failure.getCause() instanceof EOFException) {
+                        others.add(server);
+                      }
+                    }
+                    return null;
+                  }));
+    }
+    return CompletableFuture.allOf(probes.toArray(CompletableFuture<?>[]::new))
+        .thenApply(done -> new NameAnswers(server, answers, silent));
   }
 
   private void conclude(BootstrapRule.Outcome outcome) {

@@ -5,6 +5,7 @@ import io.millrace.metadata.quorum.proto.VoterStatus.Formation;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>If every address answers and no quorum exists, the controllers there become the voters. A
  *       controller with another address waits for them, and can be added later.
  *   <li>Otherwise wait, because an address that does not answer may belong to a quorum.
+ *   <li>A name with several controllers can find a quorum but not form one, because each node may
+ *       get other addresses for it.
  * </ul>
  */
 public final class BootstrapRule {
@@ -41,8 +44,54 @@ public final class BootstrapRule {
     }
   }
 
+  /** Determines the voters from the answers at all addresses of each server. */
+  public static Outcome decide(
+      int nodeId, @Nullable String own, List<NameAnswers> names, Set<InetSocketAddress> strangers) {
+    Map<InetSocketAddress, VoterStatus> answers = new HashMap<>();
+    for (NameAnswers name : names) {
+      if (name.clusters().size() > 1) {
+        return refuse(
+            text(name.server())
+                + " leads to the clusters "
+                + name.clusters()
+                + ". Set "
+                + KEY
+                + " to the controllers of one of them");
+      }
+      name.best().ifPresent(answer -> answers.put(name.server(), answer));
+    }
+    Outcome outcome =
+        decide(nodeId, own, names.stream().map(NameAnswers::server).toList(), answers, strangers);
+    if (own == null || answers.values().stream().anyMatch(answer -> answer.getMembersCount() > 0)) {
+      return outcome;
+    }
+    for (NameAnswers name : names) {
+      boolean isShared = name.nodes().size() > 1;
+      // In a list of servers, further addresses of a name are usually those of the same machine.
+      if (isShared || (names.size() == 1 && !name.possibleOthers().isEmpty())) {
+        return withoutQuorum(name);
+      }
+    }
+    return outcome;
+  }
+
+  /** Waits even if all answer, because the voters of an existing cluster may be about to start. */
+  private static Outcome withoutQuorum(NameAnswers name) {
+    String found =
+        name.possibleOthers().isEmpty()
+            ? " leads to the nodes " + name.nodes() + ", which have no quorum"
+            : " also has the addresses " + name.possibleOthers() + ", which do not answer";
+    return new Outcome(
+        List.of(),
+        text(name.server())
+            + found
+            + ". To create a new cluster, list each controller by a name of its own in "
+            + KEY,
+        null);
+  }
+
   /**
-   * Determines the voters from the answers.
+   * Determines the voters from one answer for each server.
    *
    * @param nodeId this node
    * @param own the incarnation with which this node itself answers; null if it is not a controller
