@@ -1,0 +1,28 @@
+package io.millrace.server.metrics;
+
+import io.millrace.concurrent.HeapBudget;
+
+/** The shares of the heap for state that clients make a node keep. See docs/limits.md. */
+public enum HeapShare {
+  FETCH_SESSIONS("fetch-sessions", 6),
+  GROUPS("groups", 15),
+  TRANSACTIONS("transactions", 4),
+  QUEUES("queues", 5);
+
+  private final String label;
+  private final int percent;
+
+  HeapShare(String label, int percent) {
+    this.label = label;
+    this.percent = percent;
+  }
+
+  /** Creates the budget and its metrics. Call it once for each node. */
+  public HeapBudget register(ServerMetrics metrics) {
+    HeapBudget budget = new HeapBudget(label, Runtime.getRuntime().maxMemory() / 100 * percent);
+    metrics.gauge(label + "-memory-bytes", budget::used);
+    metrics.gauge(label + "-memory-limit-bytes", budget::limit);
+    metrics.gauge(label + "-memory-refused", budget::refused);
+    return budget;
+  }
+}
