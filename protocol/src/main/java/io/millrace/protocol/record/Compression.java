@@ -161,6 +161,7 @@ public enum Compression {
    * @return positioned at the first byte
    * @throws CorruptRecordsException when the bytes are invalid for this codec, or decompress to
    *     more than {@code maxBytes}
+   * @throws IllegalStateException when the codec's library cannot be loaded
    */
   public ByteBuffer decompress(ByteBuffer in, int maxBytes) {
     if (this == NONE) {
@@ -187,6 +188,14 @@ public enum Compression {
       }
       throw new CorruptRecordsException(
           configValue() + " batch cannot be decompressed: " + e.getMessage(), e);
+    } catch (VirtualMachineError e) {
+      throw e;
+    } catch (Error e) { // a LinkageError, or snappy's own subclass of Error
+      throw new IllegalStateException(
+          "cannot load the library for "
+              + configValue()
+              + "; the process must be able to write and execute files in java.io.tmpdir",
+          e);
     }
   }
 }
