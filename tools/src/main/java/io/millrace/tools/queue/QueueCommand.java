@@ -18,7 +18,8 @@ import picocli.CommandLine.Command;
       QueueDescribeCommand.class,
       QueueRedriveCommand.class,
       QueuePurgeCommand.class,
-      QueueCreateCommand.class
+      QueueCreateCommand.class,
+      QueueDeleteCommand.class
     },
     footerHeading = "%nExamples:%n",
     footer = {

@@ -140,6 +140,21 @@ class QueueOnNodeTest {
     assertThat(ended.err()).contains("configs alter --topic plain share.headers.enable=true");
   }
 
+  @Test
+  void delete_removesTheTopicOnlyWithItsLastQueue() {
+    run("queue send doomed a");
+    run("queue create doomed --group audit");
+
+    assertThat(node.run("queue delete doomed").err()).contains("'audit' also has a queue");
+    assertThat(node.run("queue delete doomed --group audit").err()).contains("--keep-topic");
+    run("queue delete doomed --group audit --keep-topic");
+    run("queue delete doomed");
+
+    assertThat(node.run("topics describe doomed").code()).isNotZero();
+    assertThat(get(node.admin().shareGroupOffsets("doomed"))).isEmpty();
+    run("topics describe dlq.doomed");
+  }
+
   private static QueueBuilder<String, String> builder(String topic) {
     return Queue.builder(topic, Deserializers.string(), Deserializers.string())
         .bootstrapServers(node.bootstrap());

@@ -1,0 +1,112 @@
+package io.millrace.tools.queue;
+
+import io.millrace.client.Admin;
+import io.millrace.client.GroupListings;
+import io.millrace.client.GroupType;
+import io.millrace.server.coordinator.share.settings.ShareSettings;
+import io.millrace.tools.cli.ClusterOptions;
+import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.Console;
+import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.groups.GroupText;
+import io.millrace.tools.groups.QueueSummary;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code millrace queue delete}. */
+@Command(
+    name = "delete",
+    description = {
+      "Deletes a queue and its topic with all messages. This cannot be undone.",
+      "",
+      "Stop the receivers first. Dead letters and the group's configs are kept."
+    },
+    mixinStandardHelpOptions = true,
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  millrace queue delete jobs",
+      "  millrace queue delete orders --group billing --keep-topic"
+    })
+final class QueueDeleteCommand implements Callable<Integer> {
+
+  @Mixin private ClusterOptions cluster;
+  @Mixin private Console console;
+  @Mixin private QueueArgument queue;
+
+  @Option(names = "--keep-topic", description = "Keep the topic and its records for other readers.")
+  private boolean keepTopic;
+
+  @Override
+  public Integer call() {
+    String topic = queue.topic();
+    String group = queue.group();
+    try (Admin admin = cluster.admin()) {
+      QueueSummary before = queue.require(admin, cluster);
+      String deadLetters =
+          queue.configs(admin, cluster).getOrDefault(ShareSettings.DEAD_LETTER_TOPIC.name(), "");
+      if (!keepTopic) {
+        requireOwnTopic(admin);
+      }
+      // The group comes first, because it refuses while it has members.
+      if (topicsOf(admin, group).equals(List.of(topic))) {
+        cluster.await(admin.deleteGroups(List.of(group)).get(group));
+      } else {
+        cluster.await(admin.deleteShareGroupOffsets(group, topic));
+      }
+      if (!keepTopic) {
+        cluster.await(admin.deleteTopics(List.of(topic)).get(topic));
+      }
+      if (console.json()) {
+        Map<String, Object> json = before.json();
+        json.put("topicDeleted", !keepTopic);
+        console.printJson(json);
+      }
+      console.say(
+          "Deleted queue "
+              + topic
+              + " with "
+              + GroupText.count(before.depth(), "message")
+              + (keepTopic ? ". The topic was kept." : "."));
+      if (!deadLetters.isEmpty()) {
+        console.say("To delete its dead letters too: millrace topics delete " + deadLetters);
+      }
+    }
+    return ExitCode.OK;
+  }
+
+  private void requireOwnTopic(Admin admin) {
+    if (!queue.group().equals(queue.topic())) {
+      throw refusal(
+          "it is not named after group '" + queue.group() + "' and may have other readers");
+    }
+    GroupListings listings = cluster.await(admin.listGroups(Set.of(), Set.of(GroupType.SHARE)));
+    if (!listings.isComplete()) {
+      throw refusal("some brokers did not list their groups");
+    }
+    for (var listing : listings.groups()) {
+      String other = listing.groupId();
+      if (!other.equals(queue.group()) && topicsOf(admin, other).contains(queue.topic())) {
+        throw refusal("group '" + other + "' also has a queue on it");
+      }
+    }
+  }
+
+  private List<String> topicsOf(Admin admin, String group) {
+    return cluster.await(admin.shareGroupOffsets(group)).keySet().stream()
+        .map(partition -> partition.topic())
+        .distinct()
+        .toList();
+  }
+
+  private CommandFailure refusal(String reason) {
+    return new CommandFailure(
+        ExitCode.FAILED,
+        "cannot delete topic " + queue.topic() + ": " + reason,
+        "Nothing was changed. To delete only this group's queue, add --keep-topic.");
+  }
+}
