@@ -298,6 +298,11 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
       RecordCursor record = RecordCursor.over(batch, Compression.DEFAULT_MAX_DECOMPRESSED_BYTES);
       while (record.next()) {
         String problem = QueueHeaders.problem(record, now, topic.shareDelayMaxMs());
+        if (problem == null) {
+          problem =
+              DelayRetention.problem(
+                  record.timestamp(), QueueHeaders.dueMillis(record), now, topic.log());
+        }
         if (problem != null) {
           return ProduceResult.failed(ErrorCode.INVALID_RECORD, problem, List.of(record.index()));
         }
