@@ -185,10 +185,11 @@ final class PendingCall {
   }
 
   private void collect(int firstHost) {
+    boolean holdsSuspect = holdsSuspect();
     for (int i = firstHost;
         i < hosts.size() && recordsLeft > 0 && bytesLeft > 0 && state == State.COLLECTING;
         i++) {
-      CompletableFuture<?> read = collectFrom(hosts.get(i));
+      CompletableFuture<?> read = collectFrom(hosts.get(i), holdsSuspect);
       if (read != null && !read.isDone()) {
         int next = i + 1;
         startTimeout();
@@ -245,8 +246,18 @@ final class PendingCall {
     }
   }
 
+  private boolean holdsSuspect() {
+    for (PartitionHost host : hosts) {
+      RunningPartition running = host.running();
+      if (running != null && running.holdsSuspect(call.memberId())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns null if there is nothing to read. */
-  private @Nullable CompletableFuture<?> collectFrom(PartitionHost host) {
+  private @Nullable CompletableFuture<?> collectFrom(PartitionHost host, boolean holdsSuspect) {
     if (host.isClosed()) {
       fetched.put(host.key(), Fetched.nothing(host.closedWith()));
       return null;
@@ -257,7 +268,7 @@ final class PendingCall {
     }
     boolean alone = parts.isEmpty();
     Reservation reserved =
-        running.reserve(call.memberId(), recordsLeft, host.rivalsOf(this), alone);
+        running.reserve(call.memberId(), recordsLeft, host.rivalsOf(this), alone, holdsSuspect);
     if (reserved == null) {
       return null;
     }

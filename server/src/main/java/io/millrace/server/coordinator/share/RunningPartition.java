@@ -104,6 +104,10 @@ final class RunningPartition {
     return partition.isHolder(member);
   }
 
+  boolean holdsSuspect(String member) {
+    return !stopped && partition.holdsSuspect(member);
+  }
+
   /** Whether unloading would end locks or leave dead letters unwritten. */
   boolean isBusy() {
     return published.getOrDefault(ShareMetric.RECORDS_IN_FLIGHT, 0L) > 0
@@ -113,11 +117,12 @@ final class RunningPartition {
   // ---- fetch
 
   /** See {@link SharePartition#reserve}. */
-  @Nullable Reservation reserve(String member, int maxRecords, int rivals, boolean alone) {
+  @Nullable Reservation reserve(
+      String member, int maxRecords, int rivals, boolean alone, boolean holdsSuspect) {
     catchUp();
     return paused || lookAhead.holdsBack()
         ? null
-        : partition.reserve(member, maxRecords, rivals, alone);
+        : partition.reserve(member, maxRecords, rivals, alone, holdsSuspect);
   }
 
   /** Whether {@link #reserve} finds nothing until {@link #whenScanned} completes. */

@@ -34,8 +34,19 @@ public record ShareCall(
    *
    * @param connection identifies the connection
    * @param mayRead whether the caller may read a topic; asked for all topics of the session
+   * @param acknowledgesFailures whether the client acknowledges every record that reached the
+   *     application, so that those it holds at a close were never tried
    */
-  public record Caller(long connection, BooleanSupplier connected, Predicate<String> mayRead) {}
+  public record Caller(
+      long connection,
+      BooleanSupplier connected,
+      Predicate<String> mayRead,
+      boolean acknowledgesFailures) {
+    /** A client that may close because one of its records has failed. */
+    public Caller(long connection, BooleanSupplier connected, Predicate<String> mayRead) {
+      this(connection, connected, mayRead, false);
+    }
+  }
 
   /**
    * How much to acquire from all partitions together.

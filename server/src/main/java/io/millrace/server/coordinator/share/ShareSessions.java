@@ -78,7 +78,7 @@ final class ShareSessions {
     PendingCall pending = new PendingCall(group, session, call, reply);
     pending.acknowledge();
     if (closes) {
-      end(call.memberId(), true);
+      end(call.memberId(), call.caller().acknowledgesFailures());
     }
     session.pending = pending;
     reply.thenRun(() -> session.pending = session.pending == pending ? null : session.pending);

@@ -8,6 +8,7 @@ import io.millrace.server.coordinator.share.SharePartitions;
 import io.millrace.server.coordinator.share.ShareReply;
 import io.millrace.server.coordinator.share.partition.Acknowledgement;
 import io.millrace.server.coordinator.share.state.SharePartitionKey;
+import io.millrace.server.network.ClientSoftware;
 import io.millrace.server.network.Peer;
 import io.millrace.server.network.RequestContext;
 import java.util.ArrayList;
@@ -162,7 +163,8 @@ final class ShareRequest {
         new ShareCall.Caller(
             peer.id(),
             peer::isOpen,
-            topic -> context.permissions().checkById(AclOperation.READ, topic) == null);
+            topic -> context.permissions().checkById(AclOperation.READ, topic) == null,
+            peer.software() == ClientSoftware.MILLRACE);
     return partitions.call(
         new ShareCall(groupId, memberId, epoch, caller, added, forgotten, acknowledgements, wish));
   }

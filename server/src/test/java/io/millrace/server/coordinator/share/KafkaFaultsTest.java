@@ -74,14 +74,33 @@ class KafkaFaultsTest extends QueueFixture {
   }
 
   @Test
-  void cleanClose_doesNotCountAsAnAttempt_butABrokenConnectionDoes() {
+  void poisonRecord_failsAloneAlthoughItsMemberFetchesAhead() {
+    useDeadLetters();
+    log.send(50);
+
+    for (int crashes = 0; crashes < 5; crashes++) {
+      QueueWorld.Member worker = world.connect("worker" + crashes);
+      assertThat(worker.fetch(50)).containsKey(0L);
+      for (int ahead = 0; ahead < 50; ahead++) {
+        worker.fetch(50);
+      }
+      worker.disconnect();
+      world.loop.run();
+    }
+
+    assertThat(ann.drain()).hasSize(49);
+    assertThat(deadLetters()).containsExactly(0L);
+  }
+
+  @Test
+  void closeAndBrokenConnection_countAsAttempts() {
     log.send(1);
     ann.fetch(1);
 
     ann.close();
-    assertThat(bob.fetch(1)).isEqualTo(Map.of(0L, 1));
+    assertThat(bob.fetch(1)).isEqualTo(Map.of(0L, 2));
     bob.disconnect();
-    assertThat(ann.fetch(1)).isEqualTo(Map.of(0L, 2));
+    assertThat(ann.fetch(1)).isEqualTo(Map.of(0L, 3));
   }
 
   @Test

@@ -151,16 +151,21 @@ final class Backlog {
    * Takes ready records of the highest priority, retries first.
    *
    * @param suspectsToo false if the records will share a response with others
+   * @param holdsSuspect whether the member has suspects already. It then gets no more, or a client
+   *     that fetches ahead would collect the batch that was just split.
    * @return null if there are none
    */
-  @Nullable Reservation take(int most, DeliveryRules rules, boolean suspectsToo) {
+  @Nullable Reservation take(
+      int most, DeliveryRules rules, boolean suspectsToo, boolean holdsSuspect) {
     boolean untriedToo = !hasTooManyFailures();
     for (int priority = QueueHeaders.MAX_PRIORITY; priority >= 0; priority--) {
       Lane lane = lanes.get(priority);
-      if (lane.retries.isEmpty() && (lane.untried.isEmpty() || !untriedToo)) {
+      boolean retriesToo =
+          !lane.retries.isEmpty() && !(holdsSuspect && rules.isSuspect(nextAttempt(lane)));
+      if (!retriesToo && (lane.untried.isEmpty() || !untriedToo)) {
         continue;
       }
-      int attempt = nextAttempt(lane);
+      int attempt = retriesToo ? nextAttempt(lane) : 1;
       boolean suspect = rules.isSuspect(attempt);
       if (suspect && !suspectsToo) {
         return null;
@@ -168,7 +173,7 @@ final class Backlog {
       List<Run> runs = new ArrayList<>();
       int left =
           suspect ? rules.suspectsAtOnce(attempt, (int) Math.min(most, lane.retries.size())) : most;
-      for (; left > 0 && !lane.retries.isEmpty(); left--) {
+      for (; retriesToo && left > 0 && !lane.retries.isEmpty(); left--) {
         int next = nextAttempt(lane);
         if (next != attempt && (suspect || rules.isSuspect(next))) {
           break;

@@ -89,6 +89,19 @@ final class Locks {
     return List.copyOf(byOffset.values());
   }
 
+  /** The highest delivery count among a member's records; 0 if it has none. */
+  int highestDeliveryCountOf(String member) {
+    int highest = 0;
+    if (recordsOf(member) > 0) {
+      for (Lock lock : byOffset.values()) {
+        if (lock.deliveryCount > highest && lock.member.equals(member)) {
+          highest = lock.deliveryCount;
+        }
+      }
+    }
+    return highest;
+  }
+
   int records() {
     return records;
   }

@@ -183,15 +183,19 @@ public final class SharePartition {
    *
    * @param rivals the other fetches that wait for this partition; all get equal parts
    * @param alone whether the response has no other records
+   * @param holdsSuspect whether {@link #holdsSuspect} is true in any of the member's partitions
    * @return null if there is nothing for this member
    */
-  public @Nullable Reservation reserve(String member, int maxRecords, int rivals, boolean alone) {
+  public @Nullable Reservation reserve(
+      String member, int maxRecords, int rivals, boolean alone, boolean holdsSuspect) {
     long free = rules.group().maxRecordLocks() - taken.size();
     long share =
         Math.min(
             (free - locks.recordsOf(member) + 1) / 2, (backlog.ready() + rivals) / (rivals + 1));
     Reservation reserved =
-        share <= 0 ? null : backlog.take((int) Math.min(maxRecords, share), rules, alone);
+        share <= 0
+            ? null
+            : backlog.take((int) Math.min(maxRecords, share), rules, alone, holdsSuspect);
     if (reserved != null && reserved.lastAttempt()) {
       // Otherwise a record that brings down its broker would be delivered forever.
       Run only = reserved.runs().get(0);
@@ -237,6 +241,11 @@ public final class SharePartition {
   /** Whether a member has any lock here. */
   public boolean isHolder(String member) {
     return locks.recordsOf(member) > 0;
+  }
+
+  /** Whether a member holds a record that has used up half of its attempts. */
+  public boolean holdsSuspect(String member) {
+    return !ledger.attempts().isEmpty() && rules.isSuspect(locks.highestDeliveryCountOf(member));
   }
 
   // ---- acknowledge
@@ -304,8 +313,8 @@ public final class SharePartition {
   /**
    * Ends all locks of a member.
    *
-   * @param clean whether it closed its session. Otherwise the attempt counts, because one of the
-   *     records may have crashed it.
+   * @param clean whether it is known not to have tried the records. Otherwise the attempt counts,
+   *     because one of the records may have crashed it.
    */
   public void release(String member, boolean clean) {
     locks.remove(member, 0, Long.MAX_VALUE).forEach(clean ? this::giveBack : this::fail);
