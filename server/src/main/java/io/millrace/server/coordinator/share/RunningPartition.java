@@ -289,7 +289,7 @@ final class RunningPartition {
                     partition().status(),
                     host.log().leaderEpoch(),
                     firstTimestamp(oldest),
-                    problem()));
+                    join(problem(), losses())));
   }
 
   private static long firstTimestamp(Selection selection) {
@@ -299,7 +299,20 @@ final class RunningPartition {
   }
 
   private String problem() {
-    return Stream.of(readProblem, deadLetters.problem(), lookAhead.problem(), partition.problem())
+    return join(readProblem, deadLetters.problem(), lookAhead.problem(), partition.problem());
+  }
+
+  private String losses() {
+    long lost = partition.lostToRetention();
+    return lost == 0
+        ? ""
+        : "messages deleted before they were done: "
+            + lost
+            + "; check the topic's retention.ms and retention.bytes";
+  }
+
+  private static String join(String... problems) {
+    return Stream.of(problems)
         .filter(problem -> !problem.isEmpty())
         .collect(Collectors.joining("; "));
   }

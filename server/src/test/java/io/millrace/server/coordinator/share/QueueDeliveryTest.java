@@ -167,6 +167,7 @@ class QueueDeliveryTest extends QueueFixture {
 
     assertThat(ann.drain()).containsExactly(2L);
     assertThat(world.leader().metrics.get(ShareMetric.RECORDS_LOST_TO_RETENTION)).isEqualTo(2);
+    assertThat(world.describe().problem()).contains("deleted before they were done: 2");
   }
 
   @Test
