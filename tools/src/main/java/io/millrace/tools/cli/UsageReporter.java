@@ -148,10 +148,9 @@ public final class UsageReporter implements IParameterExceptionHandler {
     if (argument.startsWith("--broker-list")) {
       return List.of(didYouMean(List.of("--bootstrap-server")));
     }
-    if (command.getCommandName().equals("queue")
-        && Set.of("delete", "remove", "rm").contains(argument)) {
+    if (command.getCommandName().equals("queue") && Set.of("remove", "rm").contains(argument)) {
       return List.of(
-          "A queue is a group and a topic. To delete both: millrace groups delete NAME, then millrace topics delete NAME",
+          "To delete a queue and its topic: millrace queue delete NAME",
           "To remove only its messages: millrace queue purge NAME");
     }
     if (!argument.startsWith("-")) {

@@ -138,7 +138,7 @@ class QueueAdministrationTest {
     assertThat(ok("queue create first --dead-letters")).doesNotContain("are dropped");
     assertThat(node.run("queue redrive dlq.first").err())
         .contains("consume dlq.first", "queue redrive first");
-    assertThat(node.run("queue delete first").err())
+    assertThat(node.run("queue remove first").err())
         .contains("queue purge")
         .doesNotContain("users remove");
     assertThat(node.run("queue send first x --delay 30d").err())
