@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.DeferredWakeUps;
 import io.millrace.concurrent.EventLoop;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.concurrent.ThreadEventLoop;
 import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.log.LogDirectory;
@@ -40,6 +41,7 @@ import io.millrace.server.handler.record.HangingTransactions;
 import io.millrace.server.handler.view.QueueViews;
 import io.millrace.server.handler.view.ViewContext;
 import io.millrace.server.identity.AuditLog;
+import io.millrace.server.metrics.HeapShare;
 import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.server.network.RequestProcessor;
 import java.io.IOException;
@@ -58,6 +60,7 @@ import java.util.function.Predicate;
  */
 final class BrokerRuntime {
 
+  private final HeapBudget fetchSessions = HeapShare.FETCH_SESSIONS.newBudget();
   private final NodeConfig config;
   private final MetadataClient metadata;
   private final AccessControl access;
@@ -163,6 +166,7 @@ final class BrokerRuntime {
             producerIds,
             transactions.coordinator(),
             new TransactionQuestions(brokers),
+            fetchSessions,
             clock,
             random);
     this.dispatcher =
@@ -353,6 +357,7 @@ final class BrokerRuntime {
     metrics.gauge(
         "partitions-damaged-here",
         () -> count(partition -> partition.log().damage() != null, damaged -> damaged));
+    HeapShare.FETCH_SESSIONS.publish(fetchSessions, metrics);
     metrics.gauge("acls", () -> metadata.image().acls().size());
     metrics.gauge("failed-authorization-total", access::refusals);
     metrics.gauge("metadata-revision", () -> metadata.image().revision());

@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.log.LogManager;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.replication.PartitionRegistry;
@@ -56,6 +57,7 @@ final class Handlers {
       ProducerIds producerIds,
       TransactionCoordinator transactions,
       TransactionGuard guard,
+      HeapBudget fetchSessions,
       Clock clock,
       SplittableRandom random) {
     ControllerCalls controller = new ControllerCalls(metadata);
@@ -69,7 +71,8 @@ final class Handlers {
             settings,
             clock,
             random,
-            new CoordinatorLinks(guard, groups::endTransaction)));
+            new CoordinatorLinks(guard, groups::endTransaction),
+            fetchSessions));
     routes.addAll(ShareRecordRoutes.of(shares.partitions(), shares.coordinator(), metadata::image));
     routes.addAll(TopicRoutes.of(config, metadata, controller, registry::settled, clock));
     routes.addAll(

@@ -19,10 +19,19 @@ public enum HeapShare {
 
   /** Creates the budget and its metrics. Call it once for each node. */
   public HeapBudget register(ServerMetrics metrics) {
-    HeapBudget budget = new HeapBudget(label, Runtime.getRuntime().maxMemory() / 100 * percent);
+    HeapBudget budget = newBudget();
+    publish(budget, metrics);
+    return budget;
+  }
+
+  public HeapBudget newBudget() {
+    return new HeapBudget(label, Runtime.getRuntime().maxMemory() / 100 * percent);
+  }
+
+  /** Adds the metrics of a budget that was created earlier. */
+  public void publish(HeapBudget budget, ServerMetrics metrics) {
     metrics.gauge(label + "-memory-bytes", budget::used);
     metrics.gauge(label + "-memory-limit-bytes", budget::limit);
     metrics.gauge(label + "-memory-refused", budget::refused);
-    return budget;
   }
 }

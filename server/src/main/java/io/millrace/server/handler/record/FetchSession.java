@@ -1,5 +1,6 @@
 package io.millrace.server.handler.record;
 
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.protocol.acl.Principal;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchRequest.FetchPartition;
@@ -18,7 +19,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +37,9 @@ final class FetchSession {
   static final int INITIAL_EPOCH = 0;
   static final int FINAL_EPOCH = -1;
   static final int NO_SESSION = 0;
+
+  /** The estimated heap for a partition: its entry, key, fetch parameters and watch. */
+  static final long PARTITION_BYTES = 400;
 
   private static final int MAX_SWEEP_INTERVAL_MS = 250;
 
@@ -69,8 +72,8 @@ final class FetchSession {
   private final boolean byTopicId;
   private final boolean follower;
 
-  /** The total number of partitions in all sessions of the node. */
-  private final AtomicLong total;
+  /** Shared by all sessions of the node. */
+  private final HeapBudget budget;
 
   private final Map<FetchWish.Key, Entry> partitions = new LinkedHashMap<>();
 
@@ -93,16 +96,16 @@ final class FetchSession {
       boolean follower,
       List<FetchWish> wishes,
       long nowNanos,
-      AtomicLong total) {
+      HeapBudget budget) {
     this.id = id;
     this.owner = owner;
     this.byTopicId = byTopicId;
     this.follower = follower;
     this.lastUsedNanos = nowNanos;
     this.lastSweepNanos = nowNanos;
-    this.total = total;
+    this.budget = budget;
     wishes.forEach(this::put);
-    total.addAndGet(partitions.size());
+    budget.add(partitions.size() * PARTITION_BYTES);
   }
 
   /**
@@ -112,7 +115,7 @@ final class FetchSession {
   synchronized void end() {
     if (!ended) {
       ended = true;
-      total.addAndGet(-partitions.size());
+      budget.add(-partitions.size() * PARTITION_BYTES);
       partitions.values().forEach(Entry::stopWatching);
       endWait();
     }
@@ -166,8 +169,8 @@ final class FetchSession {
         put(FetchWish.of(topic, partition));
       }
     }
-    if (!ended) {
-      total.addAndGet(partitions.size() - before);
+    if (!ended && partitions.size() != before) {
+      budget.add((partitions.size() - before) * PARTITION_BYTES);
     }
     // Half of the wait, so that a fetch that has timed out is always followed by a sweep.
     int intervalMs = Math.min(request.maxWaitMs() / 2, MAX_SWEEP_INTERVAL_MS);

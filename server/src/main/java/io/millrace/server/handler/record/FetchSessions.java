@@ -1,12 +1,12 @@
 package io.millrace.server.handler.record;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.protocol.acl.Principal;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,11 +24,14 @@ final class FetchSessions {
   private final Clock clock;
   private final SplittableRandom random;
   private final ConcurrentHashMap<Integer, FetchSession> sessions = new ConcurrentHashMap<>();
-
-  /** The total number of partitions in all sessions. */
-  private final AtomicLong partitions = new AtomicLong();
+  private final HeapBudget budget;
 
   FetchSessions(int limit, Clock clock, SplittableRandom random) {
+    this(limit, HeapBudget.unlimited(), clock, random);
+  }
+
+  FetchSessions(int limit, HeapBudget budget, Clock clock, SplittableRandom random) {
+    this.budget = budget;
     this.limit = limit;
     this.clock = clock;
     this.random = random;
@@ -55,10 +58,12 @@ final class FetchSessions {
     long now = clock.monotonicNanos();
     if (!hasRoomFor(wishes.size())
         && !hasRoomFor(wishes.size() - evictablePartitions(now, follower))) {
+      budget.countRefusal();
       return null; // without evicting another session needlessly
     }
     while (sessions.size() >= limit || !hasRoomFor(wishes.size())) {
       if (!evict(now, follower)) {
+        budget.countRefusal();
         return null;
       }
     }
@@ -66,15 +71,15 @@ final class FetchSessions {
     do {
       id = random.nextInt(1, Integer.MAX_VALUE);
     } while (sessions.containsKey(id));
-    FetchSession session =
-        new FetchSession(id, owner, byTopicId, follower, wishes, now, partitions);
+    FetchSession session = new FetchSession(id, owner, byTopicId, follower, wishes, now, budget);
     sessions.put(id, session);
     return session;
   }
 
   /** Whether the sessions have room for this many more partitions. */
   boolean hasRoomFor(long more) {
-    return partitions.get() + more <= maxPartitions();
+    return budget.used() / FetchSession.PARTITION_BYTES + more <= maxPartitions()
+        && budget.hasRoomFor(more * FetchSession.PARTITION_BYTES);
   }
 
   private long maxPartitions() {

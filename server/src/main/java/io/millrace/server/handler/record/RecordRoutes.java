@@ -1,6 +1,7 @@
 package io.millrace.server.handler.record;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.message.DeleteRecordsRequest;
@@ -15,6 +16,7 @@ import io.millrace.replication.TopicSettings;
 import io.millrace.server.config.NetworkConfig;
 import io.millrace.server.coordinator.transaction.CoordinatorLinks;
 import io.millrace.server.handler.Route;
+import io.millrace.server.metrics.HeapShare;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -40,8 +42,30 @@ public final class RecordRoutes {
       Clock clock,
       SplittableRandom random,
       CoordinatorLinks coordinators) {
+    return of(
+        config,
+        metadata,
+        registry,
+        settings,
+        clock,
+        random,
+        coordinators,
+        HeapShare.FETCH_SESSIONS.newBudget());
+  }
+
+  /** The same routes, with the given budget for fetch sessions. */
+  public static List<Route<?>> of(
+      NetworkConfig config,
+      MetadataClient metadata,
+      PartitionRegistry registry,
+      TopicSettings settings,
+      Clock clock,
+      SplittableRandom random,
+      CoordinatorLinks coordinators,
+      HeapBudget sessionBudget) {
     PartitionLookup partitions = new PartitionLookup(metadata, registry);
-    FetchSessions sessions = new FetchSessions(config.fetchSessionSlots(), clock, random);
+    FetchSessions sessions =
+        new FetchSessions(config.fetchSessionSlots(), sessionBudget, clock, random);
     return List.of(
         Route.of(
             ApiKey.WRITE_TXN_MARKERS,

@@ -3,13 +3,13 @@ package io.millrace.server.handler.record;
 import static io.millrace.concurrent.Interleavings.check;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.concurrent.Interleavings;
 import io.millrace.protocol.acl.Principal;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** Concurrent connections never exceed the session limit, and no session has two owners. */
@@ -60,7 +60,7 @@ class FetchSessionsConcurrencyTest {
           FetchSession session =
               Interleavings.shared(
                   new FetchSession(
-                      1, Principal.ANONYMOUS, false, false, List.of(), 0, new AtomicLong()));
+                      1, Principal.ANONYMOUS, false, false, List.of(), 0, HeapBudget.unlimited()));
           AtomicInteger through = Interleavings.shared(new AtomicInteger());
           Runnable client =
               () -> {

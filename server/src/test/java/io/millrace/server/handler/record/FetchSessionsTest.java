@@ -2,6 +2,7 @@ package io.millrace.server.handler.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.concurrent.ManualClock;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.acl.Principal;
@@ -36,6 +37,33 @@ class FetchSessionsTest {
     clock.advanceMillis(TimeUnit.MINUTES.toMillis(3));
     assertThat(sessions.create(Principal.ANONYMOUS, false, false, List.of(wish(0, 0)))).isNotNull();
     assertThat(sessions.size()).isEqualTo(2);
+  }
+
+  @Test
+  void fullBudget_refusesNewSessionsAndKeepsOthers_untilOneEnds() {
+    HeapBudget budget = new HeapBudget("test", 100 * FetchSession.PARTITION_BYTES);
+    FetchSessions bounded = new FetchSessions(1000, budget, clock, new SplittableRandom(1));
+    FetchSession first = bounded.create(Principal.ANONYMOUS, false, false, wishes(10));
+
+    for (int i = 1; i < 100; i++) {
+      bounded.create(Principal.ANONYMOUS, false, false, wishes(10));
+    }
+
+    assertThat(bounded.size()).isEqualTo(10);
+    assertThat(budget.refused()).isEqualTo(90);
+    assertThat(bounded.find(first.id())).isSameAs(first);
+    bounded.remove(first.id());
+    assertThat(bounded.create(Principal.ANONYMOUS, false, false, wishes(10))).isNotNull();
+  }
+
+  @Test
+  void fullBudget_stillAdmitsAFollower() {
+    HeapBudget budget = new HeapBudget("test", 10 * FetchSession.PARTITION_BYTES);
+    FetchSessions bounded = new FetchSessions(1000, budget, clock, new SplittableRandom(1));
+    bounded.create(Principal.ANONYMOUS, false, false, wishes(10));
+
+    assertThat(bounded.create(Principal.ANONYMOUS, false, true, wishes(10))).isNotNull();
+    assertThat(budget.used()).isEqualTo(budget.limit());
   }
 
   private static List<FetchWish> wishes(int partitions) {
