@@ -3,10 +3,8 @@ package io.millrace.metadata;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ThreadEventLoop;
 import io.millrace.metadata.controller.Controller;
-import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.network.ControllerListener;
 import io.millrace.metadata.network.ControllerNetwork;
-import io.millrace.metadata.network.LocalNode;
 import io.millrace.metadata.network.NetworkPortProbe;
 import io.millrace.metadata.network.NetworkVoterDirectory;
 import io.millrace.metadata.network.VoterService;
@@ -72,13 +70,10 @@ public final class MetadataNode implements AutoCloseable {
     this.clock = clock;
     this.fatal = fatal;
     this.voters = config.voters();
-    QuorumConfig quorum = config.voter();
-    String storedCluster = quorum == null ? "" : quorum.disk().clusterId();
     this.network =
         new ControllerNetwork(
             new NetworkLoops("metadata-network-" + config.nodeId(), NETWORK_THREADS),
-            config.trust(),
-            new LocalNode(config.nodeId(), storedCluster, this::image, clock));
+            config.trust());
     // The client's loop serves its own connections, so a message wakes only one thread.
     this.clientThread = new NetworkLoops("metadata-client-" + config.nodeId(), 1);
     Path directory = config.directory();
@@ -92,16 +87,11 @@ public final class MetadataNode implements AutoCloseable {
               learned = changed;
               rememberVoters();
             },
-            // The start compares the first image with the data directories, and explains a
-            // mismatch.
-            new ControllerNetwork(
-                clientThread,
-                config.trust(),
-                new LocalNode(config.nodeId(), "", this::image, clock)),
+            new ControllerNetwork(clientThread, config.trust()),
             clientThread.nextLoop(),
             clock,
             config.controller().sessions().timeout());
-
+    QuorumConfig quorum = config.voter();
     this.started = quorum == null ? CompletableFuture.completedFuture(null) : startVoter(quorum);
     client.start();
   }
@@ -114,10 +104,6 @@ public final class MetadataNode implements AutoCloseable {
     joined = true;
     tellCluster();
     rememberVoters();
-  }
-
-  private MetadataImage image() {
-    return client.image();
   }
 
   private void tellCluster() {

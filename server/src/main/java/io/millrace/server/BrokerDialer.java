@@ -8,7 +8,6 @@ import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.network.Connection;
 import io.millrace.protocol.network.ConnectionConfig;
 import io.millrace.protocol.network.ConnectionSecurity;
-import io.millrace.protocol.network.ExpectedNode;
 import io.millrace.protocol.network.NetworkLoops;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -57,17 +56,15 @@ record BrokerDialer(
                     .whenComplete((response, failure) -> connection.close()));
   }
 
-  /** Fails if the broker is unknown or cannot be reached, or another node has its address. */
+  /** Fails if the broker is unknown or cannot be reached. */
   CompletableFuture<Connection> connect(int id, ConnectionConfig config) {
-    ExpectedNode expected = new ExpectedNode(image.get().cluster().clusterId(), id);
     InetSocketAddress own = security.ownAddress();
     if (id == nodeId && own != null) {
       return Connection.connect(
           network,
           own.getAddress().getHostAddress(),
           own.getPort(),
-          config.withSecurity(security.toSelf()),
-          expected);
+          config.withSecurity(security.toSelf()));
     }
     BrokerImage broker = image.get().cluster().broker(id);
     Endpoint endpoint = broker == null ? null : broker.endpoint(listener);
@@ -75,10 +72,6 @@ record BrokerDialer(
         ? CompletableFuture.failedFuture(
             new IllegalStateException("broker " + id + " has no listener " + listener))
         : Connection.connect(
-            network,
-            endpoint.host(),
-            endpoint.port(),
-            config.withSecurity(security.toOthers()),
-            expected);
+            network, endpoint.host(), endpoint.port(), config.withSecurity(security.toOthers()));
   }
 }

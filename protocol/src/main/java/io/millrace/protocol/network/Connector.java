@@ -8,7 +8,6 @@ import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.network.ConnectionException.Kind;
 import io.millrace.protocol.sasl.ClientLogin;
 import io.millrace.protocol.sasl.LoginFailure;
-import io.millrace.protocol.tls.NodeRule;
 import io.millrace.protocol.tls.TlsFailures;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -20,10 +19,7 @@ import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -41,29 +37,14 @@ final class Connector {
    */
   private static final short FIRST_ASKED = 4;
 
-  /** From this version on, the broker compares the expected ids with its own. */
-  private static final short FIRST_WITH_IDS = 5;
-
   private final NetworkLoops loops;
   private final String host;
   private final int port;
   private final ConnectionConfig config;
   private final String peer;
   private final CompletableFuture<Connection> result = new CompletableFuture<>();
-  private final @Nullable ExpectedNode expected;
-  private final short firstAsked;
 
-  /** The addresses that have not been tried. Only one attempt runs at a time. */
-  private final Queue<InetAddress> untried = new ArrayDeque<>();
-
-  Connector(
-      NetworkLoops loops,
-      String host,
-      int port,
-      ConnectionConfig config,
-      @Nullable ExpectedNode expected) {
-    this.expected = expected;
-    this.firstAsked = expected == null ? FIRST_ASKED : FIRST_WITH_IDS;
+  Connector(NetworkLoops loops, String host, int port, ConnectionConfig config) {
     this.loops = loops;
     this.host = host;
     this.port = port;
@@ -90,22 +71,13 @@ final class Connector {
       return;
     }
     try {
-      untried.addAll(List.of(addresses));
-      tryNextAddress();
+      tryAddress(addresses, 0);
     } catch (RuntimeException e) {
       fail(String.valueOf(e.getMessage()), e);
     }
   }
 
-  private void skipAddress(String why, @Nullable Throwable cause) {
-    if (untried.isEmpty()) {
-      fail(why, cause);
-    } else {
-      tryNextAddress();
-    }
-  }
-
-  private void tryNextAddress() {
+  private void tryAddress(InetAddress[] addresses, int index) {
     InFlightPlaces inFlight = new InFlightPlaces(config.maxInFlight());
     ConnectionHandler handler = new ConnectionHandler(peer, config, inFlight);
     ChannelFuture connecting =
@@ -131,15 +103,17 @@ final class Connector {
                             handler);
                   }
                 })
-            .connect(new InetSocketAddress(untried.remove(), port));
+            .connect(new InetSocketAddress(addresses[index], port));
     connecting.addListener(
         done -> {
           if (done.isSuccess()) {
             awaitTls(
                 connecting.channel(),
                 new Connection(connecting.channel(), peer, config, handler, inFlight));
+          } else if (index + 1 < addresses.length) {
+            tryAddress(addresses, index + 1);
           } else {
-            skipAddress(String.valueOf(done.cause().getMessage()), done.cause());
+            fail(String.valueOf(done.cause().getMessage()), done.cause());
           }
         });
   }
@@ -147,7 +121,7 @@ final class Connector {
   private void awaitTls(Channel channel, Connection connection) {
     SslHandler tls = channel.pipeline().get(SslHandler.class);
     if (tls == null) {
-      negotiate(connection, firstAsked);
+      negotiate(connection, FIRST_ASKED);
       return;
     }
     Future<?> timeout =
@@ -165,7 +139,7 @@ final class Connector {
             done -> {
               timeout.cancel(false);
               if (done.isSuccess()) {
-                negotiate(connection, firstAsked);
+                negotiate(connection, FIRST_ASKED);
               } else {
                 fail(
                     "it closed the connection in the TLS handshake. Is this a TLS port?",
@@ -175,15 +149,13 @@ final class Connector {
   }
 
   private void negotiate(Connection connection, short version) {
-    var request =
+    ApiVersionsRequest request =
         ApiVersionsRequest.builder()
             .clientSoftwareName(config.softwareName())
-            .clientSoftwareVersion(config.softwareVersion());
-    if (expected != null && version >= FIRST_WITH_IDS) {
-      request.clusterId(expected.clusterId()).nodeId(expected.nodeId());
-    }
+            .clientSoftwareVersion(config.softwareVersion())
+            .build();
     connection
-        .sendAs(request.build(), version, config.connectTimeout())
+        .sendAs(request, version, config.connectTimeout())
         .whenComplete(
             (response, failure) -> {
               if (failure != null) {
@@ -217,19 +189,6 @@ final class Connector {
               Kind.NOT_FOR_CLIENTS,
               peer
                   + " is the port of a controller. Use the node's port for clients, by default 9092"));
-      return;
-    }
-    if (expected != null
-        && (response.errorCode() == ErrorCode.REBOOTSTRAP_REQUIRED.code()
-            || !NodeRule.mayActAs(connection.provenNode(), expected.nodeId()))) {
-      connection.close();
-      skipAddress(
-          "it is not node "
-              + expected.nodeId()
-              + " of cluster "
-              + expected.clusterId()
-              + ". If this lasts, check DNS and advertised.listeners",
-          null);
       return;
     }
     if (response.errorCode() != ErrorCode.NONE.code()) {

@@ -3,7 +3,6 @@ package io.millrace.metadata.request;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PersistentMap;
-import io.millrace.metadata.image.RevokedKey;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.placement.AutomaticMoves;
 import io.millrace.metadata.placement.Elections;
@@ -202,9 +201,7 @@ public record AlterConfigs(List<ResourceChange> resources, boolean validateOnly)
     wanted
         .entrySet()
         .removeIf(entry -> Objects.equals(entry.getValue(), present.get(entry.getKey())));
-    return wanted.containsKey(RevokedKey.CONFIG)
-        ? Revocations.plan(image, context, resource, wanted)
-        : Result.OK;
+    return Result.OK;
   }
 
   private static boolean isTrue(@Nullable String value) {
