@@ -15,6 +15,7 @@ import io.millrace.protocol.message.FetchResponse.PartitionData;
 import io.millrace.protocol.message.OffsetForLeaderEpochRequest;
 import io.millrace.protocol.message.OffsetForLeaderEpochRequest.OffsetForLeaderPartition;
 import io.millrace.protocol.message.OffsetForLeaderEpochRequest.OffsetForLeaderTopic;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -30,7 +31,7 @@ final class FetchMessages {
 
   /** Builds a sessionless fetch request. Older versions use topic names, newer ones topic ids. */
   static FetchRequest request(
-      Collection<FetchTarget> targets, ClusterView view, ConsumerConfig config) {
+      Collection<FetchTarget> targets, ClusterView view, ConsumerConfig config, Duration maxWait) {
     Map<String, List<FetchPartition>> byTopic = new LinkedHashMap<>();
     for (FetchTarget target : targets) {
       byTopic
@@ -53,7 +54,7 @@ final class FetchMessages {
                     .partitions(partitions)
                     .build()));
     return FetchRequest.builder()
-        .maxWaitMs((int) config.fetchMaxWait().toMillis())
+        .maxWaitMs((int) maxWait.toMillis())
         .minBytes(config.fetchMinBytes())
         .maxBytes(config.fetchMaxBytes())
         .isolationLevel((byte) config.isolation().ordinal())

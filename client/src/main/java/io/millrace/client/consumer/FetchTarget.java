@@ -55,6 +55,7 @@ final class FetchTarget {
   int readReplica = -1;
   boolean paused;
   long bufferedBytes;
+  long fetchedNanos;
   long notBeforeNanos;
   int failures;
 
@@ -95,7 +96,8 @@ final class FetchTarget {
   }
 
   /** Records a successful fetch. */
-  void fetched(long nextOffset, int epoch, int bytes) {
+  void fetched(long nextOffset, int epoch, int bytes, long nowNanos) {
+    fetchedNanos = nowNanos;
     offset = nextOffset;
     lastEpoch = epoch;
     bufferedBytes += bytes;

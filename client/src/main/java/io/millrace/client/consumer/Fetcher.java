@@ -22,6 +22,7 @@ import io.millrace.protocol.message.FetchResponse.PartitionData;
 import io.millrace.protocol.record.CorruptRecordsException;
 import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.RecordBatch;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,6 +43,7 @@ import org.slf4j.LoggerFactory;
 final class Fetcher {
 
   private static final Logger LOG = LoggerFactory.getLogger(Fetcher.class);
+  private static final long MIN_WAIT_NANOS = Duration.ofMillis(1).toNanos();
 
   private final ConsumerConfig config;
   private final ClusterClient cluster;
@@ -238,7 +240,11 @@ final class Fetcher {
     Map<Uuid, String> names = view.namesById();
     long timeout = config.client().requestTimeout().toNanos() + config.fetchMaxWait().toNanos();
     cluster
-        .send(broker, LinkUse.FETCHES, FetchMessages.request(wanted, view, config), timeout)
+        .send(
+            broker,
+            LinkUse.FETCHES,
+            FetchMessages.request(wanted, view, config, maxWait(broker, view)),
+            timeout)
         .whenComplete(
             (answer, failure) -> {
               fetching.remove(broker);
@@ -254,6 +260,25 @@ final class Fetcher {
               }
               turn();
             });
+  }
+
+  /**
+   * A partition with a full buffer is left out of a fetch, and must not wait for the long poll of
+   * the others. So the poll is no longer than the buffer has been full: short for a fast reader,
+   * while a slow one causes few requests.
+   */
+  private Duration maxWait(int broker, ClusterView view) {
+    long now = cluster.clock().monotonicNanos();
+    long nanos = config.fetchMaxWait().toNanos();
+    for (FetchTarget target : targets.values()) {
+      if (!target.paused && !hasRoom(target)) {
+        BrokerInfo source = brokerFor(target, view);
+        if (source != null && source.id() == broker) {
+          nanos = Math.min(nanos, Math.max(MIN_WAIT_NANOS, now - target.fetchedNanos));
+        }
+      }
+    }
+    return Duration.ofNanos(nanos);
   }
 
   private void tryLater(FetchTarget target) {
@@ -336,7 +361,11 @@ final class Fetcher {
                   + config.maxPartitionFetchBytes()));
       return;
     }
-    target.fetched(Math.max(next, target.offset), epoch, records.sizeInBytes());
+    target.fetched(
+        Math.max(next, target.offset),
+        epoch,
+        records.sizeInBytes(),
+        cluster.clock().monotonicNanos());
     bufferedBytes += records.sizeInBytes();
     events.put(
         new FetchEvent.Fetched(
