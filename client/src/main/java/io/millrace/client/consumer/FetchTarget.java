@@ -55,7 +55,10 @@ final class FetchTarget {
   int readReplica = -1;
   boolean paused;
   long bufferedBytes;
+
+  /** When records last arrived, or else when the target was created. */
   long fetchedNanos;
+
   long notBeforeNanos;
   int failures;
 
@@ -70,6 +73,7 @@ final class FetchTarget {
         start.fromGroup() ? State.COMMITTED : start.offset() >= 0 ? State.FETCHING : State.LOOKUP;
     this.afterSuspension = state;
     this.notBeforeNanos = nowNanos;
+    this.fetchedNanos = nowNanos;
   }
 
   void suspend() {

@@ -263,15 +263,15 @@ final class Fetcher {
   }
 
   /**
-   * A partition with a full buffer is left out of a fetch, and must not wait for the long poll of
-   * the others. So the poll is no longer than the buffer has been full: short for a fast reader,
-   * while a slow one causes few requests.
+   * A partition with a full buffer, or without a position yet, is left out of a fetch, and must not
+   * wait for the long poll of the others. So the poll is no longer than that partition has been
+   * left out: short for a fast reader, while a slow one causes few requests.
    */
   private Duration maxWait(int broker, ClusterView view) {
     long now = cluster.clock().monotonicNanos();
     long nanos = config.fetchMaxWait().toNanos();
     for (FetchTarget target : targets.values()) {
-      if (!target.paused && !hasRoom(target)) {
+      if (!target.paused && (target.state != State.FETCHING || !hasRoom(target))) {
         BrokerInfo source = brokerFor(target, view);
         if (source != null && source.id() == broker) {
           nanos = Math.min(nanos, Math.max(MIN_WAIT_NANOS, now - target.fetchedNanos));
