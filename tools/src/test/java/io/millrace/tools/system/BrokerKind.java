@@ -30,6 +30,31 @@ enum BrokerKind {
     void prepare(Path config) {}
   },
 
+  /** An earlier Millrace, from the directory of jars that {@link #RELEASE_LIBRARY} names. */
+  PREVIOUS_RELEASE {
+    @Override
+    Map<String, String> settings(int clusterSize) {
+      return MILLRACE.settings(clusterSize);
+    }
+
+    @Override
+    List<String> command(Path config) {
+      String jars = System.getProperty(RELEASE_LIBRARY) + "/*";
+      return List.of(
+          "-Xmx256m",
+          "-cp",
+          jars,
+          "io.millrace.tools.Main",
+          "node",
+          "start",
+          "--config",
+          config.toString());
+    }
+
+    @Override
+    void prepare(Path config) {}
+  },
+
   KAFKA {
     @Override
     Map<String, String> settings(int clusterSize) {
@@ -70,6 +95,7 @@ enum BrokerKind {
     }
   };
 
+  static final String RELEASE_LIBRARY = "millrace.release-lib";
   private static final String LIBRARY = "millrace.kafka-lib";
 
   static BrokerKind chosen() {

@@ -32,6 +32,11 @@ final class NodeProcess implements AutoCloseable {
   /** Writes the configuration and starts the process. */
   static NodeProcess start(int id, Path directory, Map<String, String> settings)
       throws IOException {
+    return start(BrokerKind.chosen(), id, directory, settings);
+  }
+
+  static NodeProcess start(BrokerKind kind, int id, Path directory, Map<String, String> settings)
+      throws IOException {
     Files.createDirectories(directory);
     Properties properties = new Properties();
     properties.putAll(settings);
@@ -39,11 +44,11 @@ final class NodeProcess implements AutoCloseable {
     try (var writer = Files.newBufferedWriter(config, StandardCharsets.UTF_8)) {
       properties.store(writer, null);
     }
-    BrokerKind.chosen().prepare(config);
-    return new NodeProcess(id, directory, config, launch(directory, config));
+    kind.prepare(config);
+    return new NodeProcess(id, directory, config, launch(kind, directory, config));
   }
 
-  private static Process launch(Path directory, Path config) throws IOException {
+  private static Process launch(BrokerKind kind, Path directory, Path config) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(
@@ -53,7 +58,7 @@ final class NodeProcess implements AutoCloseable {
             "-XX:TieredStopAtLevel=1",
             "-XX:+HeapDumpOnOutOfMemoryError"));
     command.add("-XX:HeapDumpPath=" + directory);
-    command.addAll(BrokerKind.chosen().command(config));
+    command.addAll(kind.command(config));
     File output = directory.resolve("output.log").toFile();
     return new ProcessBuilder(command)
         .redirectErrorStream(true)
@@ -121,10 +126,14 @@ final class NodeProcess implements AutoCloseable {
 
   /** Starts the process again on the same configuration and data. */
   void restart() throws IOException {
+    restartAs(BrokerKind.chosen());
+  }
+
+  void restartAs(BrokerKind kind) throws IOException {
     if (process.isAlive()) {
       throw new IllegalStateException("node " + id + " still runs");
     }
-    process = launch(directory, config);
+    process = launch(kind, directory, config);
   }
 
   @Override

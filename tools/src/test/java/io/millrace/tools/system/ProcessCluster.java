@@ -29,7 +29,7 @@ final class ProcessCluster implements AutoCloseable {
   private final Path directory;
   private final String controllers;
 
-  private ProcessCluster(Path directory, int size, Map<String, String> settings)
+  private ProcessCluster(BrokerKind kind, Path directory, int size, Map<String, String> settings)
       throws IOException {
     this.directory = directory;
     List<Integer> free = FreePorts.find(2 * size);
@@ -53,10 +53,10 @@ final class ProcessCluster implements AutoCloseable {
       properties.put("controller.listener.names", "CONTROLLER");
       properties.put("controller.quorum.voters", voters);
       properties.put("log.dirs", directory.resolve("node-" + id).resolve("data").toString());
-      properties.putAll(BrokerKind.chosen().settings(size));
+      properties.putAll(kind.settings(size));
       properties.put("min.insync.replicas", size > 1 ? "2" : "1");
       properties.putAll(settings);
-      nodes.put(id, NodeProcess.start(id, directory.resolve("node-" + id), properties));
+      nodes.put(id, NodeProcess.start(kind, id, directory.resolve("node-" + id), properties));
     }
     // Short timeouts: a frozen node must not delay requests that its peers can answer.
     admin =
@@ -70,7 +70,12 @@ final class ProcessCluster implements AutoCloseable {
   /** Starts the processes and waits until every broker is in the cluster. */
   static ProcessCluster start(Path directory, int size, Map<String, String> settings)
       throws IOException {
-    ProcessCluster cluster = new ProcessCluster(directory, size, settings);
+    return start(BrokerKind.chosen(), directory, size, settings);
+  }
+
+  static ProcessCluster start(
+      BrokerKind kind, Path directory, int size, Map<String, String> settings) throws IOException {
+    ProcessCluster cluster = new ProcessCluster(kind, directory, size, settings);
     try {
       cluster.awaitBrokers(size);
       return cluster;
