@@ -4,10 +4,7 @@ import io.millrace.concurrent.HeapBudget;
 
 /** The shares of the heap for state that clients make a node keep. See docs/limits.md. */
 public enum HeapShare {
-  FETCH_SESSIONS("fetch-sessions", 6),
-  GROUPS("groups", 15),
-  TRANSACTIONS("transactions", 4),
-  QUEUES("queues", 5);
+  FETCH_SESSIONS("fetch-sessions", 6);
 
   private final String label;
   private final int percent;
