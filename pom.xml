@@ -21,6 +21,7 @@
     <module>raft-metadata</module>
     <module>log-engine</module>
     <module>replication</module>
+    <module>coordinator</module>
     <module>server</module>
     <module>client</module>
     <module>tools</module>
@@ -85,6 +86,11 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-replication</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-coordinator</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

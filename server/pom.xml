@@ -13,6 +13,10 @@
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
+      <artifactId>millrace-coordinator</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
       <artifactId>millrace-replication</artifactId>
     </dependency>
     <dependency>
@@ -32,11 +36,6 @@
       <artifactId>nimbus-jose-jwt</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.google.re2j</groupId>
-      <artifactId>re2j</artifactId>
-    </dependency>
-    <dependency>
-      <!-- Only its generated classes are used: tests compare records of __consumer_offsets with them. -->
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-group-coordinator</artifactId>
       <scope>test</scope>
@@ -48,7 +47,6 @@
       </exclusions>
     </dependency>
     <dependency>
-      <!-- Only its generated classes are used: tests compare records of __transaction_state with them. -->
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-transaction-coordinator</artifactId>
       <version>${kafka.version}</version>
@@ -160,6 +158,13 @@
     <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-log-engine</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-coordinator</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

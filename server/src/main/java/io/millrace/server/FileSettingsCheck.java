@@ -15,6 +15,7 @@ import io.millrace.protocol.message.DescribeConfigsResponse.DescribeConfigsSynon
 import io.millrace.protocol.network.ConnectionConfig;
 import io.millrace.replication.TopicSettings;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.peer.BrokerDialer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

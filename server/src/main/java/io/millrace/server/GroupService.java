@@ -24,6 +24,7 @@ import io.millrace.server.coordinator.storage.CoordinatorRoles;
 import io.millrace.server.coordinator.storage.ReplicatedCoordinatorLog;
 import io.millrace.server.handler.record.HangingTransactions;
 import io.millrace.server.network.Peer;
+import io.millrace.server.peer.PartitionEnds;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

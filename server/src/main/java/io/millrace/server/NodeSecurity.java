@@ -20,6 +20,7 @@ import io.millrace.server.config.TlsConfig;
 import io.millrace.server.identity.AuditLog;
 import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.server.network.ListenerSecurity;
+import io.millrace.server.peer.BrokerDialer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;

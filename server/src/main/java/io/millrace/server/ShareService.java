@@ -27,6 +27,10 @@ import io.millrace.server.coordinator.storage.ReplicatedCoordinatorLog;
 import io.millrace.server.handler.shareadmin.PartitionLeaders;
 import io.millrace.server.handler.topic.TopicAutoCreator;
 import io.millrace.server.metrics.ServerMetrics;
+import io.millrace.server.peer.BrokerCalls;
+import io.millrace.server.peer.BrokerDialer;
+import io.millrace.server.peer.DeadLetterRequests;
+import io.millrace.server.peer.ShareStateRequests;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -14,6 +14,8 @@ import io.millrace.protocol.message.CreateTopicsRequest.CreatableTopic;
 import io.millrace.protocol.message.InitProducerIdRequest;
 import io.millrace.protocol.message.InitProducerIdResponse;
 import io.millrace.protocol.network.NetworkLoops;
+import io.millrace.server.peer.BrokerDialer;
+import io.millrace.server.peer.OpenTransactions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;

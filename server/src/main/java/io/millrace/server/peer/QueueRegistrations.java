@@ -1,4 +1,4 @@
-package io.millrace.server;
+package io.millrace.server.peer;
 
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.AlterShareGroupOffsetsRequest;
@@ -15,18 +15,18 @@ import java.util.concurrent.CompletableFuture;
  * Registers the share groups of views with their coordinators, because receivers do not join as
  * members. Any thread.
  */
-final class QueueRegistrations {
+public final class QueueRegistrations {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final BrokerCalls<RequestMessage, ResponseMessage> calls;
 
-  QueueRegistrations(BrokerDialer brokers) {
+  public QueueRegistrations(BrokerDialer brokers) {
     this.calls =
         new BrokerCalls<>("queue-views", brokers, TIMEOUT, 1, new BrokerCalls.WholeRequests());
   }
 
-  CompletableFuture<ErrorCode> register(int coordinator, QueueView view) {
+  public CompletableFuture<ErrorCode> register(int coordinator, QueueView view) {
     var topic = AlterShareGroupOffsetsRequestTopic.builder().topicName(view.topic()).build();
     var request =
         AlterShareGroupOffsetsRequest.builder()

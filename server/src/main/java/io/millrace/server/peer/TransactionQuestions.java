@@ -1,4 +1,4 @@
-package io.millrace.server;
+package io.millrace.server.peer;
 
 import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.image.MetadataImage;
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the coordinators of transactions and sends them batched verification requests. Any thread.
  */
-final class TransactionQuestions implements TransactionGuard {
+public final class TransactionQuestions implements TransactionGuard {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionQuestions.class);
 
   /** An unresponsive broker has lost leadership of its partitions by then. */
@@ -45,7 +45,7 @@ final class TransactionQuestions implements TransactionGuard {
   private final Supplier<MetadataImage> image;
   private final BrokerCalls<Addition, Map<TopicPartition, ErrorCode>> calls;
 
-  TransactionQuestions(BrokerDialer brokers) {
+  public TransactionQuestions(BrokerDialer brokers) {
     this.image = brokers.image();
     this.calls =
         new BrokerCalls<>(

@@ -1,4 +1,4 @@
-package io.millrace.server;
+package io.millrace.server.peer;
 
 import io.millrace.concurrent.EventLoop;
 import io.millrace.replication.FetcherSource;
@@ -11,13 +11,13 @@ import java.util.Map;
  * Puts the fetchers of each leader and their connections on one network thread. Called on the
  * registry's loop.
  */
-final class BrokerFetchers implements FetcherSource {
+public final class BrokerFetchers implements FetcherSource {
   private final BrokerDialer brokers;
   private final Duration timeout;
 
   private final Map<Integer, BrokerDialer> byLeader = new HashMap<>();
 
-  BrokerFetchers(BrokerDialer brokers, Duration timeout) {
+  public BrokerFetchers(BrokerDialer brokers, Duration timeout) {
     this.brokers = brokers;
     this.timeout = timeout;
   }

@@ -1,4 +1,4 @@
-package io.millrace.server;
+package io.millrace.server.peer;
 
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
@@ -28,20 +28,20 @@ import org.slf4j.LoggerFactory;
  * Gets the start or end offsets of partitions from their leaders, including this broker. Partitions
  * without an answer are missing in the result. Any thread.
  */
-final class PartitionEnds {
+public final class PartitionEnds {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionEnds.class);
-  static final long LATEST = -1;
-  static final long EARLIEST = -2;
+  public static final long LATEST = -1;
+  public static final long EARLIEST = -2;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
   /** A partition, with the name of its topic. */
-  record Asked(String topic, int partition) {}
+  public record Asked(String topic, int partition) {}
 
   private final BrokerDialer brokers;
   private final Duration timeout;
   private final ConnectionConfig config;
 
-  PartitionEnds(BrokerDialer brokers, Duration timeout) {
+  public PartitionEnds(BrokerDialer brokers, Duration timeout) {
     this.brokers = brokers;
     this.timeout = timeout;
     this.config =
@@ -55,7 +55,7 @@ final class PartitionEnds {
    *
    * @param which {@link #EARLIEST} or {@link #LATEST}
    */
-  CompletableFuture<Map<Asked, Long>> of(Collection<Asked> wanted, long which) {
+  public CompletableFuture<Map<Asked, Long>> of(Collection<Asked> wanted, long which) {
     MetadataImage now = brokers.image().get();
     Map<Integer, Set<Asked>> byLeader = new HashMap<>();
     for (Asked one : wanted) {

@@ -1,4 +1,4 @@
-package io.millrace.server;
+package io.millrace.server.peer;
 
 import io.millrace.config.TopicConfigs;
 import io.millrace.metadata.image.MetadataImage;
@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Produces dead letters to the leaders of their partitions, with {@code acks=all}. Any thread. */
-final class DeadLetterRequests implements DeadLetterSink {
+public final class DeadLetterRequests implements DeadLetterSink {
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
   private static final int MAX_IN_FLIGHT = 4;
   private static final String ENABLED = TopicConfigs.DEAD_LETTERS_ENABLED.name();
@@ -37,7 +37,7 @@ final class DeadLetterRequests implements DeadLetterSink {
   private final TopicAutoCreator creator;
   private final BrokerCalls<TopicProduceData, PartitionProduceResponse> calls;
 
-  DeadLetterRequests(
+  public DeadLetterRequests(
       NodeConfig config,
       Supplier<MetadataImage> image,
       BrokerDialer brokers,

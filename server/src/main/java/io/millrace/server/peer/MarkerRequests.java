@@ -1,4 +1,4 @@
-package io.millrace.server;
+package io.millrace.server.peer;
 
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.RequestMessage;
@@ -19,12 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Sends the markers of transactions to the leaders of their partitions. Any thread. */
-final class MarkerRequests implements MarkerWriter {
+public final class MarkerRequests implements MarkerWriter {
   private static final Logger LOG = LoggerFactory.getLogger(MarkerRequests.class);
 
   private final BrokerCalls<Markers, Map<TopicPartition, ErrorCode>> calls;
 
-  MarkerRequests(BrokerDialer brokers) {
+  public MarkerRequests(BrokerDialer brokers) {
     this.calls =
         new BrokerCalls<>(
             "broker-" + brokers.nodeId() + "-markers", brokers, TIMEOUT, 1, new Wire());

@@ -1,4 +1,4 @@
-package io.millrace.server;
+package io.millrace.server.peer;
 
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  * @param <Q> a query
  * @param <A> its answer
  */
-final class BrokerCalls<Q, A> {
+public final class BrokerCalls<Q, A> {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
   private static final int MAX_QUESTIONS = 1_000;
 
   /** Converts queries into requests. */
-  interface Form<Q, A> {
+  public interface Form<Q, A> {
     RequestMessage request(List<Q> questions);
 
     /** The answers in the order of the queries. */
@@ -42,7 +42,7 @@ final class BrokerCalls<Q, A> {
   }
 
   /** For queries that are already complete requests. */
-  static final class WholeRequests implements Form<RequestMessage, ResponseMessage> {
+  public static final class WholeRequests implements Form<RequestMessage, ResponseMessage> {
     @Override
     public RequestMessage request(List<RequestMessage> questions) {
       return questions.get(0);
@@ -85,7 +85,7 @@ final class BrokerCalls<Q, A> {
    * @param maxInFlight the maximum number of concurrent requests per broker; with 1, queries arrive
    *     in order
    */
-  BrokerCalls(
+  public BrokerCalls(
       String clientId, BrokerDialer brokers, Duration timeout, int maxInFlight, Form<Q, A> form) {
     this.brokers = brokers;
     this.timeout = timeout;
@@ -101,7 +101,7 @@ final class BrokerCalls<Q, A> {
    * Sends a query without retries. The future fails if the broker cannot be reached or does not
    * answer.
    */
-  CompletableFuture<A> ask(int broker, Q question) {
+  public CompletableFuture<A> ask(int broker, Q question) {
     Asked<Q, A> asked = new Asked<>(question, new CompletableFuture<>());
     Line<Q, A> line;
     synchronized (this) {

@@ -1,4 +1,4 @@
-package io.millrace.server;
+package io.millrace.server.peer;
 
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.TopicImage;
@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  * Sends the state of share partitions to its shard, on this broker or another. The first load
  * creates the internal topic. Any thread.
  */
-final class ShareStateRequests implements StateStore {
+public final class ShareStateRequests implements StateStore {
   /** If the shard's leader stops responding, a new leader is tried only after this timeout. */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -40,7 +40,7 @@ final class ShareStateRequests implements StateStore {
   private final TopicAutoCreator creator;
   private final BrokerCalls<List<StateRecord>, List<Result>> calls;
 
-  ShareStateRequests(
+  public ShareStateRequests(
       NodeConfig config,
       Supplier<MetadataImage> image,
       BrokerDialer brokers,

@@ -1,4 +1,4 @@
-package io.millrace.server;
+package io.millrace.server.peer;
 
 import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.image.MetadataImage;
@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Asks all transaction coordinators for the open transactions of a producer. Any thread. */
-final class OpenTransactions implements HangingTransactions.Coordinators {
+public final class OpenTransactions implements HangingTransactions.Coordinators {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final List<String> OPEN = List.of("Ongoing", "PrepareCommit", "PrepareAbort");
 
@@ -32,7 +32,7 @@ final class OpenTransactions implements HangingTransactions.Coordinators {
   private final BrokerCalls<Long, List<String>> ids;
   private final BrokerCalls<String, DescribeTransactionsResponse.TransactionState> descriptions;
 
-  OpenTransactions(BrokerDialer brokers) {
+  public OpenTransactions(BrokerDialer brokers) {
     String clientId = "broker-" + brokers.nodeId() + HangingTransactions.CLIENT_ID_SUFFIX;
     this.image = brokers.image();
     this.ids = new BrokerCalls<>(clientId, brokers, TIMEOUT, 1, new ListForm());

@@ -1,4 +1,4 @@
-package io.millrace.server;
+package io.millrace.server.peer;
 
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.Endpoint;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param listener the name of the listener for brokers
  */
-record BrokerDialer(
+public record BrokerDialer(
     int nodeId,
     String listener,
     Supplier<MetadataImage> image,
@@ -32,11 +32,11 @@ record BrokerDialer(
    *
    * @param ownAddress the address for connections to itself; null to connect as to any other broker
    */
-  record Security(
+  public record Security(
       ConnectionSecurity toOthers,
       ConnectionSecurity toSelf,
       @Nullable InetSocketAddress ownAddress) {
-    static final Security NONE =
+    public static final Security NONE =
         new Security(ConnectionSecurity.NONE, ConnectionSecurity.NONE, null);
   }
 
@@ -46,7 +46,7 @@ record BrokerDialer(
   }
 
   /** Sends one request on a connection of its own. */
-  CompletableFuture<ResponseMessage> call(
+  public CompletableFuture<ResponseMessage> call(
       int id, ConnectionConfig config, RequestMessage request, Duration timeout) {
     return connect(id, config)
         .thenCompose(
@@ -57,7 +57,7 @@ record BrokerDialer(
   }
 
   /** Fails if the broker is unknown or cannot be reached. */
-  CompletableFuture<Connection> connect(int id, ConnectionConfig config) {
+  public CompletableFuture<Connection> connect(int id, ConnectionConfig config) {
     InetSocketAddress own = security.ownAddress();
     if (id == nodeId && own != null) {
       return Connection.connect(

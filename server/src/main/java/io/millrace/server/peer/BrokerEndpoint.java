@@ -1,4 +1,4 @@
-package io.millrace.server;
+package io.millrace.server.peer;
 
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
