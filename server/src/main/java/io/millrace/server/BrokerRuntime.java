@@ -40,7 +40,6 @@ import io.millrace.server.handler.RequestDispatcher;
 import io.millrace.server.handler.record.HangingTransactions;
 import io.millrace.server.handler.view.QueueViews;
 import io.millrace.server.handler.view.ViewContext;
-import io.millrace.server.identity.AuditLog;
 import io.millrace.server.metrics.HeapShare;
 import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.server.network.RequestProcessor;
@@ -86,22 +85,21 @@ final class BrokerRuntime {
   private final RequestProcessor dispatcher;
 
   private BrokerRuntime(
-      NodeConfig config,
+      NodeContext node,
       NetworkLoops network,
       BrokerDialer.Security security,
       MetadataClient metadata,
       TopicSettings settings,
-      LogManager logs,
-      Loops loops,
-      Clock clock,
-      SplittableRandom random) {
-    this.config = config;
+      LogManager logs) {
+    Loops loops = node.loops();
+    SplittableRandom random = node.random();
+    this.config = node.config();
     this.metadata = metadata;
     this.access =
         new AccessControl(
-            config.acls().authorizer(), () -> metadata.image().acls(), new AuditLog(clock));
+            config.acls().authorizer(), () -> metadata.image().acls(), node.auditLog());
     this.logs = logs;
-    this.clock = clock;
+    this.clock = node.clock();
     this.waitingReads = loops::waitingReads;
     int nodeId = config.quorum().nodeId();
 
@@ -200,20 +198,18 @@ final class BrokerRuntime {
    * @throws NodeStartException if no directory can be used
    */
   static BrokerRuntime open(
-      NodeConfig config,
+      NodeContext node,
       NetworkLoops network,
       BrokerDialer.Security security,
       DataDirectories directories,
       MetadataClient metadata,
-      BrokerSettings changeable,
-      Loops loops,
-      Clock clock,
-      SplittableRandom random) {
+      BrokerSettings changeable) {
+    NodeConfig config = node.config();
     TopicSettings settings =
         new TopicSettings(config.quorum().nodeId(), metadata::image, config.topicConfigDefaults());
-    LogManager logs = openLogs(config, directories, settings, changeable, loops, clock);
-    return new BrokerRuntime(
-        config, network, security, metadata, settings, logs, loops, clock, random);
+    LogManager logs =
+        openLogs(config, directories, settings, changeable, node.loops(), node.clock());
+    return new BrokerRuntime(node, network, security, metadata, settings, logs);
   }
 
   /** Fails if this broker's file lacks important settings that the others have. */

@@ -1,42 +1,74 @@
 package io.millrace.server;
 
-import io.millrace.server.metrics.ServerMetrics;
 import java.lang.management.ManagementFactory;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import javax.management.InstanceAlreadyExistsException;
 import javax.management.JMException;
-import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers the metrics of a node in JMX as {@code io.millrace:type=Node,id=1}. This happens after
- * the start, because it would delay it.
+ * Registers the metrics of a node in JMX as {@code io.millrace:type=Node,id=1}. If a node of
+ * another cluster in this process has that name, {@code cluster=ID} is added.
  */
-final class JmxMetrics implements AutoCloseable {
+final class JmxMetrics implements NodeService {
   private static final Logger LOG = LoggerFactory.getLogger(JmxMetrics.class);
 
-  private final MBeanServer server;
-  private final ObjectName name;
+  private final NodeContext context;
+  private CompletableFuture<Optional<ObjectName>> registered =
+      CompletableFuture.completedFuture(Optional.empty());
 
-  private JmxMetrics(MBeanServer server, ObjectName name) {
-    this.server = server;
-    this.name = name;
+  JmxMetrics(NodeContext context) {
+    this.context = context;
   }
 
-  static AutoCloseable register(int nodeId, ServerMetrics metrics) {
+  /** Uses another thread, because loading JMX would delay the start. */
+  @Override
+  public void ready(Node node) {
+    String clusterId = String.valueOf(node.image().cluster().clusterId());
+    registered =
+        CompletableFuture.supplyAsync(
+            () -> register(clusterId), task -> new Thread(task, "jmx@" + context.nodeId()).start());
+  }
+
+  private Optional<ObjectName> register(String clusterId) {
+    String name = "io.millrace:type=Node,id=" + context.nodeId();
     try {
-      ObjectName name = new ObjectName("io.millrace:type=Node,id=" + nodeId);
-      MBeanServer server = ManagementFactory.getPlatformMBeanServer();
-      server.registerMBean(metrics, name);
-      return new JmxMetrics(server, name);
+      try {
+        return Optional.of(registerAs(name));
+      } catch (InstanceAlreadyExistsException e) {
+        return Optional.of(registerAs(name + ",cluster=" + ObjectName.quote(clusterId)));
+      }
     } catch (JMException e) {
       LOG.warn("cannot register metrics in JMX: {}", e.toString());
-      return () -> {};
+      return Optional.empty();
     }
   }
 
+  private ObjectName registerAs(String name) throws JMException {
+    return ManagementFactory.getPlatformMBeanServer()
+        .registerMBean(context.metrics(), new ObjectName(name))
+        .getObjectName();
+  }
+
+  /** Unregisters before the other services drain, because the metrics read their state. */
   @Override
-  public void close() throws JMException {
-    server.unregisterMBean(name);
+  public void drain() {
+    registered.join().ifPresent(JmxMetrics::unregister);
+  }
+
+  @Override
+  public void kill() {
+    drain();
+  }
+
+  private static void unregister(ObjectName name) {
+    try {
+      ManagementFactory.getPlatformMBeanServer().unregisterMBean(name);
+    } catch (JMException e) {
+      LOG.debug("cannot unregister metrics from JMX", e);
+    }
   }
 }

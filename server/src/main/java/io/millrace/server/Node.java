@@ -31,13 +31,20 @@ public final class Node implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
   private final NodeConfig config;
-  private final NodeParts parts;
+  private final ServerMetrics metrics;
+  private final NodeServices services;
+  private final List<Endpoint> listeners;
+  private final MetadataNode metadata;
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private boolean stopping;
 
-  Node(NodeConfig config, NodeParts parts) {
-    this.config = config;
-    this.parts = parts;
+  Node(
+      NodeContext context, NodeServices services, List<Endpoint> listeners, MetadataNode metadata) {
+    this.config = context.config();
+    this.metrics = context.metrics();
+    this.services = services;
+    this.listeners = listeners;
+    this.metadata = metadata;
   }
 
   /** {@link #start(NodeConfig, NodeProgress)} without progress reports. */
@@ -51,7 +58,13 @@ public final class Node implements AutoCloseable {
    * all resources are released then. To cancel the start, cancel the future.
    */
   public static CompletableFuture<Node> start(NodeConfig config, NodeProgress progress) {
-    return new NodeStart(config, progress, Clock.system()).begin();
+    return start(config, progress, NodeEnvironment.ofProcess());
+  }
+
+  /** Like {@link #start(NodeConfig, NodeProgress)}, for a node that shares its process. */
+  public static CompletableFuture<Node> start(
+      NodeConfig config, NodeProgress progress, NodeEnvironment environment) {
+    return new NodeStart(new NodeContext(config, environment, progress, Clock.system())).begin();
   }
 
   /**
@@ -72,12 +85,12 @@ public final class Node implements AutoCloseable {
 
   /** The client listeners with their actual ports. */
   public List<Endpoint> listeners() {
-    return parts.bound();
+    return listeners;
   }
 
   /** The port of the first client listener. */
   public int port() {
-    return parts.bound().get(0).port();
+    return listeners.get(0).port();
   }
 
   /** The newest metadata of this node. */
@@ -86,11 +99,11 @@ public final class Node implements AutoCloseable {
   }
 
   public MetadataNode metadata() {
-    return parts.metadata();
+    return metadata;
   }
 
   public ServerMetrics metrics() {
-    return parts.metrics();
+    return metrics;
   }
 
   /**
@@ -105,7 +118,7 @@ public final class Node implements AutoCloseable {
       }
       stopping = true;
     }
-    runAside("node-stop@" + config.quorum().nodeId(), parts::stop);
+    runAside("node-stop@" + config.quorum().nodeId(), services::stop);
     return stopped.copy();
   }
 
@@ -120,13 +133,17 @@ public final class Node implements AutoCloseable {
       }
       stopping = true;
     }
-    runAside("node-kill@" + config.quorum().nodeId(), parts::kill);
+    runAside("node-kill@" + config.quorum().nodeId(), services::kill);
     return stopped.copy();
   }
 
   /** This broker's group coordinator, for tests. */
   GroupCoordinator groups() {
-    return parts.groups();
+    return services.find(BrokerService.class).orElseThrow().runtime().groups();
+  }
+
+  synchronized boolean isStopping() {
+    return stopping;
   }
 
   private void runAside(String name, Runnable action) {

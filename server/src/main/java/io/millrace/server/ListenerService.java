@@ -1,0 +1,134 @@
+package io.millrace.server;
+
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.protocol.ApiKey;
+import io.millrace.protocol.message.RequestMessage;
+import io.millrace.server.acl.Permissions;
+import io.millrace.server.authority.JoinService;
+import io.millrace.server.config.AuthorityConfig;
+import io.millrace.server.config.Endpoint;
+import io.millrace.server.network.NettyServer;
+import io.millrace.server.network.PortTakenException;
+import io.millrace.server.network.Reply;
+import io.millrace.server.network.RequestContext;
+import io.millrace.server.network.RequestProcessor;
+import io.millrace.server.sasl.Logins;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ports for clients. They are bound first, so that a taken port is reported at once, and opened
+ * last.
+ */
+final class ListenerService implements NodeService {
+
+  private final NodeContext context;
+  private final NodeSecurity security;
+  private final Supplier<MetadataImage> image;
+  private final DelayedProcessor processor = new DelayedProcessor();
+  private List<Endpoint> bound = List.of();
+  private @Nullable NettyServer netty;
+
+  ListenerService(NodeContext context, NodeSecurity security, Supplier<MetadataImage> image) {
+    this.context = context;
+    this.security = security;
+    this.image = image;
+  }
+
+  @Override
+  public void start() {
+    if (!context.config().quorum().broker()) {
+      return;
+    }
+    context.step("binding ports");
+    Logins logins =
+        new Logins(
+            context.nodeId(),
+            context.config().sasl(),
+            () -> image.get().credentials(),
+            context.auditLog(),
+            context.metrics(),
+            context.clock());
+    NettyServer server =
+        new NettyServer(
+            context.nodeId(),
+            context.config().network(),
+            processor,
+            logins,
+            context.metrics(),
+            context.clock());
+    netty = server;
+    List<Endpoint> endpoints = new ArrayList<>();
+    try {
+      for (Endpoint listener : context.config().listeners().client()) {
+        endpoints.add(server.bind(listener, security.listener(listener.listener())));
+      }
+    } catch (PortTakenException e) {
+      throw new NodeStartException(
+          String.valueOf(e.getMessage()),
+          "Is another node or Kafka running here? To use another port, set listeners.",
+          e);
+    }
+    bound = List.copyOf(endpoints);
+    AuthorityConfig.directory(context.config())
+        .ifPresent(
+            directory ->
+                server.acceptJoins(
+                    new JoinService(directory, context.auditLog(), context.clock())));
+  }
+
+  List<Endpoint> bound() {
+    return bound;
+  }
+
+  NettyServer server() {
+    return Objects.requireNonNull(netty, "the ports are not bound");
+  }
+
+  void dispatchTo(RequestProcessor handlers) {
+    processor.set(handlers);
+  }
+
+  /** Closes the network before the logs, which responses in flight still use. */
+  @Override
+  public void drain() {
+    stop();
+  }
+
+  @Override
+  public void stop() {
+    if (netty != null) {
+      netty.close();
+      netty = null;
+    }
+  }
+
+  /** A placeholder until the handlers exist. Ports are bound before that and opened afterwards. */
+  private static final class DelayedProcessor implements RequestProcessor {
+    private volatile @Nullable RequestProcessor target;
+
+    void set(RequestProcessor processor) {
+      target = processor;
+    }
+
+    @Override
+    public boolean accepts(ApiKey apiKey, short version) {
+      RequestProcessor now = target;
+      return now != null && now.accepts(apiKey, version);
+    }
+
+    @Override
+    public Permissions permissionsOf(RequestContext context) {
+      return Objects.requireNonNull(target).permissionsOf(context);
+    }
+
+    @Override
+    public CompletableFuture<Reply> process(RequestContext context, RequestMessage request) {
+      return Objects.requireNonNull(target).process(context, request);
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package io.millrace.server;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.config.QuorumConfig;
+import io.millrace.server.identity.AuditLog;
+import io.millrace.server.metrics.ServerMetrics;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What the services of one node share. The public methods may be called from any thread. */
+public final class NodeContext {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeContext.class);
+
+  private final NodeEnvironment environment;
+  private final NodeProgress progress;
+  private final Clock clock;
+  private final long beganNanos;
+  private final AuditLog auditLog;
+  private final Loops loops;
+  private final ServerMetrics metrics = new ServerMetrics();
+  private final SplittableRandom random = new SplittableRandom(new SecureRandom().nextLong());
+  private final CompletableFuture<Node> started = new CompletableFuture<>();
+  private volatile NodeConfig config;
+
+  NodeContext(NodeConfig config, NodeEnvironment environment, NodeProgress progress, Clock clock) {
+    this.config = config;
+    this.environment = environment;
+    this.progress = progress;
+    this.clock = clock;
+    this.beganNanos = clock.monotonicNanos();
+    this.auditLog = new AuditLog(clock);
+    this.loops = new Loops(config.quorum().nodeId(), clock);
+  }
+
+  /** Has the voters instead of the quorum's bootstrap servers once they are found. */
+  public NodeConfig config() {
+    return config;
+  }
+
+  public int nodeId() {
+    return config.quorum().nodeId();
+  }
+
+  public NodeEnvironment environment() {
+    return environment;
+  }
+
+  public Clock clock() {
+    return clock;
+  }
+
+  public ServerMetrics metrics() {
+    return metrics;
+  }
+
+  /** One for the node, so that its limits hold across all listeners. */
+  public AuditLog auditLog() {
+    return auditLog;
+  }
+
+  /** Empty while the node starts, and from the beginning of its stop. */
+  public Optional<Node> running() {
+    return started.isDone() && !started.isCompletedExceptionally()
+        ? Optional.of(started.join()).filter(node -> !node.isStopping())
+        : Optional.empty();
+  }
+
+  Loops loops() {
+    return loops;
+  }
+
+  /** Only for the start thread. */
+  SplittableRandom random() {
+    return random;
+  }
+
+  NodeProgress progress() {
+    return progress;
+  }
+
+  CompletableFuture<Node> started() {
+    return started;
+  }
+
+  boolean isCancelled() {
+    return started.isCompletedExceptionally();
+  }
+
+  long ageNanos() {
+    return clock.monotonicNanos() - beganNanos;
+  }
+
+  void useVoters(List<QuorumConfig.Voter> voters) {
+    config = config.withQuorum(config.quorum().withVoters(voters));
+  }
+
+  void step(String what) {
+    LOG.debug("start step, node={} step={}", nodeId(), what);
+    progress.step(what);
+  }
+
+  /**
+   * Ends the node, because a voter without its disk would acknowledge entries that it cannot keep.
+   */
+  void fatal(String what, @Nullable Throwable cause) {
+    LOG.error("the metadata quorum cannot continue, stopping the node: {}", what, cause);
+    try {
+      environment.onFatal().handle(what, cause);
+    } finally {
+      started.completeExceptionally(
+          cause == null ? new NodeStartException(what) : new NodeStartException(what, cause));
+      started.thenAccept(Node::kill);
+    }
+  }
+}

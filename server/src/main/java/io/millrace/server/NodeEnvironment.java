@@ -1,0 +1,52 @@
+package io.millrace.server;
+
+import java.util.List;
+import java.util.Map;
+import java.util.ServiceLoader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node takes from the program that runs it.
+ *
+ * @param variables environment variables
+ */
+public record NodeEnvironment(
+    Map<String, String> variables, FatalErrorHandler onFatal, List<NodeExtension> extensions) {
+  private static final int FATAL_EXIT = 3;
+
+  /** Reacts to an error after which a node must not go on, such as a voter's loss of its disk. */
+  public interface FatalErrorHandler {
+    /** Called on any thread. If this returns, the node is killed. */
+    void handle(String what, @Nullable Throwable cause);
+  }
+
+  public NodeEnvironment {
+    variables = Map.copyOf(variables);
+    extensions = List.copyOf(extensions);
+  }
+
+  /**
+   * For a node that owns its process: has its variables and extensions, and halts it on a fatal
+   * error.
+   */
+  public static NodeEnvironment ofProcess() {
+    return new NodeEnvironment(
+        System.getenv(),
+        (what, cause) -> Runtime.getRuntime().halt(FATAL_EXIT),
+        ServiceLoader.load(NodeExtension.class).stream().map(ServiceLoader.Provider::get).toList());
+  }
+
+  /**
+   * For a node in another program: no variables or extensions, and a fatal error kills only the
+   * node.
+   */
+  public static NodeEnvironment embedded() {
+    return new NodeEnvironment(Map.of(), (what, cause) -> {}, List.of());
+  }
+
+  /** Leaves out the variables, which can hold passwords. */
+  @Override
+  public String toString() {
+    return "NodeEnvironment[extensions=" + extensions + "]";
+  }
+}

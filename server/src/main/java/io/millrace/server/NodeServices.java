@@ -1,0 +1,80 @@
+package io.millrace.server;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The services of a node that have been started. Used by the start thread, then by the stop thread.
+ */
+final class NodeServices {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeServices.class);
+  private static final long STEP_SECONDS = 20;
+
+  private final Deque<NodeService> newestFirst = new ArrayDeque<>();
+  private final Loops loops;
+
+  NodeServices(Loops loops) {
+    this.loops = loops;
+  }
+
+  <S extends NodeService> S start(S service) throws InterruptedException {
+    newestFirst.push(service);
+    service.start();
+    return service;
+  }
+
+  void ready(Node node) {
+    newestFirst.descendingIterator().forEachRemaining(service -> service.ready(node));
+  }
+
+  <S extends NodeService> Optional<S> find(Class<S> type) {
+    return newestFirst.stream().filter(type::isInstance).map(type::cast).findFirst();
+  }
+
+  void stop() {
+    end(List.of(NodeService::drain, NodeService::stop));
+  }
+
+  void kill() {
+    end(List.of(NodeService::kill));
+  }
+
+  /** Throws the first failure at the end, so that it does not keep the logs from being closed. */
+  private void end(List<Consumer<NodeService>> steps) {
+    List<RuntimeException> failures = new ArrayList<>();
+    for (Consumer<NodeService> step : steps) {
+      for (NodeService service : newestFirst) {
+        try {
+          step.accept(service);
+        } catch (RuntimeException e) {
+          failures.add(e);
+        }
+      }
+    }
+    await("end threads", loops.stop());
+    if (!failures.isEmpty()) {
+      RuntimeException first = failures.remove(0);
+      failures.forEach(first::addSuppressed);
+      throw first;
+    }
+  }
+
+  /** Waits a limited time for a step of a stop. */
+  static void await(String what, CompletableFuture<Void> step) {
+    try {
+      step.get(STEP_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (Exception e) {
+      LOG.warn("a shutdown step did not finish, continuing: step={} reason={}", what, e.toString());
+    }
+  }
+}

@@ -1,0 +1,178 @@
+package io.millrace.server;
+
+import io.millrace.metadata.MetadataNode;
+import io.millrace.metadata.image.CredentialsImage;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.publish.MetadataClient;
+import io.millrace.metadata.quorum.VoterAddress;
+import io.millrace.metadata.request.AddInitialUser;
+import io.millrace.server.config.InitialUser;
+import io.millrace.server.config.NodeConfig;
+import java.net.BindException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The node's part in the metadata quorum, as a voter or an observer. It starts without waiting for
+ * a leader; {@link #join} does that.
+ */
+final class QuorumService implements NodeService {
+  private static final Logger LOG = LoggerFactory.getLogger(QuorumService.class);
+  private static final long POLL_MILLIS = 100;
+
+  private final NodeContext context;
+  private final NodeSecurity security;
+  private final DirectoryService directories;
+  private final VoterDiscovery discovery;
+  private volatile @Nullable MetadataNode metadata;
+  private boolean isFirstStart;
+
+  QuorumService(
+      NodeContext context,
+      NodeSecurity security,
+      DirectoryService directories,
+      VoterDiscovery discovery) {
+    this.context = context;
+    this.security = security;
+    this.directories = directories;
+    this.discovery = discovery;
+  }
+
+  @Override
+  public void start() throws InterruptedException {
+    isFirstStart = directories.ofLogs().clusterId() == null;
+    List<VoterAddress> voters = discovery.currentVoters(security.trust());
+    if (context.config().quorum().voters().isEmpty()) {
+      context.useVoters(VoterDiscovery.configured(voters));
+    }
+    context.step("joining the metadata quorum");
+    NodeConfig config = context.config();
+    metadata =
+        MetadataNode.start(
+            MetadataSetup.of(
+                config,
+                voters,
+                diskOf(directories.ofMetadata()),
+                config.storage().metadataDir(),
+                security.trust()),
+            context.clock(),
+            context::fatal);
+  }
+
+  MetadataNode metadata() {
+    return Objects.requireNonNull(metadata, "the quorum is not started");
+  }
+
+  MetadataImage image() {
+    return metadata().client().image();
+  }
+
+  /** Waits for a majority, marks the directories as this cluster's, and returns its id. */
+  String join() throws InterruptedException {
+    awaitQuorum();
+    String clusterId = awaitCluster();
+    directories.ofLogs().joinCluster(clusterId);
+    directories.ofMetadata().joinCluster(clusterId);
+    metadata().joined();
+    discovery.rememberBootstrapServers();
+    addInitialUsers(metadata().client());
+    isFirstStart = false;
+    return clusterId;
+  }
+
+  @Override
+  public void stop() {
+    if (metadata != null) {
+      metadata.close();
+    }
+  }
+
+  private io.millrace.metadata.quorum.QuorumConfig.Disk diskOf(DataDirectories directories) {
+    return new io.millrace.metadata.quorum.QuorumConfig.Disk(
+        directories.idOf(context.config().storage().metadataDir()),
+        Objects.requireNonNullElse(directories.clusterId(), ""));
+  }
+
+  private void awaitQuorum() throws InterruptedException {
+    try {
+      await(
+          metadata().started(),
+          context.config().quorum().voters().size() > 1
+              ? "the voters (all of them, when a cluster starts for the first time)"
+              : "the quorum to start");
+    } catch (NodeStartException e) {
+      if (e.getCause() instanceof BindException) {
+        throw discovery.controllerPortTaken(e);
+      }
+      throw e;
+    }
+  }
+
+  private String awaitCluster() throws InterruptedException {
+    MetadataImage image =
+        await(
+            ImageWait.until(metadata().client(), seen -> seen.cluster().clusterId() != null),
+            "a majority of the voters");
+    return Objects.requireNonNull(image.cluster().clusterId());
+  }
+
+  /** Before the listeners open, so that the first client can log in. */
+  private void addInitialUsers(MetadataClient metadata) throws InterruptedException {
+    List<InitialUser> users = new ArrayList<>(context.config().sasl().initialUsers());
+    InitialUser.fromEnvironment(context.environment().variables()).ifPresent(users::add);
+    for (InitialUser user : users) {
+      Predicate<MetadataImage> applied =
+          image -> image.credentials().setup().initialUsers().contains(user.entryId());
+      if (!applied.test(metadata.image())) {
+        AddInitialUser request =
+            new AddInitialUser(
+                user.entryId(), user.name(), user.credentials(), CredentialsImage.Setup.random());
+        // After a restart the image can be behind, so only the controller knows if the entry is
+        // new.
+        var answer = metadata.send(request, TimeUnit.DAYS.toNanos(1));
+        await(
+            answer.thenCompose(done -> ImageWait.until(metadata, applied)),
+            "the controller to confirm user " + user.name());
+        if (answer.join().isOk()) {
+          LOG.info("set the password of an initial user, user={}", user.name());
+        }
+      }
+    }
+  }
+
+  /**
+   * Waits for a step of the start that needs the quorum, and tells the operator what is missing.
+   */
+  <T> T await(CompletableFuture<T> future, String forWhat) throws InterruptedException {
+    StartWait wait = new StartWait(forWhat, context.clock().monotonicNanos());
+    while (true) {
+      try {
+        return future.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+      } catch (TimeoutException e) {
+        if (context.isCancelled()) {
+          throw new NodeStartException("the start was cancelled while waiting for " + forWhat);
+        }
+        String news = wait.poll(context.clock().monotonicNanos(), metadata()::surveyVoters);
+        if (news != null) {
+          LOG.info("waiting for {}, node={}", news, context.nodeId());
+          context.progress().waiting(news, isFirstStart || wait.lacksMajority());
+        }
+      } catch (ExecutionException e) {
+        Throwable cause = e.getCause() == null ? e : e.getCause();
+        if (cause instanceof NodeStartException known) {
+          throw known;
+        }
+        throw new NodeStartException(String.valueOf(cause.getMessage()), cause);
+      }
+    }
+  }
+}

@@ -1,0 +1,154 @@
+package io.millrace.server;
+
+import io.millrace.config.DynamicBrokerConfigs;
+import io.millrace.metadata.MetadataNode;
+import io.millrace.metadata.image.BrokerImage;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.publish.MetadataClient;
+import io.millrace.metadata.request.RegisterBroker;
+import io.millrace.protocol.Uuid;
+import io.millrace.replication.BrokerSettings;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.quota.Quotas;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Registers the broker with the controller and opens it to clients. Before a stop, hands its
+ * partitions over.
+ */
+final class RegistrationService implements NodeService {
+  private static final Logger LOG = LoggerFactory.getLogger(RegistrationService.class);
+  private static final long HAND_OVER_NANOS = TimeUnit.SECONDS.toNanos(6);
+  // Longer than an election of the controller, but short if all nodes stop together.
+  private static final long HAND_OVER_ANSWER_SECONDS = 3;
+
+  private final NodeContext context;
+  private final ListenerService listeners;
+  private final DataDirectories directories;
+  private final QuorumService quorum;
+  private final BrokerService broker;
+  private final String clusterId;
+  private boolean registered;
+
+  RegistrationService(
+      NodeContext context,
+      ListenerService listeners,
+      DataDirectories directories,
+      QuorumService quorum,
+      BrokerService broker,
+      String clusterId) {
+    this.context = context;
+    this.listeners = listeners;
+    this.directories = directories;
+    this.quorum = quorum;
+    this.broker = broker;
+    this.clusterId = clusterId;
+  }
+
+  @Override
+  public void start() throws InterruptedException {
+    context.step("registering");
+    NodeConfig config = context.config();
+    MetadataNode metadata = quorum.metadata();
+    BrokerRuntime runtime = broker.runtime();
+    RegisterBroker registration =
+        new RegisterBroker(
+            context.nodeId(),
+            Uuid.random(context.random()),
+            directories.directoryId(),
+            config.quorum().rack().orElse(null),
+            Advertised.endpoints(listeners.bound(), config.listeners(), config.quorum()));
+    if (isJoining(metadata.client(), directories.directoryId())) {
+      AddressCheck.run(registration, quorum.image().cluster());
+      quorum.await(runtime.checkFileSettings(), "the settings of the other brokers");
+    }
+    runtime.follow();
+    listeners.dispatchTo(runtime.dispatcher());
+    register(metadata, registration, broker.settings());
+    if (directories.anyMissing()
+        && quorum.await(runtime.hasAllLogs(), "the replicas of this broker to open")) {
+      directories.forgetMissing(clusterId);
+    }
+  }
+
+  /** Whether this node joins as a broker with new data directories. */
+  private boolean isJoining(MetadataClient metadata, Uuid directoryId) throws InterruptedException {
+    int id = context.nodeId();
+    BooleanSupplier isKnown =
+        () -> {
+          BrokerImage self = metadata.image().cluster().broker(id);
+          return self != null && self.directory().equals(directoryId);
+        };
+    if (isKnown.getAsBoolean()
+        || context.config().quorum().voters().stream().anyMatch(voter -> voter.nodeId() == id)) {
+      return false;
+    }
+    // The image may be old. Any call to the controller waits for its revision.
+    quorum.await(metadata.describeQuorum().handle((status, failure) -> true), "the controller");
+    return !isKnown.getAsBoolean();
+  }
+
+  private void register(MetadataNode metadata, RegisterBroker registration, BrokerSettings settings)
+      throws InterruptedException {
+    long epoch =
+        quorum.await(
+            metadata.client().register(registration), "the controller to register this broker");
+    registered = true;
+    // An image from before the registration may be old, with ACLs and users that are gone.
+    quorum.await(
+        ImageWait.until(metadata.client(), image -> image.revision() >= epoch),
+        "the newest metadata");
+    Quotas quotas = listeners.server().quotas();
+    metadata.client().addListener((delta, image) -> quotas.update(image.configs()));
+    listeners.server().open(() -> settings.get(DynamicBrokerConfigs.MAX_CONNECTIONS));
+    quorum.await(
+        ImageWait.until(metadata.client(), image -> isActive(image.cluster(), epoch)),
+        "the controller to unfence this broker");
+  }
+
+  private boolean isActive(ClusterImage cluster, long epoch) {
+    BrokerImage self = cluster.broker(context.nodeId());
+    return self != null && self.epoch() >= epoch && self.isActive();
+  }
+
+  @Override
+  public void drain() {
+    if (registered && context.config().replication().leadership().controlledShutdown()) {
+      handOver();
+    }
+  }
+
+  private void handOver() {
+    long deadline = context.clock().monotonicNanos() + HAND_OVER_NANOS;
+    LOG.info("moving partition leaders to other brokers");
+    try {
+      int remaining = Integer.MAX_VALUE;
+      while (remaining > 0 && context.clock().monotonicNanos() - deadline < 0) {
+        int now =
+            quorum
+                .metadata()
+                .client()
+                .controlledShutdown()
+                .get(HAND_OVER_ANSWER_SECONDS, TimeUnit.SECONDS)
+                .remaining();
+        if (now >= remaining) {
+          LOG.info("some partitions have no other in-sync replica, partitions={}", now);
+          return;
+        }
+        remaining = now;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (TimeoutException e) {
+      LOG.info("stopping without moving partition leaders, because no controller answers");
+    } catch (Exception e) {
+      LOG.warn(
+          "cannot move partition leaders, other brokers take over when the connection closes: {}",
+          e.toString());
+    }
+  }
+}

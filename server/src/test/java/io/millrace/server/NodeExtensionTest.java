@@ -1,0 +1,106 @@
+package io.millrace.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.server.config.NodeConfig;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import javax.management.ObjectName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class NodeExtensionTest {
+  private final List<String> calls = new CopyOnWriteArrayList<>();
+  private final CompletableFuture<NodeContext> created = new CompletableFuture<>();
+
+  @Test
+  void extension_seesTheNodeOnlyBetweenStartAndStop(@TempDir Path directory) {
+    try (Node node = start(TestNodes.single(directory), recorder("a"), recorder("b"))) {
+      assertThat(created.join().running()).contains(node);
+    }
+    assertThat(created.join().running()).isEmpty();
+    assertThat(calls)
+        .containsExactly(
+            "start a", "start b", "ready a", "ready b", "drain b", "drain a", "stop b", "stop a");
+  }
+
+  @Test
+  void failedService_stopsTheEarlierOnesAndFreesTheDirectory(@TempDir Path directory) {
+    Properties settings = TestNodes.single(directory);
+    NodeExtension failing =
+        context ->
+            new NodeService() {
+              @Override
+              public void start() {
+                throw new NodeStartException("cannot start");
+              }
+
+              @Override
+              public void stop() {
+                throw new IllegalStateException("cannot stop");
+              }
+            };
+
+    assertThatThrownBy(() -> start(settings, recorder("a"), failing))
+        .hasRootCauseMessage("cannot start");
+
+    assertThat(calls).containsExactly("start a", "drain a", "stop a");
+    start(settings).close();
+  }
+
+  @Test
+  void fatalError_killsOneOfTwoClustersInAProcess(@TempDir Path directory) throws Exception {
+    try (Node failing = start(TestNodes.single(directory.resolve("a")), recorder("a"));
+        Node other = start(TestNodes.single(directory.resolve("b")))) {
+      var names = new ObjectName("io.millrace:type=Node,id=1,*");
+      TestNodes.awaitTrue(
+          () -> ManagementFactory.getPlatformMBeanServer().queryNames(names, null).size() >= 2);
+
+      created.join().fatal("disk lost", null);
+      TestNodes.await(failing.stop());
+
+      assertThat(calls).containsExactly("start a", "ready a", "disk lost", "stop a");
+      assertThat(other.metadata().client().describeQuorum()).succeedsWithin(Duration.ofSeconds(30));
+    }
+  }
+
+  private Node start(Properties settings, NodeExtension... extensions) {
+    var environment =
+        new NodeEnvironment(Map.of(), (what, cause) -> calls.add(what), List.of(extensions));
+    return TestNodes.await(Node.start(NodeConfig.from(settings), NodeProgress.SILENT, environment));
+  }
+
+  private NodeExtension recorder(String name) {
+    return context -> {
+      created.complete(context);
+      return new NodeService() {
+        @Override
+        public void start() {
+          calls.add("start " + name);
+        }
+
+        @Override
+        public void ready(Node node) {
+          calls.add("ready " + name);
+        }
+
+        @Override
+        public void drain() {
+          calls.add("drain " + name);
+        }
+
+        @Override
+        public void stop() {
+          calls.add("stop " + name);
+        }
+      };
+    };
+  }
+}
