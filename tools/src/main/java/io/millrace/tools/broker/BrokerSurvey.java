@@ -4,12 +4,12 @@ import io.millrace.client.Admin;
 import io.millrace.client.BrokerInfo;
 import io.millrace.client.ConfigChange;
 import io.millrace.client.ConfigResource;
-import io.millrace.client.LogDirectory;
 import io.millrace.client.PartitionDescription;
 import io.millrace.client.PartitionReassignment;
 import io.millrace.client.QuorumDescription;
 import io.millrace.client.TopicDescription;
 import io.millrace.client.TopicPartition;
+import io.millrace.client.report.DiskReport;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.ExitCode;
@@ -18,15 +18,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The brokers of a cluster and their replicas. */
 final class BrokerSurvey {
-
-  /** A broker that has just failed must not delay the answer for long. */
-  private static final int ANSWER_SECONDS = 3;
 
   private final List<BrokerInfo> brokers;
   private final Map<Integer, Integer> replicas = new HashMap<>();
@@ -107,27 +103,18 @@ final class BrokerSurvey {
    */
   Map<Integer, Long> sizes(ClusterOptions cluster, Admin admin, List<BrokerInfo> brokers) {
     Map<Integer, Long> sizes = new HashMap<>();
-    admin
-        .describeLogDirectories(
-            brokers.stream().filter(broker -> !broker.fenced()).map(BrokerInfo::id).toList())
+    cluster
+        .await(DiskReport.read(admin, brokers))
+        .sizes()
         .forEach(
-            (broker, answer) -> {
-              List<LogDirectory> directories =
-                  cluster.await(
-                      answer
-                          .completeOnTimeout(List.of(), ANSWER_SECONDS, TimeUnit.SECONDS)
-                          .exceptionally(failure -> List.of()));
-              if (!directories.isEmpty()) {
+            (broker, logs) ->
                 sizes.put(
                     broker,
-                    directories.stream()
-                        .flatMap(directory -> directory.sizes().entrySet().stream())
+                    logs.entrySet().stream()
                         .filter(
                             log -> placement.getOrDefault(log.getKey(), List.of()).contains(broker))
                         .mapToLong(Map.Entry::getValue)
-                        .sum());
-              }
-            });
+                        .sum()));
     return sizes;
   }
 

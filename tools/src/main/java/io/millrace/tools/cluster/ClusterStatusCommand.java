@@ -2,23 +2,19 @@ package io.millrace.tools.cluster;
 
 import io.millrace.client.Admin;
 import io.millrace.client.BrokerInfo;
-import io.millrace.client.ClusterDescription;
-import io.millrace.client.LogDirectory;
-import io.millrace.client.PartitionDescription;
 import io.millrace.client.QuorumDescription;
-import io.millrace.client.TopicDescription;
+import io.millrace.client.report.ClusterHealth;
+import io.millrace.client.report.ClusterHealth.Load;
+import io.millrace.client.report.ClusterHealth.Troubled;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
-import io.millrace.tools.cli.ListedTopics;
 import io.millrace.tools.output.Table;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -46,7 +42,7 @@ import picocli.CommandLine.Option;
 final class ClusterStatusCommand implements Callable<Integer> {
 
   private static final int PARTITIONS_SHOWN = 20;
-  private static final long DISKS_WAIT_MS = 3_000;
+
   private static final long PAUSE_MS = 500;
 
   @Mixin private ClusterOptions cluster;
@@ -66,37 +62,6 @@ final class ClusterStatusCommand implements Callable<Integer> {
           "Wait until the cluster is healthy, for at most this many seconds. Default: ${DEFAULT-VALUE}.")
   private long waitSeconds;
 
-  /** A partition without a leader, or with too few in-sync replicas. */
-  private record Troubled(String topic, PartitionDescription partition) {
-    String state() {
-      return partition.hasLeader() ? "under-replicated" : "no leader";
-    }
-  }
-
-  /** A snapshot of the cluster's state. */
-  private record Look(
-      ClusterDescription cluster,
-      QuorumDescription quorum,
-      DiskReport disks,
-      Map<Integer, Load> loads,
-      int topics,
-      int partitions,
-      List<Troubled> leaderless,
-      List<Troubled> underReplicated) {
-
-    boolean isHealthy() {
-      return leaderless.isEmpty()
-          && underReplicated.isEmpty()
-          && cluster.brokers().stream().noneMatch(BrokerInfo::fenced)
-          && quorum.voters().stream().allMatch(quorum::isAlive)
-          && disks.allWell();
-    }
-
-    boolean votersAnsweredWithin(long millis) {
-      return quorum.voters().stream().allMatch(voter -> quorum.hasAnsweredWithin(voter, millis));
-    }
-  }
-
   @Override
   public Integer call() throws InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
@@ -114,13 +79,13 @@ final class ClusterStatusCommand implements Callable<Integer> {
 
   private int report(long deadline) throws InterruptedException {
     try (Admin admin = cluster.admin()) {
-      Look look = awaitHealth(admin, deadline);
+      ClusterHealth health = awaitHealth(admin, deadline);
       if (console.json()) {
-        console.printJson(json(look));
+        console.printJson(json(health));
       } else {
-        print(look);
+        print(health);
       }
-      return look.isHealthy() ? ExitCode.OK : ExitCode.NOT_HEALTHY;
+      return health.isHealthy() ? ExitCode.OK : ExitCode.NOT_HEALTHY;
     }
   }
 
@@ -129,94 +94,24 @@ final class ClusterStatusCommand implements Callable<Integer> {
    * the wait: one that was stopped just before still looks alive, and if its disk was replaced, the
    * node that runs now cannot vote yet.
    */
-  private Look awaitHealth(Admin admin, long deadline) throws InterruptedException {
+  private ClusterHealth awaitHealth(Admin admin, long deadline) throws InterruptedException {
     long start = System.nanoTime();
     while (true) {
       long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-      Look look = look(admin);
-      if ((look.isHealthy() && look.votersAnsweredWithin(waitedMs))
+      ClusterHealth health = cluster.await(ClusterHealth.read(admin));
+      if ((health.isHealthy() && health.votersAnsweredWithin(waitedMs))
           || System.nanoTime() >= deadline) {
-        return look;
+        return health;
       }
       Thread.sleep(PAUSE_MS);
     }
   }
 
-  private Look look(Admin admin) {
-    ClusterDescription description = cluster.await(admin.describeCluster());
-    QuorumDescription quorum = cluster.await(admin.describeQuorum());
-    List<TopicDescription> topics = describeAll(admin);
-    List<Troubled> leaderless = new ArrayList<>();
-    List<Troubled> underReplicated = new ArrayList<>();
-    Map<Integer, Load> loads = new TreeMap<>();
-    int partitions = 0;
-    for (TopicDescription topic : topics) {
-      for (PartitionDescription partition : topic.partitions()) {
-        partitions++;
-        count(loads, partition);
-        if (!partition.hasLeader()) {
-          leaderless.add(new Troubled(topic.name(), partition));
-        } else if (partition.isUnderReplicated()) {
-          underReplicated.add(new Troubled(topic.name(), partition));
-        }
-      }
-    }
-    return new Look(
-        description,
-        quorum,
-        disks(admin, description),
-        loads,
-        topics.size(),
-        partitions,
-        leaderless,
-        underReplicated);
-  }
-
-  /** The log directories of all brokers that answer in time. */
-  private DiskReport disks(Admin admin, ClusterDescription description) {
-    Map<Integer, List<LogDirectory>> disks = new TreeMap<>();
-    admin
-        .describeLogDirectories(
-            description.brokers().stream()
-                .filter(broker -> !broker.fenced())
-                .map(BrokerInfo::id)
-                .toList())
-        .forEach(
-            (broker, answer) ->
-                disks.put(
-                    broker,
-                    cluster.await(
-                        answer
-                            .completeOnTimeout(List.of(), DISKS_WAIT_MS, TimeUnit.MILLISECONDS)
-                            .exceptionally(failure -> List.of()))));
-    return new DiskReport(disks);
-  }
-
-  /** Internal topics come last, so that their many partitions do not hide the others. */
-  private List<TopicDescription> describeAll(Admin admin) {
-    return ListedTopics.all(cluster, admin).stream()
-        .sorted(Comparator.comparing(TopicDescription::internal))
-        .toList();
-  }
-
-  /** The number of partitions that a broker leads, and of its replicas. */
-  private record Load(int leaders, int replicas) {
-    Load plus(Load other) {
-      return new Load(leaders + other.leaders, replicas + other.replicas);
-    }
-  }
-
-  private static void count(Map<Integer, Load> loads, PartitionDescription partition) {
-    for (int replica : partition.replicas()) {
-      loads.merge(replica, new Load(replica == partition.leader() ? 1 : 0, 1), Load::plus);
-    }
-  }
-
-  private void print(Look look) {
-    QuorumDescription quorum = look.quorum();
+  private void print(ClusterHealth health) {
+    QuorumDescription quorum = health.quorum();
     console.say(
         "Cluster "
-            + look.cluster().clusterId()
+            + health.cluster().clusterId()
             + ", controller "
             + name(quorum.leaderId())
             + ", term "
@@ -235,32 +130,32 @@ final class ClusterStatusCommand implements Callable<Integer> {
     Table brokers =
         new Table(
             ">BROKER", "ADDRESS", "RACK", "STATE", "DISKS", ">CHECKED", ">LEADERS", ">REPLICAS");
-    for (BrokerInfo broker : look.cluster().brokers()) {
-      Load load = look.loads().getOrDefault(broker.id(), new Load(0, 0));
+    for (BrokerInfo broker : health.cluster().brokers()) {
+      Load load = health.load(broker.id());
       brokers.row(
           broker.id(),
           broker.address(),
           broker.rack() == null ? "-" : broker.rack(),
           broker.state(),
-          look.disks().of(broker.id()),
-          percent(look.disks().scrubPercent(broker.id())),
+          health.disks().of(broker.id()),
+          percent(health.disks().scrubPercent(broker.id())),
           load.leaders(),
           load.replicas());
     }
     console.print(brokers);
-    look.disks().advice().forEach(console::say);
+    health.disks().advice().forEach(console::say);
     console.say("");
     console.say(
-        look.topics()
-            + (look.topics() == 1 ? " topic, " : " topics, ")
-            + look.partitions()
-            + (look.partitions() == 1 ? " partition: " : " partitions: ")
-            + look.leaderless().size()
+        health.topics()
+            + (health.topics() == 1 ? " topic, " : " topics, ")
+            + health.partitions()
+            + (health.partitions() == 1 ? " partition: " : " partitions: ")
+            + health.leaderless().size()
             + " without a leader, "
-            + look.underReplicated().size()
+            + health.underReplicated().size()
             + " under-replicated");
-    List<Troubled> troubled = new ArrayList<>(look.leaderless());
-    troubled.addAll(look.underReplicated());
+    List<Troubled> troubled = new ArrayList<>(health.leaderless());
+    troubled.addAll(health.underReplicated());
     if (!troubled.isEmpty()) {
       Table table =
           new Table("TOPIC", ">PARTITION", "STATE", ">LEADER", "REPLICAS", "IN SYNC", "OFFLINE");
@@ -297,10 +192,10 @@ final class ClusterStatusCommand implements Callable<Integer> {
     return node < 0 ? "none" : Integer.toString(node);
   }
 
-  private static Map<String, Object> json(Look look) {
-    QuorumDescription quorum = look.quorum();
+  private static Map<String, Object> json(ClusterHealth health) {
+    QuorumDescription quorum = health.quorum();
     Map<String, Object> status = new LinkedHashMap<>();
-    status.put("clusterId", look.cluster().clusterId());
+    status.put("clusterId", health.cluster().clusterId());
     status.put("controller", quorum.leaderId());
     status.put("term", quorum.leaderEpoch());
     List<Map<String, Object>> voters = new ArrayList<>();
@@ -315,8 +210,8 @@ final class ClusterStatusCommand implements Callable<Integer> {
     }
     status.put("voters", voters);
     List<Map<String, Object>> brokers = new ArrayList<>();
-    for (BrokerInfo broker : look.cluster().brokers()) {
-      Load load = look.loads().getOrDefault(broker.id(), new Load(0, 0));
+    for (BrokerInfo broker : health.cluster().brokers()) {
+      Load load = health.load(broker.id());
       Map<String, Object> one = new LinkedHashMap<>();
       one.put("id", broker.id());
       one.put("host", broker.host());
@@ -324,18 +219,18 @@ final class ClusterStatusCommand implements Callable<Integer> {
       one.put("rack", broker.rack());
       one.put("fenced", broker.fenced());
       one.put("condition", broker.condition().toString());
-      one.put("failedDirectories", look.disks().paths(broker.id(), false));
-      one.put("fullDirectories", look.disks().paths(broker.id(), true));
-      one.put("scrubPercent", look.disks().scrubPercent(broker.id()));
+      one.put("failedDirectories", health.disks().paths(broker.id(), false));
+      one.put("fullDirectories", health.disks().paths(broker.id(), true));
+      one.put("scrubPercent", health.disks().scrubPercent(broker.id()));
       one.put("leaders", load.leaders());
       one.put("replicas", load.replicas());
       brokers.add(one);
     }
     status.put("brokers", brokers);
-    status.put("topics", look.topics());
-    status.put("partitions", look.partitions());
-    status.put("leaderless", troubledJson(look.leaderless()));
-    status.put("underReplicated", troubledJson(look.underReplicated()));
+    status.put("topics", health.topics());
+    status.put("partitions", health.partitions());
+    status.put("leaderless", troubledJson(health.leaderless()));
+    status.put("underReplicated", troubledJson(health.underReplicated()));
     return status;
   }
 

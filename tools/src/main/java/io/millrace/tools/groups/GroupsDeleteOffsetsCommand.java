@@ -4,6 +4,7 @@ import io.millrace.client.Admin;
 import io.millrace.client.GroupDescription;
 import io.millrace.client.OffsetAndMetadata;
 import io.millrace.client.TopicPartition;
+import io.millrace.client.report.OffsetResets;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
@@ -62,7 +63,7 @@ final class GroupsDeleteOffsetsCommand implements Callable<Integer> {
       Map<TopicPartition, OffsetAndMetadata> committed =
           cluster.await(
               ShareGroups.is(description)
-                  ? ShareGroups.offsets(admin, group)
+                  ? OffsetResets.shareOffsets(admin, group)
                   : admin.committedOffsets(group));
       List<TopicPartition> partitions = TopicScope.filter(scopes, committed.keySet());
       if (partitions.isEmpty()) {

@@ -5,6 +5,9 @@ import io.millrace.client.GroupDescription;
 import io.millrace.client.GroupMember;
 import io.millrace.client.OffsetAndMetadata;
 import io.millrace.client.TopicPartition;
+import io.millrace.client.report.GroupLag;
+import io.millrace.client.report.GroupLag.Total;
+import io.millrace.client.report.PartitionOffsets;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
@@ -70,8 +73,8 @@ final class GroupsDescribeCommand implements Callable<Integer> {
                               committed.put(name, found);
                             }));
       }
-      GroupLag.Report report =
-          new GroupLag(admin, cluster, System::currentTimeMillis).read(groups, committed);
+      GroupLag report =
+          cluster.await(GroupLag.read(admin, groups, committed, System::currentTimeMillis));
       for (GroupDescription group : groups) {
         List<GroupLag.Row> rows = report.rows().getOrDefault(group.groupId(), List.of());
         if (ShareGroups.is(group)) {
@@ -87,50 +90,21 @@ final class GroupsDescribeCommand implements Callable<Integer> {
     return choice.isComplete() ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  /**
-   * Totals of the partitions with a known lag.
-   *
-   * @param uncommitted the partitions that have records, but no committed offset
-   * @param unknown the partitions whose lag is unknown
-   */
-  private record Total(long lag, @Nullable Long lagMillis, long uncommitted, long unknown) {
-    static Total of(List<GroupLag.Row> rows) {
-      long lag = 0;
-      Long oldest = null;
-      long uncommitted = 0;
-      long unknown = 0;
-      for (GroupLag.Row row : rows) {
-        Long each = row.lag();
-        Long millis = row.lagMillis();
-        lag += each == null ? 0 : each;
-        if (each == null) {
-          unknown++;
-        } else if (row.committed() == null && each > 0) {
-          uncommitted++;
-        }
-        if (millis != null) {
-          oldest = oldest == null ? millis : Math.max(oldest, millis);
-        }
-      }
-      return new Total(lag, oldest, uncommitted, unknown);
+  private static String text(Total total) {
+    Long lagMillis = total.lagMillis();
+    StringBuilder text = new StringBuilder("Lag ").append(GroupText.count(total.lag(), "record"));
+    if (lagMillis != null && lagMillis > 0) {
+      text.append(", the oldest unread record is ").append(Ages.text(lagMillis)).append(" old");
     }
-
-    @Override
-    public String toString() {
-      StringBuilder text = new StringBuilder("Lag ").append(GroupText.count(lag, "record"));
-      if (lagMillis != null && lagMillis > 0) {
-        text.append(", the oldest unread record is ").append(Ages.text(lagMillis)).append(" old");
-      }
-      if (uncommitted > 0) {
-        text.append("; includes all records of ")
-            .append(GroupText.count(uncommitted, "partition"))
-            .append(" without a committed offset");
-      }
-      if (unknown > 0) {
-        text.append("; unknown for ").append(GroupText.count(unknown, "partition"));
-      }
-      return text.toString();
+    if (total.uncommitted() > 0) {
+      text.append("; includes all records of ")
+          .append(GroupText.count(total.uncommitted(), "partition"))
+          .append(" without a committed offset");
     }
+    if (total.unknown() > 0) {
+      text.append("; unknown for ").append(GroupText.count(total.unknown(), "partition"));
+    }
+    return text.toString();
   }
 
   private void print(GroupDescription group, List<GroupLag.Row> rows, Set<String> missing) {
@@ -140,7 +114,7 @@ final class GroupsDescribeCommand implements Callable<Integer> {
       console.say("");
       return;
     }
-    console.say(Total.of(rows).toString());
+    console.say(text(Total.of(rows)));
     Table table =
         new Table(
             "TOPIC",

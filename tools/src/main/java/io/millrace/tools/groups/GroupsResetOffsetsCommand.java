@@ -2,10 +2,13 @@ package io.millrace.tools.groups;
 
 import io.millrace.client.Admin;
 import io.millrace.client.GroupDescription;
-import io.millrace.client.GroupState;
 import io.millrace.client.MillraceException;
 import io.millrace.client.OffsetAndMetadata;
 import io.millrace.client.TopicPartition;
+import io.millrace.client.report.OffsetResets;
+import io.millrace.client.report.PlannedReset;
+import io.millrace.client.report.ResetRule;
+import io.millrace.client.report.Topics;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
@@ -14,7 +17,6 @@ import io.millrace.tools.output.Table;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -102,7 +104,7 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
       for (String name : names) {
         try {
           GroupDescription group = GroupChoice.find(descriptions, name, cluster).orElse(null);
-          if (group != null && !isIdle(group)) {
+          if (group != null && !OffsetResets.isIdle(group)) {
             if (execute) {
               refuse(group);
               isDone = false;
@@ -111,7 +113,7 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
             isInUse = true;
           }
           CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> answer =
-              ShareGroups.is(group) ? ShareGroups.offsets(admin, name) : committed.get(name);
+              ShareGroups.is(group) ? OffsetResets.shareOffsets(admin, name) : committed.get(name);
           isDone &=
               reset(
                   admin,
@@ -160,10 +162,6 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
     }
   }
 
-  private static boolean isIdle(GroupDescription group) {
-    return group.state() == GroupState.EMPTY || group.state() == GroupState.DEAD;
-  }
-
   private void refuse(GroupDescription group) {
     console
         .err()
@@ -202,27 +200,12 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
       console.err().println("  To set offsets for a topic, use --topic TOPIC");
       return false;
     }
-    Map<TopicPartition, PartitionOffsets> ends =
-        new GroupLag(admin, cluster, System::currentTimeMillis).ends(partitions);
-    List<PartitionOffsets> now = new ArrayList<>();
-    for (TopicPartition partition : partitions) {
-      PartitionOffsets end = ends.get(partition);
-      if (end == null) {
-        throw new CommandFailure(
-            ExitCode.FAILED,
-            "the leader of " + partition + " does not answer",
-            "See: millrace topics describe " + partition.topic());
-      }
-      OffsetAndMetadata commit = committed.get(partition);
-      now.add(
-          new PartitionOffsets(
-              partition, commit == null ? null : commit.offset(), end.start(), end.end()));
-    }
     ResetRule rule =
         target.isFromFile()
             ? ResetRule.toOffsets(file)
             : target.rule(admin, cluster, partitions, System::currentTimeMillis);
-    List<PlannedReset> plan = PlannedReset.plan(rule, now);
+    List<PlannedReset> plan =
+        cluster.await(OffsetResets.preview(admin, partitions, committed, rule));
     Map<TopicPartition, String> failures =
         execute ? execute(admin, group, ShareGroups.is(existing), plan) : Map.of();
     print(group, isNew, plan, failures, isOneOfMany);
@@ -244,41 +227,40 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
       }
       return List.copyOf(wanted);
     }
-    Set<String> missing = new TreeSet<>();
+
     Set<TopicPartition> wanted =
         new TreeSet<>(target.isFromFile() ? file.keySet() : committed.keySet());
-    List<TopicPartition> there =
-        new GroupLag(admin, cluster, System::currentTimeMillis).existing(wanted, missing);
+    Map<String, Integer> counts =
+        cluster.await(
+            Topics.partitionCounts(
+                admin, wanted.stream().map(TopicPartition::topic).distinct().toList()));
+    List<TopicPartition> there = Topics.existing(wanted, counts);
     if (target.isFromFile() && there.size() < wanted.size()) {
       there.forEach(wanted::remove);
       throw new CommandFailure(
           ExitCode.FAILED, "partitions in the file do not exist: " + wanted, null);
     }
-    missing.forEach(
-        topic ->
-            console.err().println("millrace: topic " + topic + " no longer exists and is skipped"));
+    Topics.missing(counts)
+        .forEach(
+            topic ->
+                console
+                    .err()
+                    .println("millrace: topic " + topic + " no longer exists and is skipped"));
     return there;
   }
 
   /** Sets the offsets; returns the partitions that failed, and why. */
   private Map<TopicPartition, String> execute(
       Admin admin, String group, boolean isShare, List<PlannedReset> plan) {
-    Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-    for (PlannedReset reset : plan) {
-      if (reset.isChange()) {
-        offsets.put(reset.partition(), new OffsetAndMetadata(reset.to()));
-      }
-    }
     Map<TopicPartition, String> failures = new LinkedHashMap<>();
-    var answers =
-        isShare ? ShareGroups.reset(admin, group, plan) : admin.alterGroupOffsets(group, offsets);
-    answers.forEach(
-        (partition, answer) -> {
-          String failure = GroupFailures.of(cluster, answer);
-          if (failure != null) {
-            failures.put(partition, failure);
-          }
-        });
+    OffsetResets.apply(admin, group, isShare, plan)
+        .forEach(
+            (partition, answer) -> {
+              String failure = GroupFailures.of(cluster, answer);
+              if (failure != null) {
+                failures.put(partition, failure);
+              }
+            });
     return failures;
   }
 

@@ -5,42 +5,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The new offset of a group in a partition.
- *
- * @param from the committed offset; null if there is none
- * @param to the new offset; always within the log
- * @param note why it differs from the requested offset; empty if it does not
+ * @deprecated use {@link io.millrace.client.report.PlannedReset}
  */
+@Deprecated
 public record PlannedReset(TopicPartition partition, @Nullable Long from, long to, String note) {
-
-  /** Applies a rule to partitions and limits the offsets to each log. */
   public static List<PlannedReset> plan(ResetRule rule, List<PartitionOffsets> partitions) {
-    return partitions.stream().map(partition -> plan(rule, partition)).toList();
+    return partitions.stream()
+        .flatMap(
+            now ->
+                io.millrace.client.report.PlannedReset.plan(
+                    same -> rule.target(now), List.of(now.moved()))
+                    .stream())
+        .map(one -> new PlannedReset(one.partition(), one.from(), one.to(), one.note()))
+        .toList();
   }
 
-  private static PlannedReset plan(ResetRule rule, PartitionOffsets now) {
-    long wanted = rule.target(now);
-    long to = Math.max(now.start(), Math.min(now.end(), wanted));
-    String note = "";
-    if (to > wanted) {
-      note = wanted < 0 ? "the log starts here" : "the log starts here, " + wanted + " was deleted";
-    } else if (to < wanted) {
-      note = wanted == Long.MAX_VALUE ? "the log ends here" : "the log ends here, not " + wanted;
-    }
-    return new PlannedReset(now.partition(), now.committed(), to, note);
-  }
-
-  /** Whether the offset changes. */
   public boolean isChange() {
-    return from == null || from != to;
+    return moved().isChange();
   }
 
-  /** The change: {@code +5}, {@code -3}, {@code 0}, or {@code new}. */
   public String difference() {
-    if (from == null) {
-      return "new";
-    }
-    long by = to - from;
-    return by > 0 ? "+" + by : Long.toString(by);
+    return moved().difference();
+  }
+
+  private io.millrace.client.report.PlannedReset moved() {
+    return new io.millrace.client.report.PlannedReset(partition, from, to, note);
   }
 }

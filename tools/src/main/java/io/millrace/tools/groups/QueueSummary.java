@@ -3,8 +3,7 @@ package io.millrace.tools.groups;
 import io.millrace.client.Admin;
 import io.millrace.client.GroupMember;
 import io.millrace.client.QueuePartition;
-import io.millrace.client.TopicPartition;
-import io.millrace.concurrent.Futures;
+import io.millrace.client.report.QueueReport;
 import io.millrace.tools.output.Table;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,26 +13,18 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** The totals of some partitions of a queue, as text and as JSON. */
 public record QueueSummary(String topic, String group, List<QueuePartition> partitions) {
 
   /** Reads the queues of a share group, in the order of their topics. */
   public static CompletableFuture<List<QueueSummary>> ofGroup(Admin admin, String group) {
-    return admin
-        .shareGroupOffsets(group)
+    return QueueReport.ofGroup(admin, group)
         .thenApply(
-            offsets ->
-                offsets.keySet().stream().map(TopicPartition::topic).distinct().sorted().toList())
-        .thenCompose(
-            topics ->
-                Futures.all(
-                    topics,
-                    topic ->
-                        admin
-                            .describeQueue(topic, group)
-                            .thenApply(partitions -> new QueueSummary(topic, group, partitions))));
+            queues ->
+                queues.stream()
+                    .map(one -> new QueueSummary(one.topic(), group, one.partitions()))
+                    .toList());
   }
 
   /** A table with these columns, and then those of the totals. */
@@ -47,7 +38,7 @@ public record QueueSummary(String topic, String group, List<QueuePartition> part
 
   /** Adds a row to a {@link #table}. */
   public void addTo(Table table, Object... first) {
-    Long age = oldestAgeMillis();
+    Long age = report().oldestAgeMillis(System.currentTimeMillis());
     List<Object> cells = new ArrayList<>(List.of(first));
     Collections.addAll(
         cells,
@@ -65,16 +56,16 @@ public record QueueSummary(String topic, String group, List<QueuePartition> part
   }
 
   public long depth() {
-    return sum(QueuePartition::depth);
+    return report().depth();
   }
 
   public long sum(ToLongFunction<QueuePartition> count) {
-    return partitions.stream().mapToLong(count).sum();
+    return report().sum(count);
   }
 
   /** The number of members that subscribe to the topic. */
   public long receivers(List<GroupMember> members) {
-    return members.stream().filter(member -> member.topics().contains(topic)).count();
+    return report().receivers(members);
   }
 
   /** A map that the caller may add to. */
@@ -87,16 +78,11 @@ public record QueueSummary(String topic, String group, List<QueuePartition> part
     json.put("delayed", sum(QueuePartition::delayed));
     json.put("blocked", sum(QueuePartition::blocked));
     json.put("archiving", sum(QueuePartition::archiving));
-    json.put("oldestAgeMs", oldestAgeMillis());
+    json.put("oldestAgeMs", report().oldestAgeMillis(System.currentTimeMillis()));
     return json;
   }
 
-  private @Nullable Long oldestAgeMillis() {
-    return partitions.stream()
-        .map(QueuePartition::oldestTimestamp)
-        .filter(timestamp -> timestamp >= 0)
-        .min(Long::compare)
-        .map(oldest -> Math.max(0, System.currentTimeMillis() - oldest))
-        .orElse(null);
+  private QueueReport report() {
+    return new QueueReport(topic, group, partitions);
   }
 }

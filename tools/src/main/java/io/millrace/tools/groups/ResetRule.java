@@ -4,79 +4,42 @@ import io.millrace.client.TopicPartition;
 import java.util.Map;
 
 /**
- * Computes the new offset of a group in a partition. Pure. The result can be outside of the log.
+ * @deprecated use {@link io.millrace.client.report.ResetRule}
  */
+@Deprecated
 @FunctionalInterface
 public interface ResetRule {
-
-  /**
-   * The new offset.
-   *
-   * @throws IllegalArgumentException if there is none, with the reason
-   */
   long target(PartitionOffsets now);
 
-  /** The first record of the log. */
   static ResetRule toEarliest() {
-    return PartitionOffsets::start;
+    return of(io.millrace.client.report.ResetRule.toEarliest());
   }
 
-  /** After the last record of the log. */
   static ResetRule toLatest() {
-    return PartitionOffsets::end;
+    return of(io.millrace.client.report.ResetRule.toLatest());
   }
 
-  /** The same offset everywhere. */
-  static ResetRule toOffset(long offset) {
-    if (offset < 0) {
-      throw new IllegalArgumentException("--to-offset is " + offset + ", expected 0 or more");
-    }
-    return now -> offset;
-  }
-
-  /** The committed offset plus this many records; can be negative. */
-  static ResetRule shiftBy(long records) {
-    return now -> {
-      Long committed = now.committed();
-      if (committed == null) {
-        throw new IllegalArgumentException(
-            "--shift-by needs a committed offset, but "
-                + now.partition()
-                + " has none; leave it out or use --to-earliest or --to-latest");
-      }
-      // On overflow, go to the end of the log in that direction.
-      long target = committed + records;
-      boolean overflows = ((committed ^ target) & (records ^ target)) < 0;
-      return overflows ? (records > 0 ? Long.MAX_VALUE : -1) : target;
-    };
-  }
-
-  /** The committed offset, or the end if there is none. */
   static ResetRule toCurrent() {
-    return now -> {
-      Long committed = now.committed();
-      return committed == null ? now.end() : committed;
-    };
+    return of(io.millrace.client.report.ResetRule.toCurrent());
   }
 
-  /** The offsets found for a point in time, or the end if no record is that recent. */
+  static ResetRule toOffset(long offset) {
+    return of(io.millrace.client.report.ResetRule.toOffset(offset));
+  }
+
+  static ResetRule shiftBy(long records) {
+    return of(io.millrace.client.report.ResetRule.shiftBy(records));
+  }
+
   static ResetRule toTime(Map<TopicPartition, Long> found) {
-    Map<TopicPartition, Long> offsets = Map.copyOf(found);
-    return now -> {
-      long offset = offsets.getOrDefault(now.partition(), -1L);
-      return offset < 0 ? now.end() : offset;
-    };
+    return of(io.millrace.client.report.ResetRule.toTime(found));
   }
 
-  /** The offsets in a file, which must contain the partition. */
   static ResetRule toOffsets(Map<TopicPartition, Long> offsets) {
-    Map<TopicPartition, Long> wanted = Map.copyOf(offsets);
-    return now -> {
-      Long offset = wanted.get(now.partition());
-      if (offset == null) {
-        throw new IllegalArgumentException("the file has no offset for " + now.partition());
-      }
-      return offset;
-    };
+    return of(io.millrace.client.report.ResetRule.toOffsets(offsets));
+  }
+
+  private static ResetRule of(io.millrace.client.report.ResetRule rule) {
+    return now -> rule.target(now.moved());
   }
 }

@@ -1,9 +1,9 @@
 package io.millrace.tools.groups;
 
 import io.millrace.client.Admin;
-import io.millrace.client.OffsetAndTimestamp;
-import io.millrace.client.OffsetSpec;
 import io.millrace.client.TopicPartition;
+import io.millrace.client.report.OffsetResets;
+import io.millrace.client.report.ResetRule;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.ExitCode;
@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -140,18 +139,7 @@ final class ResetTargetOptions {
       LongSupplier nowMillis) {
     Long time = pointInTime(nowMillis);
     if (time != null) {
-      Map<TopicPartition, OffsetSpec> specs = new HashMap<>();
-      partitions.forEach(
-          partition -> specs.put(partition, OffsetSpec.forTimestamp(Math.max(0, time))));
-      Map<TopicPartition, Long> found = new HashMap<>();
-      admin
-          .listOffsets(specs)
-          .forEach(
-              (partition, answer) -> {
-                OffsetAndTimestamp offset = cluster.await(answer);
-                found.put(partition, offset.offset());
-              });
-      return ResetRule.toTime(found);
+      return cluster.await(OffsetResets.toTime(admin, partitions, time));
     } else if (toOffset != null) {
       return ResetRule.toOffset(toOffset);
     } else if (shiftBy != null) {

@@ -3,7 +3,6 @@ package io.millrace.tools.groups;
 import io.millrace.client.Admin;
 import io.millrace.client.GroupDescription;
 import io.millrace.client.GroupType;
-import io.millrace.client.OffsetAndMetadata;
 import io.millrace.client.TopicPartition;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
@@ -27,29 +26,6 @@ final class ShareGroups {
 
   static boolean is(@Nullable GroupDescription group) {
     return group != null && group.type() == GroupType.SHARE;
-  }
-
-  static CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> offsets(
-      Admin admin, String group) {
-    return admin
-        .shareGroupOffsets(group)
-        .thenApply(
-            offsets ->
-                offsets.entrySet().stream()
-                    .filter(entry -> entry.getValue() >= 0)
-                    .collect(
-                        Collectors.toMap(
-                            Map.Entry::getKey, entry -> new OffsetAndMetadata(entry.getValue()))));
-  }
-
-  /** Also sets offsets that stay the same, because that reopens the settled records after them. */
-  static Map<TopicPartition, CompletableFuture<Void>> reset(
-      Admin admin, String group, List<PlannedReset> plan) {
-    CompletableFuture<Void> done =
-        admin.alterShareGroupOffsets(
-            group,
-            plan.stream().collect(Collectors.toMap(PlannedReset::partition, PlannedReset::to)));
-    return plan.stream().collect(Collectors.toMap(PlannedReset::partition, reset -> done));
   }
 
   /**

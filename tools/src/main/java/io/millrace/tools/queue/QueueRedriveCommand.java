@@ -4,16 +4,14 @@ import io.millrace.client.Admin;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.Producer;
 import io.millrace.client.ProducerRecord;
-import io.millrace.client.RecordHeader;
 import io.millrace.client.RedriveResult;
-import io.millrace.server.coordinator.share.settings.ShareSettings;
+import io.millrace.client.report.DeadLetters;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.groups.GroupText;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -84,8 +82,7 @@ final class QueueRedriveCommand implements Callable<Integer> {
   }
 
   private String deadLetterTopic(Admin admin) {
-    String key = ShareSettings.DEAD_LETTER_TOPIC.name();
-    String name = queue.configs(admin, cluster).getOrDefault(key, "");
+    String name = cluster.await(DeadLetters.topicOf(admin, queue.group())).orElse("");
     if (name.isEmpty()) {
       throw new CommandFailure(
           ExitCode.FAILED,
@@ -121,11 +118,8 @@ final class QueueRedriveCommand implements Callable<Integer> {
   }
 
   private ProducerRecord<byte[], byte[]> copy(ConsumerRecord<byte[], byte[]> letter) {
-    List<RecordHeader> headers =
-        letter.headers().stream()
-            .filter(header -> !header.key().startsWith("__dlq.errors."))
-            .toList();
-    if (letter.key() == null && letter.value() == null && headers.isEmpty()) {
+    var copy = DeadLetters.copy(queue.topic(), letter);
+    if (copy.isEmpty()) {
       throw new CommandFailure(
           ExitCode.FAILED,
           "stopped at " + name(letter) + ": it has no copy of its message",
@@ -133,7 +127,7 @@ final class QueueRedriveCommand implements Callable<Integer> {
               + queue.group()
               + " errors.deadletterqueue.copy.record.enable=true");
     }
-    return new ProducerRecord<>(queue.topic(), null, null, letter.key(), letter.value(), headers);
+    return copy.get();
   }
 
   private static String name(ConsumerRecord<?, ?> letter) {

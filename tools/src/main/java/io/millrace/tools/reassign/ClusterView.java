@@ -4,20 +4,17 @@ import io.millrace.client.Admin;
 import io.millrace.client.BrokerInfo;
 import io.millrace.client.PartitionDescription;
 import io.millrace.client.PartitionReassignment;
-import io.millrace.client.TopicDescription;
 import io.millrace.client.TopicPartition;
+import io.millrace.client.report.ReplicaSizes;
 import io.millrace.metadata.placement.Replicas;
 import io.millrace.tools.cli.ClusterOptions;
-import io.millrace.tools.cli.ListedTopics;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The brokers, some partitions and the sizes of their replicas.
@@ -37,37 +34,8 @@ public record ClusterView(
    * @param topics the topics to look at, if they still exist; empty for all
    */
   public static ClusterView read(ClusterOptions cluster, Admin admin, Collection<String> topics) {
-    List<BrokerInfo> brokers = cluster.await(admin.describeCluster()).brokers();
-    List<TopicDescription> found =
-        topics.isEmpty()
-            ? ListedTopics.all(cluster, admin)
-            : ListedTopics.describe(cluster, admin, topics);
-    return new ClusterView(brokers, partitionsOf(found), sizes(cluster, admin, brokers));
-  }
-
-  static Map<TopicPartition, PartitionDescription> partitionsOf(List<TopicDescription> topics) {
-    Map<TopicPartition, PartitionDescription> partitions = new TreeMap<>();
-    for (TopicDescription topic : topics) {
-      for (PartitionDescription partition : topic.partitions()) {
-        partitions.put(new TopicPartition(topic.name(), partition.partition()), partition);
-      }
-    }
-    return partitions;
-  }
-
-  static Map<Integer, Map<TopicPartition, Long>> sizes(
-      ClusterOptions cluster, Admin admin, List<BrokerInfo> brokers) {
-    List<Integer> alive =
-        brokers.stream().filter(broker -> !broker.fenced()).map(BrokerInfo::id).toList();
-    Map<Integer, Map<TopicPartition, Long>> sizes = new HashMap<>();
-    awaitAll(cluster, admin.describeLogDirectories(alive))
-        .forEach(
-            (broker, directories) -> {
-              Map<TopicPartition, Long> all = new HashMap<>();
-              directories.forEach(directory -> all.putAll(directory.sizes()));
-              sizes.put(broker, all);
-            });
-    return sizes;
+    ReplicaSizes found = cluster.await(ReplicaSizes.read(admin, topics));
+    return new ClusterView(found.brokers(), found.partitions(), found.sizes());
   }
 
   /** The answers of brokers. Those that fail or are late are empty. */
@@ -84,48 +52,24 @@ public record ClusterView(
   }
 
   boolean isAlive(int broker) {
-    return brokers.stream().anyMatch(one -> one.id() == broker && !one.fenced());
+    return report().isAlive(broker);
   }
 
-  /** The size of a partition's log: that of the leader, or of the largest replica without one. */
   long bytes(TopicPartition partition) {
-    PartitionDescription state = partitions.get(partition);
-    Long ofLeader = state == null ? null : size(state.leader(), partition);
-    return ofLeader != null
-        ? ofLeader
-        : sizes.values().stream()
-            .mapToLong(ofBroker -> ofBroker.getOrDefault(partition, 0L))
-            .max()
-            .orElse(0);
+    return report().bytes(partition);
   }
 
-  private @Nullable Long size(int broker, TopicPartition partition) {
-    return sizes.getOrDefault(broker, Map.of()).get(partition);
+  ReplicaSizes report() {
+    return new ReplicaSizes(brokers, partitions, sizes);
   }
 
-  /** How much a replica has copied, at most the size of the partition. */
   long copied(TopicPartition partition, int broker) {
-    return Math.min(
-        bytes(partition), sizes.getOrDefault(broker, Map.of()).getOrDefault(partition, 0L));
+    return report().copied(partition, broker);
   }
 
   /** The bytes that still have to be copied before a broker is empty. */
   public long bytesToMoveOff(int broker, Map<TopicPartition, PartitionReassignment> moving) {
-    long left = 0;
-    for (Map.Entry<TopicPartition, PartitionDescription> entry : partitions.entrySet()) {
-      TopicPartition partition = entry.getKey();
-      if (entry.getValue().replicas().contains(broker)) {
-        PartitionReassignment move = moving.get(partition);
-        List<Integer> successors =
-            move != null && move.removingReplicas().contains(broker)
-                ? move.addingReplicas()
-                : List.of();
-        left +=
-            bytes(partition)
-                - successors.stream().mapToLong(id -> copied(partition, id)).min().orElse(0);
-      }
-    }
-    return left;
+    return report().bytesToMoveOff(broker, moving);
   }
 
   List<Replicas> replicas() {

@@ -4,6 +4,7 @@ import io.millrace.client.Admin;
 import io.millrace.client.PartitionDescription;
 import io.millrace.client.PartitionReassignment;
 import io.millrace.client.TopicPartition;
+import io.millrace.client.report.Topics;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.ListedTopics;
 import java.util.Collection;
@@ -21,7 +22,7 @@ record PlanInput(ClusterView view, Map<TopicPartition, PartitionReassignment> mo
    */
   static PlanInput read(ClusterOptions cluster, Admin admin, Collection<String> topics) {
     Map<TopicPartition, PartitionDescription> before =
-        ClusterView.partitionsOf(ListedTopics.namedOrAll(cluster, admin, topics));
+        Topics.partitionsOf(ListedTopics.namedOrAll(cluster, admin, topics));
     Map<TopicPartition, PartitionReassignment> moving =
         cluster.await(admin.listPartitionReassignments());
     return of(before, moving, ClusterView.read(cluster, admin, topics));

@@ -1,9 +1,10 @@
 package io.millrace.tools.reassign;
 
 import io.millrace.client.Admin;
-import io.millrace.client.PartitionDescription;
 import io.millrace.client.PartitionReassignment;
 import io.millrace.client.TopicPartition;
+import io.millrace.client.report.DiskReport;
+import io.millrace.client.report.MoveProgress;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
@@ -73,16 +74,16 @@ final class ReassignStatusCommand implements Callable<Integer> {
     Table table =
         new Table(
             "PARTITION", "ADDS", "REMOVES", ">COPIED", ">SIZE", "WAITS FOR", why ? "REASON" : "");
-    moving.forEach(
-        (partition, move) ->
-            table.row(
-                partition,
-                list(move.addingReplicas()),
-                list(move.removingReplicas()),
-                ByteCount.text(copied(partition, move, view)),
-                ByteCount.text(move.addingReplicas().size() * view.bytes(partition)),
-                waitsFor(partition, move, view),
-                why ? reason(move) : ""));
+    for (MoveProgress one : MoveProgress.of(moving, view.report())) {
+      table.row(
+          one.partition(),
+          list(one.move().addingReplicas()),
+          list(one.move().removingReplicas()),
+          ByteCount.text(one.bytesCopied()),
+          ByteCount.text(one.bytesToCopy()),
+          one.waitsFor().isEmpty() ? "-" : String.join(", ", one.waitsFor()),
+          why ? one.reason() : "");
+    }
     console.print(table);
     console.say("");
     // Computing the speed needs a second sample.
@@ -95,56 +96,36 @@ final class ReassignStatusCommand implements Callable<Integer> {
     progress.observe(
         later,
         new ClusterView(
-            view.brokers(), view.partitions(), ClusterView.sizes(cluster, admin, view.brokers())),
+            view.brokers(),
+            view.partitions(),
+            cluster.await(DiskReport.read(admin, view.brokers())).sizes()),
         System.nanoTime());
     console.say(progress.line());
     console.say(Throttle.describe(Throttle.get(cluster, admin)));
     Throttle.warnOfKafkaThrottle(cluster, admin, console);
   }
 
-  private static String reason(PartitionReassignment move) {
-    return move.reason().isEmpty() ? "requested by a client" : move.reason();
-  }
-
   private static String list(List<Integer> brokers) {
     return brokers.isEmpty() ? "-" : PlanReport.ids(brokers);
-  }
-
-  private static long copied(
-      TopicPartition partition, PartitionReassignment move, ClusterView view) {
-    return move.addingReplicas().stream().mapToLong(id -> view.copied(partition, id)).sum();
-  }
-
-  /** The target replicas that are not in sync, except for those that are being copied. */
-  private static String waitsFor(
-      TopicPartition partition, PartitionReassignment move, ClusterView view) {
-    PartitionDescription state = view.partitions().get(partition);
-    List<String> missing = new ArrayList<>();
-    for (int id : move.targetReplicas()) {
-      boolean copying = view.isAlive(id) && move.addingReplicas().contains(id);
-      if (!copying && (state == null || !state.inSyncReplicas().contains(id))) {
-        missing.add(view.isAlive(id) ? "broker " + id : "broker " + id + " (down)");
-      }
-    }
-    return missing.isEmpty() ? "-" : String.join(", ", missing);
   }
 
   private static Map<String, Object> json(
       Map<TopicPartition, PartitionReassignment> moving, ClusterView view) {
     List<Map<String, Object>> partitions = new ArrayList<>();
-    moving.forEach(
-        (partition, move) -> {
-          Map<String, Object> one = new LinkedHashMap<>();
-          one.put("topic", partition.topic());
-          one.put("partition", partition.partition());
-          one.put("replicas", move.replicas());
-          one.put("addingReplicas", move.addingReplicas());
-          one.put("removingReplicas", move.removingReplicas());
-          one.put("reason", reason(move));
-          one.put("bytesCopied", copied(partition, move, view));
-          one.put("bytesToCopy", move.addingReplicas().size() * view.bytes(partition));
-          partitions.add(one);
-        });
+    for (MoveProgress progress : MoveProgress.of(moving, view.report())) {
+      TopicPartition partition = progress.partition();
+      PartitionReassignment move = progress.move();
+      Map<String, Object> one = new LinkedHashMap<>();
+      one.put("topic", partition.topic());
+      one.put("partition", partition.partition());
+      one.put("replicas", move.replicas());
+      one.put("addingReplicas", move.addingReplicas());
+      one.put("removingReplicas", move.removingReplicas());
+      one.put("reason", progress.reason());
+      one.put("bytesCopied", progress.bytesCopied());
+      one.put("bytesToCopy", progress.bytesToCopy());
+      partitions.add(one);
+    }
     return Map.of("partitions", partitions);
   }
 }

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The new offsets of a reset, and the notes about them. */
+@SuppressWarnings("deprecation") // checks the rules through their released names
 class PlannedResetTest {
 
   private static final TopicPartition PARTITION = new TopicPartition("orders", 1);

@@ -1,24 +1,50 @@
-package io.millrace.tools.cluster;
+package io.millrace.client.report;
 
+import io.millrace.client.Admin;
+import io.millrace.client.BrokerInfo;
 import io.millrace.client.LogDirectory;
-import io.millrace.tools.output.ByteCount;
+import io.millrace.client.TopicPartition;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The state of the brokers' log directories, and what to do about those that are out of service.
  *
  * @param byBroker the directories of each broker that answered
  */
-record DiskReport(Map<Integer, List<LogDirectory>> byBroker) {
+public record DiskReport(Map<Integer, List<LogDirectory>> byBroker) {
 
-  boolean allWell() {
+  /** Asks the brokers that are not fenced. Those that do not answer in time are left out. */
+  public static CompletableFuture<DiskReport> read(Admin admin, List<BrokerInfo> brokers) {
+    List<Integer> alive =
+        brokers.stream().filter(broker -> !broker.fenced()).map(BrokerInfo::id).toList();
+    return PartialAnswers.of(admin.describeLogDirectories(alive))
+        .thenApply(found -> new DiskReport(new TreeMap<>(found)));
+  }
+
+  /** The bytes of each log, by broker. */
+  public Map<Integer, Map<TopicPartition, Long>> sizes() {
+    Map<Integer, Map<TopicPartition, Long>> sizes = new HashMap<>();
+    byBroker.forEach(
+        (broker, directories) ->
+            directories.forEach(
+                directory ->
+                    sizes
+                        .computeIfAbsent(broker, none -> new HashMap<>())
+                        .putAll(directory.sizes())));
+    return sizes;
+  }
+
+  public boolean allWell() {
     return byBroker.values().stream().flatMap(List::stream).noneMatch(LogDirectory::failed);
   }
 
   /** A short state for the table of brokers. */
-  String of(int broker) {
+  public String of(int broker) {
     List<LogDirectory> known = byBroker.getOrDefault(broker, List.of());
     if (known.isEmpty()) {
       return "unknown";
@@ -39,7 +65,7 @@ record DiskReport(Map<Integer, List<LogDirectory>> byBroker) {
    * The progress of a broker's background check for corrupt data, in percent: the minimum over its
    * directories. -1 if it is off or unknown.
    */
-  int scrubPercent(int broker) {
+  public int scrubPercent(int broker) {
     return byBroker.getOrDefault(broker, List.of()).stream()
         .filter(directory -> !directory.failed())
         .mapToInt(LogDirectory::scrubPercent)
@@ -48,7 +74,7 @@ record DiskReport(Map<Integer, List<LogDirectory>> byBroker) {
   }
 
   /** A line for each directory that is out of service. */
-  List<String> advice() {
+  public List<String> advice() {
     List<String> lines = new ArrayList<>();
     byBroker.forEach(
         (broker, directories) ->
@@ -62,11 +88,11 @@ record DiskReport(Map<Integer, List<LogDirectory>> byBroker) {
     return directory.full()
         ? directory.path()
             + " is full ("
-            + ByteCount.text(directory.usableBytes())
+            + ByteText.of(directory.usableBytes())
             + " of "
-            + ByteCount.text(directory.totalBytes())
+            + ByteText.of(directory.totalBytes())
             + " left). Free "
-            + ByteCount.text(directory.missingBytes())
+            + ByteText.of(directory.missingBytes())
             + " more; the broker then uses it again"
         : directory.path()
             + " has failed; see the node's log. Repair the disk and restart the node"
@@ -74,7 +100,7 @@ record DiskReport(Map<Integer, List<LogDirectory>> byBroker) {
   }
 
   /** The paths of all directories that are out of service, or only of those that are full. */
-  List<String> paths(int broker, boolean fullOnly) {
+  public List<String> paths(int broker, boolean fullOnly) {
     return byBroker.getOrDefault(broker, List.of()).stream()
         .filter(one -> fullOnly ? one.full() : one.failed())
         .map(LogDirectory::path)

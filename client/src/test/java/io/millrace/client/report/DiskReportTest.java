@@ -1,9 +1,8 @@
-package io.millrace.tools.cluster;
+package io.millrace.client.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.LogDirectory;
-import io.millrace.tools.output.ByteCount;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -71,9 +70,9 @@ class DiskReportTest {
 
   @Test
   void bytes_areReadable() {
-    assertThat(ByteCount.text(0)).isEqualTo("0 B");
-    assertThat(ByteCount.text(1023)).isEqualTo("1023 B");
-    assertThat(ByteCount.text(64L << 20)).isEqualTo("64 MiB");
-    assertThat(ByteCount.text(3 * GIB / 2)).isEqualTo("1.5 GiB");
+    assertThat(ByteText.of(0)).isEqualTo("0 B");
+    assertThat(ByteText.of(1023)).isEqualTo("1023 B");
+    assertThat(ByteText.of(64L << 20)).isEqualTo("64 MiB");
+    assertThat(ByteText.of(3 * GIB / 2)).isEqualTo("1.5 GiB");
   }
 }

@@ -1,0 +1,147 @@
+package io.millrace.client.report;
+
+import io.millrace.client.Admin;
+import io.millrace.client.BrokerInfo;
+import io.millrace.client.ClusterDescription;
+import io.millrace.client.PartitionDescription;
+import io.millrace.client.QuorumDescription;
+import io.millrace.client.TopicDescription;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Whether a cluster is healthy, and what is wrong.
+ *
+ * @param loads by broker; one without replicas is absent
+ * @param underReplicated partitions with a leader, but with replicas that are not in sync
+ */
+public record ClusterHealth(
+    ClusterDescription cluster,
+    QuorumDescription quorum,
+    DiskReport disks,
+    Map<Integer, Load> loads,
+    int topics,
+    int partitions,
+    List<Troubled> leaderless,
+    List<Troubled> underReplicated) {
+
+  /** A partition without a leader, or with too few in-sync replicas. */
+  public record Troubled(String topic, PartitionDescription partition) {
+    public String state() {
+      return partition.hasLeader() ? "under-replicated" : "no leader";
+    }
+  }
+
+  /** The number of partitions that a broker leads, and of its replicas. */
+  public record Load(int leaders, int replicas) {
+    Load plus(Load other) {
+      return new Load(leaders + other.leaders, replicas + other.replicas);
+    }
+  }
+
+  /** Something that is wrong, and what to do about it. */
+  public record Problem(String summary, String advice) {}
+
+  public static CompletableFuture<ClusterHealth> read(Admin admin) {
+    return admin
+        .describeCluster()
+        .thenCompose(
+            cluster ->
+                admin
+                    .describeQuorum()
+                    .thenCompose(
+                        quorum ->
+                            Topics.all(admin)
+                                .thenCombine(
+                                    DiskReport.read(admin, cluster.brokers()),
+                                    (topics, disks) -> of(cluster, quorum, topics, disks))));
+  }
+
+  public static ClusterHealth of(
+      ClusterDescription cluster,
+      QuorumDescription quorum,
+      List<TopicDescription> topics,
+      DiskReport disks) {
+    List<Troubled> leaderless = new ArrayList<>();
+    List<Troubled> underReplicated = new ArrayList<>();
+    Map<Integer, Load> loads = new TreeMap<>();
+    int partitions = 0;
+    // Internal topics come last, so that their many partitions do not hide the others.
+    for (TopicDescription topic :
+        topics.stream().sorted(Comparator.comparing(TopicDescription::internal)).toList()) {
+      for (PartitionDescription partition : topic.partitions()) {
+        partitions++;
+        count(loads, partition);
+        if (!partition.hasLeader()) {
+          leaderless.add(new Troubled(topic.name(), partition));
+        } else if (partition.isUnderReplicated()) {
+          underReplicated.add(new Troubled(topic.name(), partition));
+        }
+      }
+    }
+
+    return new ClusterHealth(
+        cluster, quorum, disks, loads, topics.size(), partitions, leaderless, underReplicated);
+  }
+
+  private static void count(Map<Integer, Load> loads, PartitionDescription partition) {
+    for (int replica : partition.replicas()) {
+      loads.merge(replica, new Load(replica == partition.leader() ? 1 : 0, 1), Load::plus);
+    }
+  }
+
+  public Load load(int broker) {
+    return loads.getOrDefault(broker, new Load(0, 0));
+  }
+
+  public boolean isHealthy() {
+    return problems().isEmpty();
+  }
+
+  public boolean votersAnsweredWithin(long millis) {
+    return quorum.voters().stream().allMatch(voter -> quorum.hasAnsweredWithin(voter, millis));
+  }
+
+  /** What is wrong, with causes before their effects. */
+  public List<Problem> problems() {
+    List<Problem> problems = new ArrayList<>();
+    for (QuorumDescription.Replica voter : quorum.voters()) {
+      if (!quorum.isAlive(voter)) {
+        problems.add(
+            new Problem(
+                "Voter " + voter.id() + " does not answer",
+                "Start the node. If it is lost: millrace quorum replace "
+                    + voter.id()
+                    + " NEW-ID"));
+      }
+    }
+    for (BrokerInfo broker : cluster.brokers()) {
+      if (broker.fenced()) {
+        problems.add(
+            new Problem(
+                "Broker " + broker.id() + " is " + broker.state(),
+                "Start the node. If it is lost: millrace broker drain " + broker.id()));
+      }
+    }
+    disks
+        .advice()
+        .forEach(advice -> problems.add(new Problem("A log directory is out of service", advice)));
+    if (!leaderless.isEmpty()) {
+      problems.add(
+          new Problem(
+              "Partitions without a leader: " + leaderless.size(),
+              "They cannot be read or written. Start a broker that was in sync."));
+    }
+    if (!underReplicated.isEmpty()) {
+      problems.add(
+          new Problem(
+              "Under-replicated partitions: " + underReplicated.size(),
+              "Wait until their replicas have caught up before you stop another broker."));
+    }
+    return problems;
+  }
+}

@@ -1,0 +1,74 @@
+package io.millrace.client.report;
+
+import io.millrace.client.Admin;
+import io.millrace.client.PartitionDescription;
+import io.millrace.client.PartitionReassignment;
+import io.millrace.client.TopicPartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * How far the move of a partition is.
+ *
+ * @param waitsFor the target replicas that are neither in sync nor being copied, such as "broker 3
+ *     (down)"
+ */
+public record MoveProgress(
+    TopicPartition partition,
+    PartitionReassignment move,
+    long bytesCopied,
+    long bytesToCopy,
+    List<String> waitsFor) {
+
+  /** All moves in progress, in the order of their partitions. */
+  public static CompletableFuture<List<MoveProgress>> read(Admin admin) {
+    return admin
+        .listPartitionReassignments()
+        .thenCompose(
+            moving -> {
+              List<String> topics =
+                  moving.keySet().stream().map(TopicPartition::topic).distinct().toList();
+              return topics.isEmpty()
+                  ? CompletableFuture.completedFuture(List.of())
+                  : ReplicaSizes.read(admin, topics).thenApply(sizes -> of(moving, sizes));
+            });
+  }
+
+  public static List<MoveProgress> of(
+      Map<TopicPartition, PartitionReassignment> moving, ReplicaSizes sizes) {
+    List<MoveProgress> all = new ArrayList<>();
+    new TreeMap<>(moving)
+        .forEach(
+            (partition, move) ->
+                all.add(
+                    new MoveProgress(
+                        partition,
+                        move,
+                        move.addingReplicas().stream()
+                            .mapToLong(id -> sizes.copied(partition, id))
+                            .sum(),
+                        move.addingReplicas().size() * sizes.bytes(partition),
+                        missing(partition, move, sizes))));
+    return all;
+  }
+
+  public String reason() {
+    return move.reason().isEmpty() ? "requested by a client" : move.reason();
+  }
+
+  private static List<String> missing(
+      TopicPartition partition, PartitionReassignment move, ReplicaSizes sizes) {
+    PartitionDescription state = sizes.partitions().get(partition);
+    List<String> missing = new ArrayList<>();
+    for (int id : move.targetReplicas()) {
+      boolean copying = sizes.isAlive(id) && move.addingReplicas().contains(id);
+      if (!copying && (state == null || !state.inSyncReplicas().contains(id))) {
+        missing.add(sizes.isAlive(id) ? "broker " + id : "broker " + id + " (down)");
+      }
+    }
+    return missing;
+  }
+}
