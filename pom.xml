@@ -25,6 +25,7 @@
     <module>server</module>
     <module>client</module>
     <module>tools</module>
+    <module>bench</module>
   </modules>
 
   <properties>

@@ -1,0 +1,30 @@
+package io.millrace.bench;
+
+import java.nio.file.Path;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Runs a benchmark. */
+@Command(
+    name = "bench/run",
+    description = "Measures Millrace. Needs Linux and an otherwise idle machine.",
+    subcommands = {CompareCommand.class},
+    footer = {"", "Example:", "  bench/run compare    all workloads, beside Apache Kafka"})
+public final class Bench {
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      scope = CommandLine.ScopeType.INHERIT,
+      description = "Show this help.")
+  boolean help;
+
+  public static void main(String[] args) {
+    System.exit(new CommandLine(new Bench()).execute(args));
+  }
+
+  /** The root of the repository. */
+  public static Path home() {
+    return Path.of(System.getProperty("millrace.home", ".")).toAbsolutePath();
+  }
+}

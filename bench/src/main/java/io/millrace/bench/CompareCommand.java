@@ -1,0 +1,90 @@
+package io.millrace.bench;
+
+import io.millrace.bench.cluster.Distribution;
+import io.millrace.bench.cluster.Kafka;
+import io.millrace.bench.cluster.Millrace;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Compares Millrace with Apache Kafka, or with another Millrace. */
+@Command(
+    name = "compare",
+    description = "Runs Millrace and Apache Kafka in turns, and writes a table and a chart.",
+    footer = {
+      "",
+      "All scenarios take about 40 minutes and up to 80 GB of disk.",
+      "",
+      "Examples:",
+      "  bench/run compare produce-1k-rf3 --warm-up 10 --runs 3",
+      "  bench/run compare latency-rf1 --baseline-set log.flush.interval.messages=1",
+      "  bench/run compare commits --baseline ../before/millrace"
+    })
+final class CompareCommand implements Callable<Integer> {
+  @Parameters(
+      paramLabel = "SCENARIO",
+      completionCandidates = Scenario.Names.class,
+      description = "Default: all of ${COMPLETION-CANDIDATES}.")
+  List<String> names = new ArrayList<>();
+
+  @Option(
+      names = "--baseline",
+      paramLabel = "LAUNCHER",
+      description = "Compare with this built Millrace instead of Kafka.")
+  @Nullable Path launcher;
+
+  @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting for Millrace.")
+  Map<String, String> settings = new HashMap<>();
+
+  @Option(
+      names = "--baseline-set",
+      paramLabel = "KEY=VALUE",
+      description = "A setting for the other broker.")
+  Map<String, String> baselineSettings = new HashMap<>();
+
+  @Mixin Series series;
+  @Spec CommandSpec spec;
+
+  @Override
+  public Integer call() throws Exception {
+    for (String name : names) {
+      if (Scenario.ALL.stream().noneMatch(scenario -> scenario.name().equals(name))) {
+        throw new ParameterException(spec.commandLine(), "There is no scenario '" + name + "'.");
+      }
+    }
+    List<Scenario> chosen =
+        Scenario.ALL.stream()
+            .filter(scenario -> names.isEmpty() || names.contains(scenario.name()))
+            .toList();
+    var millrace = new Millrace("Millrace", Bench.home().resolve("millrace"), settings);
+    System.out.print(series.compare(millrace, baseline(), chosen).table());
+    return 0;
+  }
+
+  private Distribution baseline() throws IOException {
+    if (launcher == null) {
+      return new Kafka(
+          Files.readString(Bench.home().resolve("bench/kafka/target/class-path")),
+          baselineSettings);
+    }
+    if (!Files.isRegularFile(launcher)) {
+      throw new ParameterException(
+          spec.commandLine(),
+          launcher + " is not a file. Name the millrace script of the other build.");
+    }
+    return new Millrace("baseline", launcher.toAbsolutePath(), baselineSettings);
+  }
+}

@@ -1,0 +1,47 @@
+package io.millrace.bench;
+
+import io.millrace.bench.workload.Commits;
+import io.millrace.bench.workload.Consume;
+import io.millrace.bench.workload.CreateTopics;
+import io.millrace.bench.workload.Failover;
+import io.millrace.bench.workload.FirstStart;
+import io.millrace.bench.workload.Latency;
+import io.millrace.bench.workload.Produce;
+import io.millrace.bench.workload.Receive;
+import io.millrace.bench.workload.SmallRequests;
+import io.millrace.bench.workload.Transactions;
+import io.millrace.bench.workload.Workload;
+import java.util.Iterator;
+import java.util.List;
+
+/** A workload on a number of nodes. Each node has a replica of each partition. */
+public record Scenario(String name, int nodes, Workload workload) {
+  /**
+   * Scenarios of the same size share their clusters, so those that leave nodes cold or burdened
+   * come last.
+   */
+  static final List<Scenario> ALL =
+      List.of(
+          new Scenario("produce-100b-rf1", 1, new Produce(100)),
+          new Scenario("consume-100b-rf1", 1, new Consume(100)),
+          new Scenario("small-requests-rf1", 1, new SmallRequests()),
+          new Scenario("latency-rf1", 1, new Latency()),
+          new Scenario("start", 1, new FirstStart()),
+          new Scenario("produce-1k-rf3", 3, new Produce(1024)),
+          new Scenario("consume-1k-rf3", 3, new Consume(1024)),
+          new Scenario("latency-rf3", 3, new Latency()),
+          new Scenario("commits", 3, new Commits()),
+          new Scenario("transactions", 3, new Transactions()),
+          new Scenario("queue", 3, new Receive()),
+          new Scenario("create-topics", 3, new CreateTopics()),
+          new Scenario("stop-leader", 3, Failover.STOP),
+          new Scenario("kill-leader", 3, Failover.KILL));
+
+  /** For the help. */
+  static final class Names implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+      return ALL.stream().map(Scenario::name).iterator();
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package io.millrace.bench;
+
+import io.millrace.bench.cluster.Cluster;
+import io.millrace.bench.cluster.Distribution;
+import io.millrace.bench.report.Comparison;
+import io.millrace.bench.report.Figure;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/**
+ * Runs scenarios on two clusters in turns, because the speed of a machine changes from minute to
+ * minute.
+ */
+public final class Series {
+  @Option(
+      names = "--warm-up",
+      paramLabel = "SECONDS",
+      description = "Load before the runs of each scenario (default: ${DEFAULT-VALUE}).")
+  int warmUp = 60;
+
+  @Option(
+      names = "--runs",
+      paramLabel = "N",
+      description = "Runs on each cluster (default: ${DEFAULT-VALUE}).")
+  int runs = 5;
+
+  @Option(
+      names = "--seconds",
+      paramLabel = "SECONDS",
+      description = "Length of a run (default: ${DEFAULT-VALUE}).")
+  int seconds = 5;
+
+  @Option(
+      names = "--out",
+      paramLabel = "DIR",
+      description =
+          "For results.md, results.svg and, while they run, the nodes' data (default: bench/target).")
+  Path out = Bench.home().resolve("bench/target");
+
+  @Spec(Spec.Target.MIXEE)
+  CommandSpec spec;
+
+  /** Writes the results after each scenario, so that a failure keeps the earlier ones. */
+  public Comparison compare(Distribution subject, Distribution baseline, List<Scenario> scenarios)
+      throws Exception {
+    if (runs < 1 || seconds < 1 || warmUp < 1) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--runs, --seconds and --warm-up must be at least 1, but are %s, %s and %s"
+              .formatted(runs, seconds, warmUp));
+    }
+    var results = new Comparison(subject.name(), baseline.name());
+    for (int nodes : scenarios.stream().map(Scenario::nodes).distinct().toList()) {
+      try (var first = new Cluster(subject, nodes, out);
+          var second = new Cluster(baseline, nodes, out)) {
+        for (Cluster cluster : List.of(first, second)) {
+          System.err.printf("Starting %s, nodes: %d%n", cluster.distribution().name(), nodes);
+          cluster.format();
+          cluster.start();
+        }
+        for (Scenario scenario : scenarios) {
+          if (scenario.nodes() == nodes) {
+            measure(scenario, first, second, results);
+            results.write(out);
+          }
+        }
+      }
+    }
+    System.err.println("Wrote results.md and results.svg to " + out);
+    return results;
+  }
+
+  private void measure(Scenario scenario, Cluster first, Cluster second, Comparison results)
+      throws Exception {
+    if (!scenario.workload().restartsNodes()) {
+      System.err.printf("%s: warming up%n", scenario.name());
+      run(scenario, first, warmUp);
+      run(scenario, second, warmUp);
+    }
+    for (int i = 1; i <= runs; i++) {
+      System.err.printf("%s: run %d of %d%n", scenario.name(), i, runs);
+      results.add(scenario.name(), run(scenario, first, seconds), run(scenario, second, seconds));
+    }
+  }
+
+  private static List<Figure> run(Scenario scenario, Cluster cluster, int length) throws Exception {
+    // Otherwise one broker's flushes would wait for what the other has left in the page cache.
+    new ProcessBuilder("sync").inheritIO().start().waitFor();
+    return scenario.workload().run(cluster, Duration.ofSeconds(length));
+  }
+}

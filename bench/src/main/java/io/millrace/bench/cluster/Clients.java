@@ -1,0 +1,107 @@
+package io.millrace.bench.cluster;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/**
+ * Apache Kafka's Java clients for one cluster. Producers and consumers have their default settings.
+ */
+public final class Clients implements AutoCloseable {
+  private final String bootstrap;
+  private final Admin admin;
+  private final Set<String> topics = new HashSet<>();
+
+  Clients(String bootstrap) {
+    this.bootstrap = bootstrap;
+    this.admin =
+        Admin.create(
+            with(
+                Map.of(
+                    "reconnect.backoff.max.ms",
+                    50,
+                    "retry.backoff.max.ms",
+                    100,
+                    "metadata.recovery.strategy",
+                    "none")));
+  }
+
+  public String bootstrap() {
+    return bootstrap;
+  }
+
+  public Admin admin() {
+    return admin;
+  }
+
+  public KafkaProducer<byte[], byte[]> producer(Map<String, ?> settings) {
+    return new KafkaProducer<>(
+        with(settings), new ByteArraySerializer(), new ByteArraySerializer());
+  }
+
+  public KafkaConsumer<byte[], byte[]> consumer(Map<String, ?> settings) {
+    return new KafkaConsumer<>(
+        with(settings), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+  }
+
+  public KafkaShareConsumer<byte[], byte[]> receiver(String group) {
+    return new KafkaShareConsumer<>(
+        with(Map.of("group.id", group)), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+  }
+
+  /**
+   * Creates the topic at the first call, and waits until its leaders answer. Returns whether it is
+   * new.
+   */
+  public boolean createOnce(String topic, int partitions, int replicas) throws Exception {
+    if (!topics.add(topic)) {
+      return false;
+    }
+    admin.createTopics(List.of(new NewTopic(topic, partitions, (short) replicas))).all().get();
+    var ends =
+        partitions(topic, partitions).stream()
+            .collect(Collectors.toMap(partition -> partition, partition -> OffsetSpec.latest()));
+    Wait.until(
+        "the leaders of " + topic, () -> admin.listOffsets(ends).all().get().size() == partitions);
+    return true;
+  }
+
+  public List<TopicPartitionInfo> describe(String topic)
+      throws InterruptedException, ExecutionException {
+    return Objects.requireNonNull(
+            admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic))
+        .partitions();
+  }
+
+  public static List<TopicPartition> partitions(String topic, int count) {
+    return IntStream.range(0, count).mapToObj(index -> new TopicPartition(topic, index)).toList();
+  }
+
+  private Map<String, Object> with(Map<String, ?> settings) {
+    Map<String, Object> all = new HashMap<>(settings);
+    all.put("bootstrap.servers", bootstrap);
+    return all;
+  }
+
+  @Override
+  public void close() {
+    admin.close(Duration.ZERO);
+  }
+}

@@ -1,0 +1,197 @@
+package io.millrace.bench.cluster;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+
+/**
+ * The processes of a cluster on loopback. Nodes are numbered from 1, and each is a broker and a
+ * voter.
+ */
+public final class Cluster implements AutoCloseable {
+  private final Distribution distribution;
+  private final Path directory;
+  private final List<Integer> clientPorts = new ArrayList<>();
+  private final List<Integer> controllerPorts = new ArrayList<>();
+  private final Map<Integer, Process> processes = new ConcurrentHashMap<>();
+  private final Thread exitHook = new Thread(this::destroy);
+  private final Clients clients;
+
+  /** Starts nothing yet. The data goes into a new directory under {@code scratch}. */
+  public Cluster(Distribution distribution, int nodes, Path scratch) throws IOException {
+    this.distribution = distribution;
+    this.directory =
+        Files.createTempDirectory(Files.createDirectories(scratch), "cluster-").toAbsolutePath();
+    for (int i = 0; i < nodes; i++) {
+      clientPorts.add(Ports.next());
+      controllerPorts.add(Ports.next());
+    }
+    this.clients =
+        new Clients(clientPorts.stream().map(Cluster::address).collect(Collectors.joining(",")));
+    Runtime.getRuntime().addShutdownHook(exitHook);
+  }
+
+  public Distribution distribution() {
+    return distribution;
+  }
+
+  public Path directory() {
+    return directory;
+  }
+
+  public int size() {
+    return clientPorts.size();
+  }
+
+  public Clients clients() {
+    return clients;
+  }
+
+  /** Writes the files of the nodes. */
+  public void format() throws IOException, InterruptedException {
+    for (int id = 1; id <= size(); id++) {
+      try (var writer = Files.newBufferedWriter(config(id))) {
+        settings(id).store(writer, null);
+      }
+      distribution.format(config(id));
+    }
+  }
+
+  /** Starts all nodes, and waits until clients see them. */
+  public void start() throws Exception {
+    for (int id = 1; id <= size(); id++) {
+      launch(id);
+    }
+    awaitNodes();
+  }
+
+  public void launch(int id) throws IOException {
+    processes.put(
+        id,
+        distribution
+            .command(config(id))
+            .redirectErrorStream(true)
+            .redirectOutput(log(id).toFile())
+            .start());
+  }
+
+  public void awaitNodes() throws Exception {
+    var options = new DescribeClusterOptions().timeoutMs(2000);
+    Wait.until(
+        "the nodes of " + distribution.name(),
+        () -> {
+          for (var node : processes.entrySet()) {
+            if (!node.getValue().isAlive()) {
+              throw new IOException(
+                  "a node of "
+                      + distribution.name()
+                      + " has ended:\n"
+                      + Files.readString(log(node.getKey())));
+            }
+          }
+          return clients.admin().describeCluster(options).nodes().get().size() == size();
+        });
+  }
+
+  /** Sends SIGTERM, and waits for the end. */
+  public void stop(int id) throws InterruptedException {
+    process(id).destroy();
+    process(id).waitFor();
+  }
+
+  /** Sends SIGKILL, and waits for the end. */
+  public void kill(int id) throws InterruptedException {
+    process(id).destroyForcibly().waitFor();
+  }
+
+  public Process process(int id) {
+    return Objects.requireNonNull(processes.get(id));
+  }
+
+  /** Of all nodes, since each was last started. */
+  public double cpuSeconds() {
+    return processes.values().stream()
+            .mapToLong(node -> node.info().totalCpuDuration().orElseThrow().toMillis())
+            .sum()
+        / 1e3;
+  }
+
+  /** Of all nodes. */
+  public double residentMegabytes() throws IOException {
+    long kibibytes = 0;
+    for (Process node : processes.values()) {
+      for (String line : Files.readAllLines(Path.of("/proc/" + node.pid() + "/status"))) {
+        if (line.startsWith("VmRSS:")) {
+          kibibytes += Long.parseLong(line.split("\\s+")[1]);
+        }
+      }
+    }
+    return kibibytes * 1024 / 1e6;
+  }
+
+  /** Kills the nodes and deletes their data. */
+  @Override
+  public void close() {
+    clients.close();
+    Runtime.getRuntime().removeShutdownHook(exitHook);
+    destroy();
+  }
+
+  private void destroy() {
+    processes.values().forEach(node -> node.destroyForcibly().onExit().join());
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Properties settings(int id) {
+    Properties settings = new Properties();
+    settings.setProperty("node.id", Integer.toString(id));
+    settings.setProperty("process.roles", "broker,controller");
+    settings.setProperty(
+        "listeners",
+        "PLAINTEXT://%s,CONTROLLER://%s"
+            .formatted(address(clientPorts.get(id - 1)), address(controllerPorts.get(id - 1))));
+    settings.setProperty("controller.listener.names", "CONTROLLER");
+    settings.setProperty(
+        "controller.quorum.voters",
+        IntStream.range(0, size())
+            .mapToObj(i -> (i + 1) + "@" + address(controllerPorts.get(i)))
+            .collect(Collectors.joining(",")));
+    settings.setProperty("log.dirs", directory.resolve("node-" + id).toString());
+    settings.setProperty("min.insync.replicas", Integer.toString(Math.min(size(), 2)));
+    // With Kafka's 5 s, a receiver would wait longer for its assignment than a run takes.
+    settings.setProperty("group.share.heartbeat.interval.ms", "500");
+    settings.setProperty("group.share.min.heartbeat.interval.ms", "500");
+    settings.putAll(distribution.settings(size()));
+    return settings;
+  }
+
+  private Path config(int id) {
+    return directory.resolve("node-" + id + ".properties");
+  }
+
+  private Path log(int id) {
+    return directory.resolve("node-" + id + ".log");
+  }
+
+  private static String address(int port) {
+    return "127.0.0.1:" + port;
+  }
+}

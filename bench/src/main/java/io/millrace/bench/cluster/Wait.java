@@ -1,0 +1,30 @@
+package io.millrace.bench.cluster;
+
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+
+/** Polls a cluster until it reaches a state. */
+public final class Wait {
+  private static final Duration LIMIT = Duration.ofMinutes(5);
+  private static final long POLL_MILLIS = 50;
+
+  private Wait() {}
+
+  /** A call to the cluster that fails counts as "not yet". */
+  public static void until(String what, Callable<Boolean> condition) throws Exception {
+    long deadline = System.nanoTime() + LIMIT.toNanos();
+    ExecutionException last = null;
+    while (System.nanoTime() - deadline < 0) {
+      try {
+        if (condition.call()) {
+          return;
+        }
+      } catch (ExecutionException e) {
+        last = e;
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+    throw new IllegalStateException("waited " + LIMIT.toMinutes() + " minutes for " + what, last);
+  }
+}

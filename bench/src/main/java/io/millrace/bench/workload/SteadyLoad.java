@@ -1,0 +1,81 @@
+package io.millrace.bench.workload;
+
+import io.millrace.bench.cluster.Cluster;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.locks.LockSupport;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.SynchronizedHistogram;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends records of 1 KiB at a fixed rate in the background. A delay counts from when the record was
+ * due, so a stalled sender hides nothing.
+ */
+final class SteadyLoad implements AutoCloseable {
+  static final String TOPIC = "steady";
+
+  private final Histogram nanos = new SynchronizedHistogram(3);
+  private final KafkaProducer<byte[], byte[]> producer;
+  private final CompletableFuture<Void> sending;
+  private volatile boolean stopped;
+  private volatile @Nullable Exception failed;
+
+  SteadyLoad(Cluster cluster, int recordsPerSecond) throws Exception {
+    cluster.clients().createOnce(TOPIC, Produce.PARTITIONS, cluster.size());
+    producer = cluster.clients().producer(Map.of("linger.ms", 0));
+    reachAllPartitions();
+    sending =
+        CompletableFuture.runAsync(
+            () -> send(1_000_000_000L / recordsPerSecond),
+            task -> new Thread(task, "steady-load").start());
+  }
+
+  /** Returns when each partition has acknowledged another record. */
+  void reachAllPartitions() throws InterruptedException, ExecutionException {
+    for (int partition = 0; partition < Produce.PARTITIONS; partition++) {
+      producer.send(record(partition)).get();
+    }
+  }
+
+  /** Ends the load, and returns a percentile of the time to the acknowledgement. */
+  double millisAt(double percentile) throws ExecutionException {
+    close();
+    if (failed != null) {
+      throw new ExecutionException(failed);
+    }
+    return nanos.getValueAtPercentile(percentile) / 1e6;
+  }
+
+  private void send(long intervalNanos) {
+    long began = System.nanoTime();
+    for (long index = 0; !stopped; index++) {
+      long due = began + index * intervalNanos;
+      while (due - System.nanoTime() > 0) {
+        LockSupport.parkNanos(due - System.nanoTime());
+      }
+      producer.send(
+          record((int) (index % Produce.PARTITIONS)),
+          (metadata, failure) -> {
+            nanos.recordValue(System.nanoTime() - due);
+            if (failure != null) {
+              failed = failure;
+            }
+          });
+    }
+  }
+
+  private static ProducerRecord<byte[], byte[]> record(int partition) {
+    return new ProducerRecord<>(TOPIC, partition, null, new byte[1024]);
+  }
+
+  @Override
+  public void close() {
+    stopped = true;
+    sending.join();
+    producer.close();
+  }
+}

@@ -1,0 +1,19 @@
+package io.millrace.bench.workload;
+
+import io.millrace.bench.cluster.Cluster;
+import io.millrace.bench.report.Figure;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Something to measure. It runs several times on each cluster, and the first run is the warm-up.
+ */
+public interface Workload {
+  /** Workloads that measure one event, such as a failover, ignore {@code length}. */
+  List<Figure> run(Cluster cluster, Duration length) throws Exception;
+
+  /** Whether it restarts nodes, so that a warm-up is of no use. */
+  default boolean restartsNodes() {
+    return false;
+  }
+}

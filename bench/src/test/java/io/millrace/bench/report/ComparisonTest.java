@@ -1,0 +1,35 @@
+package io.millrace.bench.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ComparisonTest {
+  private final Comparison results = new Comparison("A", "B");
+
+  @Test
+  void ratio_isTakenWithinEachPairOfRuns() {
+    results.add("w", List.of(Figure.rate("MB/s", 20)), List.of(Figure.rate("MB/s", 10)));
+    results.add("w", List.of(Figure.rate("MB/s", 300)), List.of(Figure.rate("MB/s", 100)));
+
+    assertThat(results.table())
+        .contains("| w: MB/s | 160 (20.0–300) | 55.0 (10.0–100) | 2.5 (2.0–3.0) |");
+  }
+
+  @Test
+  void higherCost_isShownAsBehind(@TempDir Path directory) throws Exception {
+    results.add("a<b", List.of(Figure.cost("ms", 4)), List.of(Figure.cost("ms", 1)));
+    results.write(directory);
+
+    assertThat(directory.resolve("results.md")).content().contains("**4.0**");
+    var chart =
+        DocumentBuilderFactory.newInstance()
+            .newDocumentBuilder()
+            .parse(directory.resolve("results.svg").toFile());
+    assertThat(chart.getDocumentElement().getTextContent()).contains("a<b: ms", "4.0×");
+  }
+}
