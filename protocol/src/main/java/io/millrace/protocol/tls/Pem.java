@@ -7,6 +7,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.security.spec.PKCS8EncodedKeySpec;
@@ -20,8 +21,8 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * Reads certificates and PKCS#8 keys from PEM text (RFC 7468). Line breaks are optional, because a
- * properties file drops them.
+ * Reads certificates and PKCS#8, PKCS#1 or SEC1 keys from PEM text (RFC 7468). Line breaks are
+ * optional, because a properties file drops them.
  */
 final class Pem {
   private final String text;
@@ -32,6 +33,10 @@ final class Pem {
 
   boolean hasBlocks() {
     return text.contains("-----BEGIN ");
+  }
+
+  boolean lacksPrivateKey() {
+    return hasBlocks() && !text.contains("PRIVATE KEY-----");
   }
 
   /** The certificates in their order; at least one. */
@@ -48,22 +53,26 @@ final class Pem {
   }
 
   /**
-   * @param algorithm that of the certificate's public key
+   * @param publicKey that of the certificate
    * @param password used only if the key is encrypted
    */
-  PrivateKey privateKey(String algorithm, char[] password) throws GeneralSecurityException {
-    if (text.contains("BEGIN RSA PRIVATE KEY") || text.contains("BEGIN EC PRIVATE KEY")) {
+  PrivateKey privateKey(PublicKey publicKey, char[] password) throws GeneralSecurityException {
+    if (text.contains("DEK-Info:")) {
       throw new GeneralSecurityException(
-          "the private key must be in PKCS#8 format. Convert it with: openssl pkcs8 -topk8 -nocrypt -in OLD.key -out NEW.key");
+          "an encrypted private key must be in PKCS#8 format. Convert it with: openssl pkcs8 -topk8 -v2 aes-256-cbc -in OLD.key -out NEW.key");
     }
-    List<byte[]> plain = blocks("PRIVATE KEY");
+    List<byte[]> plain = new ArrayList<>(blocks("PRIVATE KEY"));
+    blocks("(?:RSA|EC) PRIVATE KEY").forEach(key -> plain.add(Pkcs8.wrap(key, publicKey)));
     List<byte[]> encrypted = blocks("ENCRYPTED PRIVATE KEY");
     int count = plain.size() + encrypted.size();
     if (count != 1) {
       throw new GeneralSecurityException(
-          "it contains " + count + " private keys, expected one with its certificate chain");
+          "it contains "
+              + count
+              + " private keys, expected one with its certificate chain"
+              + (count == 0 ? ". If the key has its own PEM file, set " + TlsKeys.KEY_FILE : ""));
     }
-    return KeyFactory.getInstance(algorithm)
+    return KeyFactory.getInstance(publicKey.getAlgorithm())
         .generatePrivate(
             plain.isEmpty()
                 ? decrypt(encrypted.get(0), password)

@@ -55,9 +55,20 @@ final class StoreFiles {
   /** Reads the files. */
   StoreFiles(SecuritySettings settings) {
     this.settings = settings;
-    this.keys = read(TlsKeys.KEYSTORE, TlsKeys.KEY, TlsKeys.CHAIN);
+    this.keys = withKeyFile(read(TlsKeys.KEYSTORE, TlsKeys.KEY, TlsKeys.CHAIN));
     this.authorities = read(TlsKeys.TRUSTSTORE, TlsKeys.AUTHORITIES);
     this.revocations = read(TlsKeys.REVOCATIONS);
+  }
+
+  /** A store that has a key keeps it, because a listener can inherit the key file of another. */
+  private byte @Nullable [] withKeyFile(byte @Nullable [] store) {
+    if (store == null || !new Pem(store).lacksPrivateKey()) {
+      return store;
+    }
+    byte[] key = read(TlsKeys.KEY_FILE);
+    return key == null
+        ? store
+        : ByteBuffer.allocate(store.length + key.length).put(store).put(key).array();
   }
 
   private byte @Nullable [] read(String fileKey, String... textKeys) {
@@ -108,8 +119,7 @@ final class StoreFiles {
       }
       Certificate[] chain = pem.certificates().toArray(Certificate[]::new);
       KeyStore store = emptyStore();
-      store.setKeyEntry(
-          "key", pem.privateKey(chain[0].getPublicKey().getAlgorithm(), password), password, chain);
+      store.setKeyEntry("key", pem.privateKey(chain[0].getPublicKey(), password), password, chain);
       return keysOf(store, password);
     } catch (UnrecoverableKeyException e) {
       throw new IllegalArgumentException(TlsKeys.KEY_PASSWORD + " is wrong or missing", e);

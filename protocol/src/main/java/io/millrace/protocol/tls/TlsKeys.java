@@ -2,13 +2,17 @@ package io.millrace.protocol.tls;
 
 import java.util.Set;
 
-/** The names of the TLS settings. They are Kafka's, and librdkafka's for the revocation list. */
+/**
+ * The names of the TLS settings. They are Kafka's, and librdkafka's for the key file and the
+ * revocation list.
+ */
 public final class TlsKeys {
   public static final String KEYSTORE = "ssl.keystore.location";
   public static final String KEYSTORE_TYPE = "ssl.keystore.type";
   public static final String KEYSTORE_PASSWORD = "ssl.keystore.password";
   public static final String KEY_PASSWORD = "ssl.key.password";
   public static final String KEY = "ssl.keystore.key";
+  public static final String KEY_FILE = "ssl.key.location";
   public static final String CHAIN = "ssl.keystore.certificate.chain";
   public static final String TRUSTSTORE = "ssl.truststore.location";
   public static final String TRUSTSTORE_TYPE = "ssl.truststore.type";
@@ -29,6 +33,7 @@ public final class TlsKeys {
           KEYSTORE_PASSWORD,
           KEY_PASSWORD,
           KEY,
+          KEY_FILE,
           CHAIN,
           TRUSTSTORE,
           TRUSTSTORE_TYPE,

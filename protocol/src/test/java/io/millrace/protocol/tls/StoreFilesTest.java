@@ -6,13 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.protocol.security.SecuritySettings;
 import io.millrace.protocol.tls.TestAuthority.Issued;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.util.List;
 import java.util.Map;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.openssl.PKCS8Generator;
 import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
@@ -67,6 +71,41 @@ class StoreFilesTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"RSA", "EC"})
+  void pkcs1AndSec1Keys_areRead(String algorithm) throws Exception {
+    KeyPair pair = KeyPairGenerator.getInstance(algorithm).generateKeyPair();
+    byte[] bare =
+        PrivateKeyInfo.getInstance(pair.getPrivate().getEncoded()).getPrivateKey().getOctets();
+    Pem pem =
+        new Pem(
+            TestAuthority.block(algorithm + " PRIVATE KEY", bare).getBytes(StandardCharsets.UTF_8));
+
+    assertThat(pem.privateKey(pair.getPublic(), new char[0])).isEqualTo(pair.getPrivate());
+  }
+
+  @Test
+  void keyAndChainInTwoFiles_areReloadedWhenTheyMatchAgain() throws Exception {
+    Path chain =
+        Files.writeString(
+            directory.resolve("tls.crt"),
+            TestAuthority.block("CERTIFICATE", OWN.certificate().getEncoded()));
+    Path key = Files.writeString(directory.resolve("tls.key"), OWN.keyPem());
+    SecuritySettings settings = new SecuritySettings(Map.of(TlsKeys.KEYSTORE, chain.toString()));
+    assertThatThrownBy(() -> read(settings)).hasMessageContaining("set ssl.key.location");
+    TlsContext context = TlsContext.ofListener(settings.with(TlsKeys.KEY_FILE, key.toString()));
+    Issued renewed = CA.issue("CN=renewed");
+
+    Files.writeString(key, renewed.keyPem());
+    assertThatThrownBy(context::reload).hasMessageContaining("does not belong");
+    assertThat(context.firstToExpire()).isEqualTo(OWN.certificate());
+
+    Files.writeString(
+        chain, TestAuthority.block("CERTIFICATE", renewed.certificate().getEncoded()));
+    assertThat(context.reload()).isTrue();
+    assertThat(context.firstToExpire()).isEqualTo(renewed.certificate());
+  }
+
   @Test
   void encryptedPemKey_isRead_alsoWithoutLineBreaks() throws Exception {
     SecuritySettings settings = withEncryptedKey(PKCS8Generator.AES_256_CBC);
@@ -89,7 +128,7 @@ class StoreFilesTest {
     SecuritySettings good = CA.trusting(OWN);
     Map.of(
             good.with(TlsKeys.KEY, CA.root().keyPem()), "does not belong to the first certificate",
-            good.with(TlsKeys.KEY, OWN.keyPem().replace("PRIVATE", "EC PRIVATE")),
+            good.with(TlsKeys.KEY, "-----BEGIN EC PRIVATE KEY-----\nDEK-Info: AES-128-CBC,00\n"),
                 "openssl pkcs8 -topk8",
             good.with(TlsKeys.AUTHORITIES, "nonsense"), "not a complete PEM, PKCS12 or JKS file",
             good.with(TlsKeys.REVOCATIONS, "missing.crl"),

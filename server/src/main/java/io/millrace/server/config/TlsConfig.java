@@ -89,6 +89,11 @@ public record TlsConfig(
               "",
               "a file",
               "The private key and certificate chain of this node: PEM, PKCS12 or JKS."),
+          ConfigKey.text(
+              TlsKeys.KEY_FILE,
+              "",
+              "a file",
+              "The private key as PEM, if the key store is a PEM file with only the certificates."),
           ConfigKey.text(TlsKeys.KEYSTORE_TYPE, "", STORE_TYPES, STORE_TYPE),
           ConfigKey.password(TlsKeys.KEYSTORE_PASSWORD, "The password of the key store."),
           ConfigKey.password(
