@@ -17,8 +17,6 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,10 +32,6 @@ final class AccessTokens {
   private static final String URL_ENCODE = "sasl.oauthbearer.header.urlencode";
 
   static final Set<String> KEYS = Set.of(URL, CLIENT_ID, CLIENT_SECRET, SCOPE, URL_ENCODE);
-
-  // Neither value can contain a quote (RFC 6750), so the client needs no JSON library.
-  private static final Pattern TOKEN = Pattern.compile("\"access_token\"\\s*:\\s*\"([^\"]+)\"");
-  private static final Pattern EXPIRES_IN = Pattern.compile("\"expires_in\"\\s*:\\s*\"?(\\d{1,9})");
 
   private static final int TIMEOUT_MS = 10_000;
   private static final int MAX_ANSWER_BYTES = 1 << 20;
@@ -103,16 +97,24 @@ final class AccessTokens {
 
   private String fetch() throws IOException {
     long askedNanos = clock.monotonicNanos();
-    String answer = post();
-    Matcher token = TOKEN.matcher(answer);
-    if (!token.find()) {
+    String body = post();
+    Map<String, String> answer;
+    try {
+      answer = JsonMembers.of(body);
+    } catch (IllegalArgumentException e) {
+      throw LoginFailure.refused(
+          "the answer of " + source + " has " + e.getMessage() + ". Check " + URL);
+    }
+    String token = answer.getOrDefault("access_token", "").trim();
+    if (token.isEmpty()) {
       throw LoginFailure.refused("the answer of " + source + " has no access_token. Check " + URL);
     }
-    Matcher expiresIn = EXPIRES_IN.matcher(answer);
-    long seconds = expiresIn.find() ? Long.parseLong(expiresIn.group(1)) : 0;
+    String expiresIn = answer.getOrDefault("expires_in", "");
+    long seconds =
+        expiresIn.matches("\\d{1,9}(\\.\\d+)?") ? (long) Double.parseDouble(expiresIn) : 0;
     reuseUntilNanos =
         askedNanos + (long) (TimeUnit.SECONDS.toNanos(seconds) * REUSED_PART_OF_LIFETIME);
-    return token.group(1).replace("\\/", "/");
+    return token;
   }
 
   private String post() throws IOException {
