@@ -2,18 +2,25 @@ package io.millrace.server.config;
 
 import io.millrace.config.ConfigException;
 import io.millrace.config.ConfigKey;
+import io.millrace.protocol.sasl.JaasText;
+import io.millrace.protocol.security.SecuritySettings;
 import java.net.MalformedURLException;
 import java.net.URI;
 import java.net.URL;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which JSON Web Tokens a listener accepts (KIP-768).
  *
  * @param keySet where the issuer publishes its keys
- * @param audiences a token must name one of them
+ * @param issuer empty for any
+ * @param audiences a token must name one of them; empty for any
  * @param subjectClaim the claim that becomes the principal's name
+ * @param tls the stores for an https: key set; null for the defaults of the JVM
  */
 public record OAuthConfig(
     URL keySet,
@@ -21,7 +28,8 @@ public record OAuthConfig(
     String issuer,
     List<String> audiences,
     String subjectClaim,
-    int clockSkewSeconds) {
+    int clockSkewSeconds,
+    @Nullable SecuritySettings tls) {
   private static final ConfigKey<String> KEY_SET =
       ConfigKey.text(
           "sasl.oauthbearer.jwks.endpoint.url",
@@ -62,14 +70,36 @@ public record OAuthConfig(
           Integer.MAX_VALUE,
           "How far the clocks of the issuer and this node may differ.");
 
-  static List<ConfigKey<?>> keys() {
-    return List.of(KEY_SET, REFRESH, ISSUER, AUDIENCE, SUBJECT, SKEW);
+  private static final ConfigKey<Boolean> ANY_ISSUER =
+      ConfigKey.bool(
+          "sasl.oauthbearer.allow.unverified.issuer",
+          false,
+          "Accepts any iss claim if no issuer is expected.");
+  private static final ConfigKey<Boolean> ANY_AUDIENCE =
+      ConfigKey.bool(
+          "sasl.oauthbearer.allow.unverified.audience",
+          false,
+          "Accepts any aud claim if no audience is expected, also that of another service.");
+
+  /** With the TLS defaults of the JVM. */
+  public OAuthConfig(
+      URL keySet,
+      long refreshMs,
+      String issuer,
+      List<String> audiences,
+      String subjectClaim,
+      int clockSkewSeconds) {
+    this(keySet, refreshMs, issuer, audiences, subjectClaim, clockSkewSeconds, null);
   }
 
-  static OAuthConfig from(ConfigValues values, String listener) {
+  static List<ConfigKey<?>> keys() {
+    return List.of(KEY_SET, REFRESH, ISSUER, AUDIENCE, SUBJECT, SKEW, ANY_ISSUER, ANY_AUDIENCE);
+  }
+
+  static OAuthConfig from(ConfigValues values, String listener, String jaas) {
     if (values.get(KEY_SET).isEmpty()
-        || values.get(ISSUER).isEmpty()
-        || values.get(AUDIENCE).isEmpty()) {
+        || (values.get(ISSUER).isEmpty() && !values.get(ANY_ISSUER))
+        || (values.get(AUDIENCE).isEmpty() && !values.get(ANY_AUDIENCE))) {
       throw new ConfigException(
           "listener %s has OAUTHBEARER, which needs %s, %s and %s. Without them, tokens from other issuers or for other audiences would be accepted"
               .formatted(listener, KEY_SET.name(), ISSUER.name(), AUDIENCE.name()));
@@ -80,7 +110,22 @@ public record OAuthConfig(
         values.get(ISSUER),
         values.get(AUDIENCE),
         values.get(SUBJECT),
-        values.get(SKEW));
+        values.get(SKEW),
+        values.get(KEY_SET).startsWith("https:") ? tls(jaas, listener) : null);
+  }
+
+  /** As in Kafka, the JAAS options name the stores for the connection to the issuer. */
+  private static @Nullable SecuritySettings tls(String jaas, String listener) {
+    if (!jaas.contains("ssl.")) {
+      return null;
+    }
+    try {
+      Map<String, String> options = new HashMap<>(JaasText.options(jaas));
+      options.keySet().removeIf(name -> !name.startsWith("ssl."));
+      return options.isEmpty() ? null : new SecuritySettings(options);
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException("listener " + listener + ": " + e.getMessage());
+    }
   }
 
   private static URL url(String text) {

@@ -225,7 +225,7 @@ public record SaslConfig(
       if (mechanism == SaslMechanism.PLAIN) {
         plainUsers = plainUsers(ofMechanism.get(JAAS), name);
       } else if (mechanism == SaslMechanism.OAUTHBEARER) {
-        oauth = OAuthConfig.from(ofMechanism, name);
+        oauth = OAuthConfig.from(ofMechanism, name, ofMechanism.get(JAAS));
       }
     }
     return new Listener(

@@ -1,27 +1,16 @@
 package io.millrace.server.sasl;
 
-import com.nimbusds.jose.JOSEException;
-import com.nimbusds.jose.JOSEObjectType;
-import com.nimbusds.jose.JWSAlgorithm;
-import com.nimbusds.jose.KeySourceException;
-import com.nimbusds.jose.jwk.source.JWKSource;
-import com.nimbusds.jose.jwk.source.JWKSourceBuilder;
 import com.nimbusds.jose.proc.BadJOSEException;
-import com.nimbusds.jose.proc.DefaultJOSEObjectTypeVerifier;
-import com.nimbusds.jose.proc.JWSVerificationKeySelector;
 import com.nimbusds.jose.proc.SecurityContext;
-import com.nimbusds.jose.util.DefaultResourceRetriever;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
-import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import io.millrace.concurrent.Clock;
 import io.millrace.protocol.sasl.LoginFailure;
 import io.millrace.protocol.sasl.ScramText;
 import io.millrace.server.config.OAuthConfig;
 import java.text.ParseException;
 import java.util.HashSet;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,46 +24,25 @@ final class OAuthExchange implements Exchange {
   private static final Pattern MESSAGE =
       Pattern.compile("[ny],(?:a=(?<actAs>[^,]*+))?,(?<pairs>\\x01.*\\x01)\\x01", Pattern.DOTALL);
   private static final Pattern BEARER = Pattern.compile("\\x01auth=(?i:bearer) ++([^\\x01]++)");
-  private static final int FETCH_TIMEOUT_MS = 5_000;
-  private static final int MAX_KEY_SET_BYTES = 1 << 20;
-  private static final long MIN_FETCH_INTERVAL_MS = 10_000;
-  private static final long TOLERATED_OUTAGE_MS = TimeUnit.DAYS.toMillis(1);
 
   private final OAuthConfig config;
   private final Clock clock;
-  private final DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
+  private final IssuerKeys keys;
+  private final DefaultJWTClaimsVerifier<SecurityContext> expected;
 
   OAuthExchange(OAuthConfig config, Clock clock) {
     this.config = config;
     this.clock = clock;
-    JWKSource<SecurityContext> keys =
-        JWKSourceBuilder.create(
-                config.keySet(),
-                new DefaultResourceRetriever(FETCH_TIMEOUT_MS, FETCH_TIMEOUT_MS, MAX_KEY_SET_BYTES))
-            .cache(config.refreshMs(), 2L * FETCH_TIMEOUT_MS)
-            .refreshAheadCache(false)
-            .rateLimited(MIN_FETCH_INTERVAL_MS)
-            .outageTolerant(config.refreshMs() + TOLERATED_OUTAGE_MS)
-            .build();
-    // No HMAC: with it, anyone who can read the keys could sign.
-    Set<JWSAlgorithm> algorithms = new HashSet<>(JWSAlgorithm.Family.RSA);
-    algorithms.addAll(JWSAlgorithm.Family.EC);
-    processor.setJWSKeySelector(new JWSVerificationKeySelector<>(algorithms, keys));
-    processor.setJWSTypeVerifier(
-        new DefaultJOSEObjectTypeVerifier<>(
-            JOSEObjectType.JWT,
-            new JOSEObjectType("application/jwt"),
-            new JOSEObjectType("at+jwt"),
-            new JOSEObjectType("application/at+jwt"),
-            null));
-    DefaultJWTClaimsVerifier<SecurityContext> claims =
+    this.keys = new IssuerKeys(config);
+    this.expected =
         new DefaultJWTClaimsVerifier<>(
-            new HashSet<>(config.audiences()),
-            new JWTClaimsSet.Builder().issuer(config.issuer()).build(),
+            config.audiences().isEmpty() ? null : new HashSet<>(config.audiences()),
+            config.issuer().isEmpty()
+                ? null
+                : new JWTClaimsSet.Builder().issuer(config.issuer()).build(),
             null,
             null);
-    claims.setMaxClockSkew(config.clockSkewSeconds());
-    processor.setJWTClaimsSetVerifier(claims);
+    expected.setMaxClockSkew(config.clockSkewSeconds());
   }
 
   @Override
@@ -101,10 +69,11 @@ final class OAuthExchange implements Exchange {
 
   private JWTClaimsSet verify(String token) {
     try {
-      return processor.process(SignedJWT.parse(token), null);
-    } catch (KeySourceException e) {
-      throw LoginFailure.temporary("cannot get the token's key from the issuer: " + e);
-    } catch (BadJOSEException | JOSEException e) {
+      SignedJWT signed = SignedJWT.parse(token);
+      keys.checkSignature(signed);
+      expected.verify(signed.getJWTClaimsSet(), null);
+      return signed.getJWTClaimsSet();
+    } catch (BadJOSEException e) {
       throw LoginFailure.refused(String.valueOf(e.getMessage()));
     } catch (ParseException e) {
       throw LoginFailure.refused("the token is not a signed JWT");
