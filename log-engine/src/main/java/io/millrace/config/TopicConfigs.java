@@ -2,6 +2,7 @@ package io.millrace.config;
 
 import io.millrace.log.LogConfig;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -253,6 +254,24 @@ public final class TopicConfigs {
       throw new IllegalArgumentException(topicKey.name() + " has no default in a node's file");
     }
     return found.nodeKey();
+  }
+
+  /**
+   * The form in which a requested value is checked and stored. Kafka accepts a repeated policy and
+   * any negative size. Stored as given, older nodes would use the default and delete records.
+   */
+  public static String normalize(String name, String value) {
+    if (name.equals(RETENTION_BYTES.name()) && value.trim().matches("-[1-9][0-9]{0,18}")) {
+      return "-1";
+    }
+    if (name.equals(CLEANUP_POLICY.name())) {
+      List<String> given = Arrays.stream(value.split(",", -1)).map(String::trim).toList();
+      List<String> distinct = given.stream().distinct().toList();
+      if (distinct.size() < given.size() && !distinct.contains("")) {
+        return String.join(",", distinct);
+      }
+    }
+    return value;
   }
 
   /**

@@ -37,6 +37,20 @@ class TopicConfigsTest {
         .doesNotThrowAnyException();
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "retention.bytes | -2 | -1",
+        "cleanup.policy | compact, compact | compact",
+        "local.retention.ms | 5 | 5",
+        "remote.log.copy.disable | true | true"
+      })
+  void harmlessValueThatKafkaAccepts_isStoredInAValidForm(String key, String given, String stored) {
+    assertThat(TopicConfigs.normalize(key, given)).isEqualTo(stored);
+    assertThatCode(() -> TopicConfigs.check(key, stored)).doesNotThrowAnyException();
+  }
+
   @Test
   void keyThatIsNotImplemented_takesOnlyItsDefault() {
     assertThatCode(() -> TopicConfigs.check("remote.storage.enable", "false"))

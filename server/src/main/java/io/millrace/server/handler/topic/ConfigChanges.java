@@ -77,7 +77,21 @@ final class ConfigChanges {
    * @param type Kafka's number of the kind of resource
    * @param replaceAll whether configs that are not named return to their defaults
    */
-  record Wanted(byte type, String name, List<Change> changes, boolean replaceAll) {}
+  record Wanted(byte type, String name, List<Change> changes, boolean replaceAll) {
+    Wanted {
+      if (type == ConfigResource.Type.TOPIC.code()) {
+        changes = changes.stream().map(Wanted::normalize).toList();
+      }
+    }
+
+    private static Change normalize(Change change) {
+      String value = change.value();
+      return value == null
+          ? change
+          : new Change(
+              change.key(), change.operation(), TopicConfigs.normalize(change.key(), value));
+    }
+  }
 
   /** The result for one resource. */
   record Outcome(byte type, String name, Result result) {}

@@ -180,7 +180,7 @@ final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequest> {
         return Result.of(ErrorCode.INVALID_CONFIG, "config " + config.name() + " has no value");
       }
       try {
-        TopicConfigs.check(config.name(), value);
+        TopicConfigs.check(config.name(), TopicConfigs.normalize(config.name(), value));
       } catch (ConfigException e) {
         return Result.of(ErrorCode.INVALID_CONFIG, String.valueOf(e.getMessage()));
       }
@@ -195,7 +195,7 @@ final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequest> {
     for (CreatableTopicConfig config : topic.configs()) {
       String value = config.value();
       if (value != null) {
-        given.put(config.name(), value);
+        given.put(config.name(), TopicConfigs.normalize(config.name(), value));
       }
     }
     boolean assigned = !assignments.isEmpty();
