@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /**
  * The names of Kafka's broker settings. Those without an effect in Millrace are ignored with a
- * warning. Other unknown keys are errors. Read only when needed.
+ * warning. Read only when needed.
  */
 public final class KnownKafkaKeys {
   private static final String RESOURCE = "kafka-broker-keys.txt";
@@ -37,12 +37,12 @@ public final class KnownKafkaKeys {
     }
   }
 
-  /** Whether the key belongs to a listener, a config provider or an extension of Kafka. */
+  /** Whether the key belongs to a listener or an extension of Kafka. */
   static boolean hasKnownPrefix(String key, Set<String> names) {
     if (key.startsWith(ListenerKeys.PREFIX)) {
       // A typo here could leave a listener open, so the rest must be a key too.
       return names.stream().anyMatch(name -> key.endsWith("." + name));
     }
-    return key.startsWith("config.providers.") || key.startsWith("confluent.");
+    return key.startsWith("confluent.");
   }
 }

@@ -63,10 +63,19 @@ public record NodeConfig(
   /**
    * Reads a configuration by Kafka's key names.
    *
-   * @throws ConfigException for an unknown key or a value out of range
+   * @throws ConfigException for a misspelled key or a value out of range
    */
   public static NodeConfig from(Properties properties) {
-    NodeFile file = NodeFile.read(properties, keys());
+    ConfigProviders providers = new ConfigProviders(properties, System.getenv());
+    try {
+      return from(NodeFile.read(properties, keys(), providers), providers);
+    } catch (ConfigException e) {
+      String message = providers.hideValues(String.valueOf(e.getMessage()));
+      throw message.equals(e.getMessage()) ? e : new ConfigException(message);
+    }
+  }
+
+  private static NodeConfig from(NodeFile file, ConfigProviders providers) {
     ConfigValues values = file.values();
     return new NodeConfig(
         QuorumConfig.from(values),
@@ -81,7 +90,7 @@ public record NodeConfig(
         TransactionsConfig.from(values),
         TopicFileDefaults.from(values),
         TopicFileDefaults.inAllUnits(file.valuesWithoutSecrets()),
-        warnings(values, file.warnings()));
+        warnings(values, file.warnings()).stream().map(providers::hideValues).toList());
   }
 
   /** Every key that has an effect, for help and reference. */

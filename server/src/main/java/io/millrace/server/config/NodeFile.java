@@ -14,6 +14,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,16 @@ import org.jspecify.annotations.Nullable;
  * Kafka configuration file is accepted; a misspelled key is an error.
  */
 final class NodeFile {
+  /** Other text may be a part of a value whose line was broken. */
+  private static final Pattern KEY_SHAPE = Pattern.compile("[a-z][\\w-]*\\.[\\w.-]+");
+
+  private static final Pattern SECURITY_WORD =
+      Pattern.compile(
+          "(?i)(^|[._-])(m?tls|ssl|sasl|jaas|security|o?auth\\w*|acls?|super|principal|listeners?|keystore|truststore|encrypt\\w*)($|[._-])");
+
+  /** These plugins have connections of their own, whose settings do not protect the node. */
+  private static final Pattern REPORTER =
+      Pattern.compile("(cruise\\.control|prometheus\\.metrics\\.reporter)\\..*");
 
   private final Map<String, ConfigKey<?>> keys = new TreeMap<>();
   private final Map<String, String> settings = new TreeMap<>();
@@ -34,9 +45,11 @@ final class NodeFile {
    * Checks a file.
    *
    * @param keys those that have an effect
-   * @throws ConfigException for unknown keys, and for a value out of range
+   * @throws ConfigException for a likely typo, an unknown security setting, and for a value out of
+   *     range
    */
-  static NodeFile read(Properties properties, Collection<ConfigKey<?>> keys) {
+  static NodeFile read(
+      Properties properties, Collection<ConfigKey<?>> keys, ConfigProviders providers) {
     NodeFile file = new NodeFile(keys);
     Map<String, String> others = new TreeMap<>();
     for (String name : properties.stringPropertyNames()) {
@@ -46,13 +59,14 @@ final class NodeFile {
         file.keys.put(name, ofListener);
       }
       if (file.keys.containsKey(name)) {
-        file.settings.put(name, value);
-      } else {
+        file.settings.put(name, providers.resolve(name, value));
+      } else if (name.equals("broker.id")) {
+        others.put(name, providers.resolve(name, value));
+      } else if (!name.equals(ConfigProviders.KEY) && !name.startsWith(ConfigProviders.KEY + ".")) {
         others.put(name, value);
       }
     }
     file.takeBrokerId(others);
-    file.refusePlaceholders(others.getOrDefault("config.providers", ""));
     file.warnOfIgnored(others.keySet());
     file.checkValues();
     return file;
@@ -89,20 +103,6 @@ final class NodeFile {
     }
   }
 
-  /** Kafka resolves placeholders. Here, a placeholder for a password would become the password. */
-  private void refusePlaceholders(String providers) {
-    for (String provider : providers.split(",", -1)) {
-      settings.forEach(
-          (key, value) -> {
-            if (!provider.isBlank() && value.contains("${" + provider.trim() + ":")) {
-              throw new ConfigException(
-                  key
-                      + " has a placeholder, but config.providers is not supported: write the value into the file");
-            }
-          });
-    }
-  }
-
   // ---- keys without an effect
 
   private void warnOfIgnored(Set<String> others) {
@@ -116,6 +116,7 @@ final class NodeFile {
     }
     Set<String> kafkas = KnownKafkaKeys.names();
     Set<String> ignored = new TreeSet<>();
+    Set<String> foreign = new TreeSet<>();
     Set<String> jmx = new TreeSet<>();
     List<String> unknown = new ArrayList<>();
     for (String key : others) {
@@ -124,7 +125,12 @@ final class NodeFile {
       } else if (kafkas.contains(key) || KnownKafkaKeys.hasKnownPrefix(key, kafkas)) {
         ignored.add(key);
       } else {
-        unknown.add("unknown key " + key + hint(key, kafkas));
+        String hint = hint(key, kafkas);
+        if (hint == null) {
+          foreign.add(key);
+        } else {
+          unknown.add("unknown key " + key + hint);
+        }
       }
     }
     if (!unknown.isEmpty()) {
@@ -138,9 +144,15 @@ final class NodeFile {
           "zookeeper.connect is ignored, so this node forms a separate cluster. To form one"
               + " cluster, set controller.quorum.voters on all nodes.");
     }
+    List<String> lists = new ArrayList<>();
     if (!ignored.isEmpty()) {
-      warnings.add(
-          "Ignored Kafka settings that have no effect here: " + String.join(", ", ignored));
+      lists.add("Ignored Kafka settings that have no effect here: " + String.join(", ", ignored));
+    }
+    if (!foreign.isEmpty()) {
+      lists.add("Ignored unknown settings: " + String.join(", ", foreign));
+    }
+    if (!lists.isEmpty()) {
+      warnings.add(String.join(". ", lists));
     }
     if (!jmx.isEmpty()) {
       warnings.add(
@@ -150,7 +162,8 @@ final class NodeFile {
     }
   }
 
-  private String hint(String key, Set<String> kafkas) {
+  /** Why an unknown key stops the start; null if it seems to belong to a plugin or a client. */
+  private @Nullable String hint(String key, Set<String> kafkas) {
     TopicConfigKey topicKey = TopicConfigs.find(key);
     if (topicKey != null) {
       ConfigKey<?> nodeKey = topicKey.nodeKey();
@@ -163,9 +176,14 @@ final class NodeFile {
     if (guess == null || !candidates.contains(guess)) {
       guess = Spelling.nearest(key, candidates);
     }
-    return guess == null
-        ? "; to see all keys: millrace node config-keys"
-        : ", did you mean " + guess + "?";
+    if (guess != null) {
+      return ", did you mean " + guess + "?";
+    }
+    String help = "; to see all keys: millrace node config-keys";
+    if (SECURITY_WORD.matcher(key).find() && !REPORTER.matcher(key).matches()) {
+      return ": it looks like a security setting, so correct or remove it" + help;
+    }
+    return KEY_SHAPE.matcher(key).matches() ? null : help;
   }
 
   /** The key that container images derive from an environment variable such as KAFKA_LOG_DIRS. */

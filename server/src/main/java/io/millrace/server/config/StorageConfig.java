@@ -152,6 +152,8 @@ public record StorageConfig(
     for (ConfigKey<?> key : List.of(LOG_DIRS, LOG_DIR, METADATA_DIR)) {
       String value = file.getProperty(key.name());
       if (value != null) {
+        // Only the value of a placeholder shows whether the path is relative.
+        value = new ConfigProviders(file, System.getenv()).resolve(key.name(), value);
         file.setProperty(
             key.name(),
             Arrays.stream(value.split(",", -1))

@@ -65,7 +65,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void placeholderOfAConfigProvider_isRefused() {
+  void placeholderOfAProviderWithoutAClass_isRefused() {
     assertThatThrownBy(
             () ->
                 config(
@@ -162,7 +162,8 @@ class NodeConfigTest {
         "max.message.bytes | the default for all topics is message.max.bytes",
         "KAFKA_LOG_DIRS | did you mean log.dirs?",
         "KAFKA_CFG_NODE_ID | did you mean node.id?",
-        "something.else.entirely | to see all keys: millrace node config-keys"
+        "ssl.pinned.peers | security setting",
+        "somethingelse | to see all keys: millrace node config-keys"
       })
   void unknownKey_isRefusedWithAHint(String key, String hint) {
     assertThatThrownBy(() -> config(key, "1"))
@@ -176,6 +177,21 @@ class NodeConfigTest {
     assertThatThrownBy(() -> config("MIGHAgEAMBMG", "", "-----END", "PRIVATE KEY-----"))
         .hasMessageContaining("backslash")
         .hasMessageNotContaining("MIGH");
+  }
+
+  @Test
+  void foreignKeys_giveOneWarning() {
+    assertThat(
+            config(
+                    "max.request.size",
+                    "1",
+                    "group.share.enable",
+                    "true",
+                    "cruise.control.ssl.x",
+                    "1")
+                .warnings())
+        .containsExactly(
+            "Ignored unknown settings: cruise.control.ssl.x, group.share.enable, max.request.size");
   }
 
   @Test
