@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The log of one partition.
  *
- * <p>Changes happen on {@link #appendLoop()} alone, and are asserted to. Everything else is
- * wait-free from any thread; a read may touch files, so it may wait for the disk, never for another
- * thread.
+ * <p>Changes happen on {@link #appendLoop()} alone, and are asserted to. Everything else may be
+ * called from any thread. A read may wait for the disk, and for the truncation of a file that it
+ * reads.
  *
  * <p>Always: logStart &lt;= highWatermark &lt;= logEnd and durableEnd &lt;= logEnd. The bytes below
  * a published log end are readable. The bytes below a published durable end survive a loss of

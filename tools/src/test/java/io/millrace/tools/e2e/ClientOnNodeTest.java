@@ -93,9 +93,9 @@ class ClientOnNodeTest {
   }
 
   @Test
-  void programInTheReadme_runsTwice() throws IOException {
+  void programInTheTutorial_runsTwice() throws IOException {
     String source = Files.readString(Path.of("src/test/java/io/millrace/tools/e2e/Greetings.java"));
-    assertThat(Files.readString(Path.of("..", "README.md")))
+    assertThat(Files.readString(Path.of("..", "docs", "tutorial.md")))
         .contains(source.substring(source.indexOf("import ")));
 
     PrintStream console = System.out;
@@ -115,9 +115,9 @@ class ClientOnNodeTest {
 
   /** The second run continues where the first was interrupted, perhaps within a transaction. */
   @Test
-  void invoicesInTheReadme_areWrittenOncePerOrder() throws Exception {
+  void invoicesInTheTutorial_areWrittenOncePerOrder() throws Exception {
     String source = Files.readString(Path.of("src/test/java/io/millrace/tools/e2e/Invoices.java"));
-    assertThat(Files.readString(Path.of("..", "README.md")))
+    assertThat(Files.readString(Path.of("..", "docs", "tutorial.md")))
         .contains(source.substring(source.indexOf("import ")));
     int orders = 2_000;
     try (Producer<String, String> producer =

@@ -1,6 +1,6 @@
 package io.millrace.tools.e2e;
 
-// The program in README.md. ClientOnNodeTest compares them.
+// The program in docs/tutorial.md. ClientOnNodeTest compares them.
 import io.millrace.client.Consumer;
 import io.millrace.client.Deserializers;
 import io.millrace.client.OffsetReset;

@@ -61,9 +61,9 @@ class QueueOnNodeTest {
   }
 
   @Test
-  void workerInTheReadme_getsEarlierMessagesAndStopsAtAnInterrupt() throws Exception {
+  void workerInTheTutorial_getsEarlierMessagesAndStopsAtAnInterrupt() throws Exception {
     String source = Files.readString(Path.of("src/test/java/io/millrace/tools/e2e/Worker.java"));
-    assertThat(Files.readString(Path.of("..", "README.md")))
+    assertThat(Files.readString(Path.of("..", "docs", "tutorial.md")))
         .contains(source.substring(source.indexOf("import ")));
     get(node.admin().createTopic(NewTopic.of("jobs", 3, 1)));
     try (var producer =

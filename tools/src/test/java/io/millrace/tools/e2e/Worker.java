@@ -1,6 +1,6 @@
 package io.millrace.tools.e2e;
 
-// The program in README.md. QueueOnNodeTest runs it.
+// The program in docs/tutorial.md. QueueOnNodeTest runs it.
 
 import io.millrace.client.Deserializers;
 import io.millrace.client.Queue;
