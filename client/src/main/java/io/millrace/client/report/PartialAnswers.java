@@ -6,13 +6,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** Collects answers without letting one broker that has just failed delay a whole report. */
-final class PartialAnswers {
+public final class PartialAnswers {
   private static final long WAIT_MS = 3_000;
 
   private PartialAnswers() {}
 
   /** The answers that succeed in time. All share one deadline. */
-  static <K, T> CompletableFuture<Map<K, T>> of(Map<K, CompletableFuture<T>> answers) {
+  public static <K, T> CompletableFuture<Map<K, T>> of(Map<K, CompletableFuture<T>> answers) {
     Map<K, T> arrived = new ConcurrentHashMap<>();
     return CompletableFuture.allOf(
             answers.entrySet().stream()

@@ -73,7 +73,8 @@ public record PartitionOffsets(
     return PartialAnswers.of(both);
   }
 
-  static Map<TopicPartition, CompletableFuture<OffsetAndTimestamp>> list(
+  /** Asks for the same kind of offset in each partition. */
+  public static Map<TopicPartition, CompletableFuture<OffsetAndTimestamp>> list(
       Admin admin, Collection<TopicPartition> partitions, OffsetSpec spec) {
     Map<TopicPartition, OffsetSpec> specs = new HashMap<>();
     partitions.forEach(partition -> specs.put(partition, spec));
