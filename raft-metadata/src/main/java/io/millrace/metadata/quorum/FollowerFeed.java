@@ -22,7 +22,6 @@ import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
-import org.apache.ratis.util.Timestamp;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,9 +29,6 @@ import org.slf4j.LoggerFactory;
  * Sends the leader's log to one follower, one request at a time. While the follower flushes,
  * heartbeats go on. With the default appender of Ratis they would not, and the leader would step
  * down if the disks of its followers were slow.
- *
- * <p>A commit needs only a majority. While entries keep coming, a follower that answers after the
- * commit gets them in groups, and flushes each group once. See decision 171.
  *
  * <p>Runs on its own thread, which Ratis starts, and interrupts when the leadership ends.
  */
@@ -42,20 +38,11 @@ final class FollowerFeed extends LogAppenderBase {
   private static final long MIN_BACKOFF_MILLIS = 10;
   private static final long MAX_BACKOFF_MILLIS = 200;
 
-  /** While entries keep coming, the follower learns of commits at this interval. */
-  private static final long COMMIT_INTERVAL_MILLIS = 200;
-
-  /** How long a spare follower pauses. A commit that needs it waits at most this long. */
-  private static final long GROUP_MILLIS = 50;
-
   private final RaftTransport transport;
-  private final SpareFollowers spares;
-  private final int followerNodeId;
 
   /** Replaces the signal of Ratis, which is lost if it comes just before the thread waits. */
   private final Semaphore work = new Semaphore(0);
 
-  private Timestamp commitSent = Timestamp.currentTime();
   private boolean awaitsReply;
 
   /** After a failure, only heartbeats are sent until one is answered. */
@@ -70,12 +57,9 @@ final class FollowerFeed extends LogAppenderBase {
       RaftServer.Division division,
       LeaderState leader,
       FollowerInfo follower,
-      RaftTransport transport,
-      SpareFollowers spares) {
+      RaftTransport transport) {
     super(division, leader, follower);
     this.transport = transport;
-    this.spares = spares;
-    this.followerNodeId = RaftNode.nodeOf(follower.getId());
   }
 
   /** Any thread. Commits do not wake the thread; followers learn of them with a later request. */
@@ -114,7 +98,6 @@ final class FollowerFeed extends LogAppenderBase {
 
   /** Sends a heartbeat instead if one is due. */
   private boolean sendEntries() throws InterruptedException, IOException, ExecutionException {
-    long logEnd = getRaftLog().getNextIndex() - 1;
     AppendEntriesRequestProto request =
         newAppendEntriesRequest(CallId.getAndIncrement(), hasFailed);
     if (request == null) {
@@ -124,7 +107,7 @@ final class FollowerFeed extends LogAppenderBase {
     int count = request.getEntriesCount();
     getFollower().updateLastRpcSendTime(count == 0);
     AppendEntriesReplyProto reply =
-        AppendEntriesReplyProto.parseFrom(await(transport.send(groupCommits(request))));
+        AppendEntriesReplyProto.parseFrom(await(transport.send(request)));
     hasFailed = false;
     long nextBefore = getFollower().getNextIndex();
     switch (reply.getResult()) {
@@ -133,13 +116,7 @@ final class FollowerFeed extends LogAppenderBase {
         // A heartbeat does not show that the entries before it are flushed.
         long flushed =
             count > 0 ? request.getEntries(count - 1).getIndex() : reply.getFollowerCommit();
-        boolean isSpare =
-            count > 0
-                && spares.flushed(followerNodeId, flushed, getRaftLog().getLastCommittedIndex());
         acknowledged(flushed);
-        if (isSpare && flushed >= logEnd) { // one that catches up does not pause
-          Thread.sleep(GROUP_MILLIS);
-        }
         return true;
       }
       case INCONSISTENCY -> {
@@ -150,18 +127,6 @@ final class FollowerFeed extends LogAppenderBase {
       case UNRECOGNIZED -> {}
     }
     return getFollower().getNextIndex() < nextBefore;
-  }
-
-  /** No request waits for a follower to apply an entry, and applying several at once is cheaper. */
-  private AppendEntriesRequestProto groupCommits(AppendEntriesRequestProto request) {
-    if (request.getEntriesCount() > 0 && commitSent.elapsedTimeMs() < COMMIT_INTERVAL_MILLIS) {
-      return request.toBuilder()
-          .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
-          .clearCommitInfos()
-          .build();
-    }
-    commitSent = Timestamp.currentTime();
-    return request;
   }
 
   private void acknowledged(long index) {

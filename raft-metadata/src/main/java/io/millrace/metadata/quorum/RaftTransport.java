@@ -69,7 +69,6 @@ final class RaftTransport implements RaftServerRpc, ServerFactory {
   private final Set<RaftPeerId> known;
   private final VoterDirectory directory;
   private final Map<RaftPeerId, Links> peers = new ConcurrentHashMap<>();
-  private final SpareFollowers spares = new SpareFollowers();
 
   /**
    * @param known the voters whose current addresses are known at the start
@@ -112,7 +111,7 @@ final class RaftTransport implements RaftServerRpc, ServerFactory {
   @Override
   public LogAppender newLogAppender(
       RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
-    return new FollowerFeed(division, leader, follower, this, spares);
+    return new FollowerFeed(division, leader, follower, this);
   }
 
   /**
