@@ -24,7 +24,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -108,7 +107,6 @@ public final class PartitionRegistry implements ImageListener {
   private final Map<Key, Leading> leading = new HashMap<>();
 
   private final DirectoryMoves directoryMoves;
-  private final NewFollowers newFollowers;
   private volatile LeadershipListener leadership = LeadershipListener.NONE;
   private MetadataImage applied = MetadataImage.EMPTY;
   private boolean started;
@@ -123,7 +121,6 @@ public final class PartitionRegistry implements ImageListener {
     this.logs = logs;
     this.loop = loop;
     this.fetchers = new FetcherPool(context, loop, fetcherSource);
-    this.newFollowers = new NewFollowers(loop, context.clock(), this::openFollower);
     this.directoryMoves =
         new DirectoryMoves(
             context,
@@ -195,7 +192,6 @@ public final class PartitionRegistry implements ImageListener {
     loop.execute(
         () -> {
           if (!closed && started) {
-            newFollowers.openAll();
             for (TopicImage topic : applied.topics().byName()) {
               for (PartitionImage state : topic.partitions()) {
                 if (state.replicas().contains(context.nodeId())) {
@@ -251,7 +247,6 @@ public final class PartitionRegistry implements ImageListener {
     boolean accepted =
         loop.tryExecute(
             () -> {
-              newFollowers.openAll();
               ReplicatedPartition replica = partition(topic, partition);
               answer.complete(
                   replica == null
@@ -272,8 +267,7 @@ public final class PartitionRegistry implements ImageListener {
   /**
    * Completes when the replicas of all images received so far exist. Tasks submitted to them
    * afterwards run after their roles have started. The replica of a recreated topic can appear
-   * later, because it waits for its predecessor to stop. So can the followers of new partitions;
-   * see {@link NewFollowers}.
+   * later, because it waits for its predecessor to stop.
    */
   public CompletableFuture<Void> settled() {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -298,7 +292,6 @@ public final class PartitionRegistry implements ImageListener {
     CompletableFuture<Void> done = new CompletableFuture<>();
     loop.execute(
         () -> {
-          newFollowers.openAll(); // so that the next start finds their logs
           closed = true;
           fetchers.close();
           List<CompletableFuture<Void>> stops = new ArrayList<>();
@@ -326,36 +319,9 @@ public final class PartitionRegistry implements ImageListener {
       applyAll(image);
       return;
     }
-    if (delta.partitions().stream().allMatch(change -> change.before() == null)) {
-      applied = image;
-      create(delta.partitions());
-    } else {
-      newFollowers.openAll(); // the changes may concern them
-      applied = image;
-      change(delta);
-    }
+    applied = image;
+    change(delta);
     reconfigure(delta);
-  }
-
-  /** Leaders first, because clients and followers ask for them. */
-  private void create(List<PartitionChange> created) {
-    List<TopicPartitionId> followed = new ArrayList<>();
-    for (PartitionChange change : created) {
-      PartitionImage state = change.after();
-      if (state != null && state.leader() == context.nodeId()) {
-        applyState(idOf(change), state, true);
-      } else if (change.isOn(context.nodeId())) {
-        followed.add(idOf(change));
-      }
-    }
-    if (!created.isEmpty()) {
-      newFollowers.created(followed);
-    }
-  }
-
-  private void openFollower(TopicPartitionId id) {
-    applyState(
-        id, Objects.requireNonNull(applied.topics().partition(id.topicId(), id.partition())), true);
   }
 
   private void change(MetadataDelta delta) {

@@ -288,35 +288,17 @@ class PartitionRegistryTest {
   }
 
   @Test
-  void followersOfTopicsInQuickSuccession_areOpenedWhenTheBurstEnds() {
+  void replicasOfNewTopics_areOpenedAtOnce() {
     Creations cluster = new Creations();
-    TopicPartitionId first = cluster.create(2);
-    TopicPartitionId second = cluster.create(2);
-    TopicPartitionId led = cluster.create(1);
-    assertThat(cluster.opened()).containsExactlyInAnyOrder(first, led);
 
-    cluster.pass(40);
+    List<TopicPartitionId> created =
+        List.of(cluster.create(2), cluster.create(2), cluster.create(1));
 
-    assertThat(cluster.opened()).containsExactlyInAnyOrder(first, second, led);
+    assertThat(cluster.opened()).containsExactlyInAnyOrderElementsOf(created);
   }
 
   @Test
-  void newFollower_waitsAtMost200Milliseconds() {
-    Creations cluster = new Creations();
-    cluster.create(2);
-    TopicPartitionId waiting = cluster.create(2);
-
-    for (int i = 0; i < 20; i++) {
-      assertThat(cluster.opened()).doesNotContain(waiting);
-      cluster.create(2);
-      cluster.pass(10);
-    }
-
-    assertThat(cluster.opened()).hasSize(22);
-  }
-
-  @Test
-  void waitingFollowerThatIsElected_leadsAtOnce() {
+  void newFollowerThatIsElected_leadsAtOnce() {
     Creations cluster = new Creations();
     cluster.create(2);
     TopicPartitionId id = cluster.create(2);
@@ -330,7 +312,7 @@ class PartitionRegistryTest {
   }
 
   @Test
-  void waitingFollowerOfADeletedTopic_leavesNoLog() {
+  void newFollowerOfADeletedTopic_leavesNoLog() {
     Creations cluster = new Creations();
     TopicPartitionId first = cluster.create(2);
 
@@ -338,19 +320,6 @@ class PartitionRegistryTest {
     cluster.pass(200);
 
     assertThat(cluster.opened()).containsExactly(first);
-  }
-
-  @Test
-  void waitingFollower_getsItsLogBeforeAShutdown() {
-    Creations cluster = new Creations();
-    cluster.create(2);
-    TopicPartitionId id = cluster.create(2);
-
-    CompletableFuture<Void> closed = cluster.registry.close();
-    cluster.pass(0);
-
-    assertThat(closed).isDone();
-    assertThat(cluster.opened()).contains(id);
   }
 
   /** Topics with one partition on the brokers 1 and 2, as broker 1 learns of them. */
