@@ -11,10 +11,6 @@ import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.epoll.EpollServerSocketChannel;
-import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -24,7 +20,6 @@ import io.netty.util.concurrent.EventExecutor;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -34,8 +29,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The network threads that connections share: epoll when its native library is on the class path,
- * NIO otherwise. Daemon threads, started when first used. Any thread.
+ * The network threads that connections share. Daemon threads, started when first used. Any thread.
  */
 public final class NetworkLoops implements AutoCloseable {
 
@@ -44,8 +38,6 @@ public final class NetworkLoops implements AutoCloseable {
    * request.
    */
   public static final ByteBufAllocator ALLOCATOR = PooledByteBufAllocator.DEFAULT;
-
-  private static final boolean EPOLL = epollIsThere();
 
   /** Looking up an unknown name can take many seconds. Other names must not wait for that. */
   private static final int RESOLVER_THREADS = 4;
@@ -66,7 +58,7 @@ public final class NetworkLoops implements AutoCloseable {
    * @param threads one is enough for a client
    */
   public NetworkLoops(String name, int threads) {
-    IoHandlerFactory handlers = EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+    IoHandlerFactory handlers = NioIoHandler.newFactory();
     this.group =
         new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), handlers) {
           @Override
@@ -111,17 +103,17 @@ public final class NetworkLoops implements AutoCloseable {
 
   /** The class of outgoing connections on these loops. */
   public Class<? extends Channel> channelType() {
-    return EPOLL ? EpollSocketChannel.class : NioSocketChannel.class;
+    return NioSocketChannel.class;
   }
 
   /** The class of listeners on these loops. */
   public Class<? extends ServerChannel> serverChannelType() {
-    return EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+    return NioServerSocketChannel.class;
   }
 
-  /** {@code "epoll"} or {@code "nio"}. */
+  /** Always {@code "nio"}. */
   public String transport() {
-    return EPOLL ? "epoll" : "nio";
+    return "nio";
   }
 
   /**
@@ -169,19 +161,5 @@ public final class NetworkLoops implements AutoCloseable {
   @Override
   public void close() {
     shutdown();
-  }
-
-  /**
-   * Looks for the library before Netty does: its own search fails slowly, with a stack trace per
-   * name that it tries.
-   */
-  private static boolean epollIsThere() {
-    if (!System.getProperty("os.name", "").toLowerCase(Locale.ROOT).contains("linux")) {
-      return false;
-    }
-    String architecture =
-        System.getProperty("os.arch", "").equals("aarch64") ? "aarch_64" : "x86_64";
-    String library = "META-INF/native/libnetty_transport_native_epoll_" + architecture + ".so";
-    return NetworkLoops.class.getClassLoader().getResource(library) != null && Epoll.isAvailable();
   }
 }
