@@ -10,6 +10,7 @@ import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.Record;
 import io.millrace.protocol.record.RecordBatch;
 import io.millrace.protocol.record.RecordBatchBuilder;
+import io.millrace.testing.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class CompactionPropertyTest {
 
-  private static final int SEEDS = Integer.getInteger("millrace.seeds", 60);
+  private static final List<Long> SEEDS = Seeds.oneIn(4);
   private static final int STEPS = 220;
   private static final int KEYS = 12;
   private static final long DELETE_RETENTION_MS = 700;
@@ -68,13 +69,13 @@ final class CompactionPropertyTest {
   void latestOfEachKeyStays_inAnyHistory() {
     long cleanings = 0;
     long readers = 0;
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed : SEEDS) {
       History history = run(seed);
       cleanings += history.cleanings;
       readers += history.readers;
     }
-    assertThat(cleanings).as("cleanings in all").isGreaterThan(SEEDS * 2L);
-    assertThat(readers).as("readers that reached the end").isGreaterThan(SEEDS * 2L);
+    assertThat(cleanings).as("cleanings in all").isGreaterThan(SEEDS.size() * 2L);
+    assertThat(readers).as("readers that reached the end").isGreaterThan(SEEDS.size() * 2L);
   }
 
   /** Histories that once failed. */

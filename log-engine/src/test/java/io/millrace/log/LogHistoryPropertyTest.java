@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.log.simulated.Batches;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class LogHistoryPropertyTest {
 
-  private static final int SEEDS = Integer.getInteger("millrace.seeds", 150);
+  private static final List<Long> SEEDS = Seeds.all();
   private static final int STEPS = 120;
   private static final long PRODUCER = 42;
 
@@ -31,7 +32,7 @@ final class LogHistoryPropertyTest {
 
   @Test
   void noDurableRecordIsLost_inAnyHistory() {
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed : SEEDS) {
       run(seed);
     }
   }

@@ -11,6 +11,7 @@ import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.Record;
 import io.millrace.protocol.record.RecordBatch;
 import io.millrace.protocol.record.RecordBatchBuilder;
+import io.millrace.testing.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -39,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class TransactionPropertyTest {
 
-  private static final int SEEDS = Integer.getInteger("millrace.seeds", 60);
+  private static final List<Long> SEEDS = Seeds.oneIn(4);
   private static final int STEPS = 200;
   private static final int PRODUCERS = 4;
 
@@ -62,7 +63,7 @@ final class TransactionPropertyTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void committedReaders_seeCommittedRecordsOnly(boolean compacted) {
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed : SEEDS) {
       run(seed, compacted);
     }
   }

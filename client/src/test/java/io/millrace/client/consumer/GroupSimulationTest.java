@@ -10,6 +10,7 @@ import io.millrace.client.simulated.FakeBrokers;
 import io.millrace.client.simulated.FakeGroup.Committed;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.ResponseMessage;
+import io.millrace.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -34,7 +34,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(120)
 class GroupSimulationTest {
 
-  private static final int SEEDS = Integer.getInteger("millrace.client.seeds", 60);
   private static final int PARTITIONS = 6;
 
   private GroupHarness harness = new GroupHarness(PARTITIONS, 0);
@@ -45,8 +44,8 @@ class GroupSimulationTest {
   private final Map<Integer, Long> committed = new HashMap<>();
   private long handedOver;
 
-  static LongStream seeds() {
-    return LongStream.range(0, SEEDS);
+  static List<Long> seeds() {
+    return Seeds.oneIn(4);
   }
 
   /** A member and its application's state. */

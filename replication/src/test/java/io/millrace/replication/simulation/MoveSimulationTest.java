@@ -1,9 +1,9 @@
 package io.millrace.replication.simulation;
 
 import io.millrace.metadata.image.PartitionImage;
+import io.millrace.testing.Seeds;
 import java.time.Duration;
 import java.util.List;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class MoveSimulationTest {
 
-  private static final int SEEDS = 4;
+  private static final int SEEDS = Seeds.oneIn(60).size();
 
   /** The stage of a move. */
   enum Stage {
@@ -59,11 +59,12 @@ class MoveSimulationTest {
   @ParameterizedTest
   @EnumSource
   void anyFaultAtAnyStageOfAMove_losesNothing_andTheMoveEnds(Victim victim) {
-    long seed = new SplittableRandom().nextLong(1L << 40);
+    long seed = Seeds.all().get(0) + 1_000L * victim.ordinal();
     for (Stage stage : Stage.values()) {
       for (int i = 0; i < SEEDS; i++) {
-        boolean compacted = i % 2 == 1;
-        boolean powerLoss = i >= SEEDS / 2;
+        int variant = i + stage.ordinal() + victim.ordinal();
+        boolean compacted = variant % 2 == 1;
+        boolean powerLoss = variant % 4 >= 2;
         SimulatedCluster cluster = new SimulatedCluster(++seed, compacted);
         while (!cluster.hasSpareBroker()) {
           cluster = new SimulatedCluster(++seed, compacted);

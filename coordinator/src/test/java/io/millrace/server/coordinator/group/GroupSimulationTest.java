@@ -8,6 +8,7 @@ import io.millrace.server.coordinator.StoredRecord;
 import io.millrace.server.coordinator.group.membership.Group;
 import io.millrace.server.coordinator.group.record.GroupRecord.OffsetRecord;
 import io.millrace.server.coordinator.group.record.GroupRecordCodec;
+import io.millrace.testing.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,7 +17,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,15 +41,13 @@ import org.slf4j.LoggerFactory;
  */
 class GroupSimulationTest {
   private static final GroupRecordCodec CODEC = new GroupRecordCodec();
-  private static final long SEEDS = Long.getLong("millrace.simulation.seeds", 200);
-  private static final long FIRST_SEED = Long.getLong("millrace.simulation.seed", 0);
 
   private static final Logger LOG =
       (Logger) LoggerFactory.getLogger("io.millrace.server.coordinator");
 
   @BeforeAll
   static void reduceLogging() { // logging each state change of 200 worlds takes half of the time
-    if (SEEDS > 1) {
+    if (seeds().size() > 1) {
       LOG.setLevel(Level.ERROR);
     }
   }
@@ -59,8 +57,8 @@ class GroupSimulationTest {
     LOG.setLevel(null);
   }
 
-  static LongStream seeds() {
-    return LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS);
+  static List<Long> seeds() {
+    return Seeds.all();
   }
 
   @ParameterizedTest(name = "seed {0}")

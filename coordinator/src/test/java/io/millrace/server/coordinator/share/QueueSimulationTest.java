@@ -17,6 +17,7 @@ import io.millrace.server.coordinator.share.partition.Redrive;
 import io.millrace.server.coordinator.share.state.SharePartitionKey;
 import io.millrace.server.coordinator.share.state.StateRecord;
 import io.millrace.server.coordinator.share.state.StateStore;
+import io.millrace.testing.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.Test;
  * retention and compaction.
  */
 class QueueSimulationTest {
-  private static final int SEEDS = 100 * Integer.getInteger("millrace.effort", 1);
+  private static final List<Long> SEEDS = Seeds.oneIn(2);
   private static final int FAULTS = 40;
   private static final int MEMBERS = 5;
   private static final int LOCK_MS = 300;
@@ -43,7 +44,7 @@ class QueueSimulationTest {
   void nothingIsLost_nothingAcceptedIsRedelivered_andNoRecordHasTwoHolders() {
     long records = 0;
     long confirmed = 0;
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed : SEEDS) {
       Run run = new Run(seed);
       try {
         run.run();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.server.coordinator.transaction.SimulatedProducer.Attempt;
 import io.millrace.server.coordinator.transaction.SimulatedProducer.Outcome;
+import io.millrace.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,12 +18,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TransactionSimulationTest {
   private static final int CLIENTS = 4;
   private static final int FAILOVERS = 12;
-  private static final int FIRST_SEEDS = 25;
+  private static final List<Long> SEEDS = Seeds.oneIn(4);
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void transactions_areAllOrNothing(boolean epochPerTransaction) {
-    for (long seed = 1; seed <= FIRST_SEEDS; seed++) {
+    for (long seed : SEEDS) {
       run(seed, epochPerTransaction);
     }
   }

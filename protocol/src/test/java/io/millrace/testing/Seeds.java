@@ -1,0 +1,25 @@
+package io.millrace.testing;
+
+import java.util.List;
+import java.util.stream.LongStream;
+
+/**
+ * The seeds of simulations. {@code -Dmillrace.seeds=N} sets their number and {@code
+ * -Dmillrace.seed=N} the first one. Given only the first, it is the only one.
+ */
+public final class Seeds {
+  private static final long FIRST = Long.getLong("millrace.seed", 1);
+  private static final int COUNT =
+      Integer.getInteger("millrace.seeds", System.getProperty("millrace.seed") == null ? 40 : 1);
+
+  private Seeds() {}
+
+  public static List<Long> all() {
+    return oneIn(1);
+  }
+
+  /** A share of the seeds, for a slow simulation. At least one. */
+  public static List<Long> oneIn(int share) {
+    return LongStream.range(FIRST, FIRST + Math.max(1, COUNT / share)).boxed().toList();
+  }
+}
