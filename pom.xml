@@ -46,6 +46,9 @@
     <argLine.extra />
     <!-- Two test JVMs at a time, because most tests use one core or wait. -->
     <forkCount>2</forkCount>
+    <!-- Failsafe does not read skipTests. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
   </properties>
 
   <dependencyManagement>
@@ -281,7 +284,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>-ea -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx1g -Dio.netty.leakDetection.level=paranoid ${argLine.extra}</argLine>
+            <argLine>-ea -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx1g ${argLine.extra}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <environmentVariables>
               <!-- Commands must not find the developer's own cluster. -->
@@ -353,6 +356,23 @@
   </build>
 
   <profiles>
+    <!-- Simulations with many seeds, as in CI. -->
+    <profile>
+      <id>thorough</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <millrace.seeds>240</millrace.seeds>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- All checks. -Dquickly turns them off. -->
     <profile>
       <id>gates</id>

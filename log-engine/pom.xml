@@ -11,8 +11,6 @@
   <name>Millrace :: log-engine</name>
 
   <properties>
-    <!-- Tests simulate crashes, which do not release buffers. Other tests check reference counts themselves. -->
-    <argLine.extra>-Dio.netty.leakDetection.level=disabled</argLine.extra>
     <jmh.version>1.37</jmh.version>
     <jmh.args>LogBenchmark</jmh.args>
   </properties>

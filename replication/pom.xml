@@ -45,9 +45,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <properties>
-    <!-- The simulation would take half as long again if every buffer were tracked. -->
-    <argLine.extra>-Dio.netty.leakDetection.level=simple</argLine.extra>
-  </properties>
 </project>

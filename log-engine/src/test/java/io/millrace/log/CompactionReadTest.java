@@ -3,6 +3,7 @@ package io.millrace.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.LoopFailureHandler;
 import io.millrace.concurrent.ThreadEventLoop;
 import io.millrace.log.directory.DirectoryLogManager;
 import io.millrace.log.storage.FileLogStorage;
@@ -101,7 +102,7 @@ final class CompactionReadTest {
   }
 
   private static ThreadEventLoop loop(String name, Clock clock) {
-    return new ThreadEventLoop(name, clock, (loop, cause) -> cause.printStackTrace());
+    return new ThreadEventLoop(name, clock, LoopFailureHandler::log);
   }
 
   private static MemoryRecords batch(int number) {

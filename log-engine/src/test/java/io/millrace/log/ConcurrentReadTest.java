@@ -3,6 +3,7 @@ package io.millrace.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.LoopFailureHandler;
 import io.millrace.concurrent.ThreadEventLoop;
 import io.millrace.log.directory.DirectoryLogManager;
 import io.millrace.log.simulated.Batches;
@@ -36,10 +37,8 @@ final class ConcurrentReadTest {
       throws Exception {
     Clock clock = Clock.system();
     LogConfig config = LogFixture.settings("segment.bytes", "30000", "flush.before.ack", flushes);
-    try (ThreadEventLoop append =
-            new ThreadEventLoop("append", clock, (loop, cause) -> cause.printStackTrace());
-        ThreadEventLoop flush =
-            new ThreadEventLoop("flush", clock, (loop, cause) -> cause.printStackTrace())) {
+    try (ThreadEventLoop append = new ThreadEventLoop("append", clock, LoopFailureHandler::log);
+        ThreadEventLoop flush = new ThreadEventLoop("flush", clock, LoopFailureHandler::log)) {
       LogManager manager =
           DirectoryLogManager.open(
               new LogManagerConfig(config, 40_000, 86_400_000, 300_000, 20),

@@ -1,6 +1,7 @@
 package io.millrace.metadata;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.LoopFailureHandler;
 import io.millrace.concurrent.ThreadEventLoop;
 import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.network.ControllerListener;
@@ -262,11 +263,7 @@ public final class MetadataNode implements AutoCloseable {
 
     Voter(QuorumConfig quorumConfig) {
       quorum = new RatisQuorum(quorumConfig, new NetworkVoterDirectory(network), fatal);
-      loop =
-          new ThreadEventLoop(
-              "controller-" + config.nodeId(),
-              clock,
-              (failed, failure) -> LOG.error("Task failed, loop={}", failed.name(), failure));
+      loop = new ThreadEventLoop("controller-" + config.nodeId(), clock, LoopFailureHandler::log);
       // A new seed for each start, because ids must be unique.
       SplittableRandom random = new SplittableRandom(new SecureRandom().nextLong());
       controller =

@@ -9,15 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 
 /**
  * The event loops of a node. Their names end with the node's id, because a process can have several
  * nodes.
  */
 final class Loops {
-  private static final Logger LOG = LoggerFactory.getLogger(Loops.class);
   // Images, roles and produces of thousands of partitions may arrive at once.
   private static final int QUEUE_CAPACITY = 128 * 1024;
 
@@ -25,6 +24,7 @@ final class Loops {
   private final Clock clock;
   private final List<ThreadEventLoop> all = new ArrayList<>();
   private final List<IdleThreadExecutor> readers = new ArrayList<>();
+  private final LongAdder failedTasks = new LongAdder();
 
   Loops(int nodeId, Clock clock) {
     this.suffix = "@" + nodeId;
@@ -32,8 +32,21 @@ final class Loops {
   }
 
   synchronized ThreadEventLoop start(String name) {
+    return start(name, failure -> {});
+  }
+
+  /**
+   * @param reaction runs on the loop after a task has thrown
+   */
+  synchronized ThreadEventLoop start(String name, Consumer<Throwable> reaction) {
     LoopFailureHandler onFailure =
-        (loop, failure) -> LOG.error("a task failed on loop {}", loop.name(), failure);
+        (loop, failure) -> {
+          LoopFailureHandler.log(loop, failure);
+          if (!LoopFailureHandler.isShutdown(failure)) {
+            failedTasks.increment();
+            reaction.accept(failure);
+          }
+        };
     ThreadEventLoop loop = new ThreadEventLoop(name + suffix, clock, onFailure, QUEUE_CAPACITY);
     all.add(loop);
     return loop;
@@ -48,6 +61,11 @@ final class Loops {
             LogDirectory.RECOMMENDED_WAITING_READS);
     readers.add(executor);
     return executor;
+  }
+
+  /** The number of tasks that have thrown, for metrics. */
+  long failedTasks() {
+    return failedTasks.sum();
   }
 
   /** The number of reads that wait for a disk, for metrics. */

@@ -5,6 +5,7 @@ import io.millrace.client.network.BrokerLinks;
 import io.millrace.client.network.NettyLinks;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
+import io.millrace.concurrent.LoopFailureHandler;
 import io.millrace.concurrent.ThreadEventLoop;
 import java.time.Duration;
 import java.util.SplittableRandom;
@@ -46,11 +47,7 @@ public final class ClientRuntime {
   public static ClientRuntime start(ClientConfig config, boolean autoCreateTopics) {
     BrokerLinks links = NettyLinks.shared(config); // first, because it can reject the settings
     Clock clock = Clock.system();
-    EventLoop loop =
-        new ThreadEventLoop(
-            config.clientId(),
-            clock,
-            (failed, failure) -> LOG.error("a task failed loop={}", failed.name(), failure));
+    EventLoop loop = new ThreadEventLoop(config.clientId(), clock, LoopFailureHandler::log);
     return new ClientRuntime(config, loop, clock, links, new SplittableRandom(), autoCreateTopics);
   }
 

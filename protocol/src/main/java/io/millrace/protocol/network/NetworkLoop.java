@@ -3,11 +3,10 @@ package io.millrace.protocol.network;
 import io.millrace.concurrent.BorrowingIoLoop;
 import io.millrace.concurrent.DeferredWakeUps;
 import io.millrace.concurrent.EventLoop;
+import io.millrace.concurrent.LoopFailureHandler;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A network thread as an {@link EventLoop}. Work that runs here uses the thread's connections
@@ -15,8 +14,6 @@ import org.slf4j.LoggerFactory;
  * limited.
  */
 final class NetworkLoop implements EventLoop {
-
-  private static final Logger LOG = LoggerFactory.getLogger(NetworkLoop.class);
 
   private final String name;
   private final BorrowingIoLoop thread;
@@ -83,7 +80,7 @@ final class NetworkLoop implements EventLoop {
     try {
       task.run();
     } catch (RuntimeException | Error e) {
-      LOG.error("a task failed on loop {}", name, e);
+      LoopFailureHandler.log(this, e);
     }
   }
 }

@@ -1,0 +1,86 @@
+package io.millrace.testing;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
+import java.util.List;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fails a test if a task throws on an event loop or a buffer leaks, and shows the log of failed
+ * tests only. JUnit applies it to every test.
+ *
+ * <p>A leak is found when the buffer is garbage collected, which can be in a later test. The report
+ * shows where it was allocated.
+ */
+public final class HiddenFailures
+    implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
+  private static final FailureReports REPORTS = new FailureReports();
+  private static final TestLog LOG = new TestLog();
+
+  static {
+    // Tracks every buffer. The level "paranoid" also records each access, which is much slower.
+    System.getProperties().putIfAbsent("io.netty.leakDetection.samplingInterval", "1");
+  }
+
+  /** Returns what would fail the current test. For tests that provoke such a failure. */
+  public static List<AssertionError> take() {
+    return REPORTS.take();
+  }
+
+  @Override
+  public void beforeAll(ExtensionContext context) {
+    LoggerContext logging = (LoggerContext) LoggerFactory.getILoggerFactory();
+    REPORTS.listenTo(logging);
+    if (System.getProperty("millrace.log") == null && !LOG.isStarted()) {
+      LOG.setContext(logging);
+      LOG.start();
+      Logger root = logging.getLogger(Logger.ROOT_LOGGER_NAME);
+      root.detachAndStopAllAppenders();
+      root.addAppender(LOG);
+    }
+  }
+
+  @Override
+  public void afterEach(ExtensionContext context) {
+    check(context);
+  }
+
+  @Override
+  public void afterAll(ExtensionContext context) throws InterruptedException {
+    findLeaks();
+    check(context);
+    LOG.take();
+  }
+
+  /** Makes Netty report the buffers that are unreachable and were not released. */
+  static void findLeaks() throws InterruptedException {
+    ReferenceQueue<Object> collected = new ReferenceQueue<>();
+    WeakReference<Object> marker = new WeakReference<>(new Object(), collected);
+    try {
+      System.gc();
+      collected.remove(1_000);
+    } finally {
+      Reference.reachabilityFence(marker);
+    }
+    UnpooledByteBufAllocator.DEFAULT.directBuffer(1).release(); // Netty reports when it allocates
+  }
+
+  private static void check(ExtensionContext context) {
+    List<AssertionError> reports = take();
+    if (!reports.isEmpty() || context.getExecutionException().isPresent()) {
+      System.out.print(LOG.take());
+    }
+    if (!reports.isEmpty()) {
+      reports.stream().skip(1).forEach(reports.get(0)::addSuppressed);
+      throw reports.get(0);
+    }
+  }
+}
