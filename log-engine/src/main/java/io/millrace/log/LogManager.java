@@ -122,6 +122,12 @@ public interface LogManager {
    */
   CompletableFuture<Void> reopen(String path);
 
+  /**
+   * Takes a directory offline after a task has thrown, because its logs may be half changed. Call
+   * it on the directory's append loop.
+   */
+  default void appendTaskFailed(Throwable failure) {}
+
   /** Roots of the directories in service. */
   List<String> onlineDirectories();
 

@@ -45,6 +45,18 @@ final class LogFailureTest {
   }
 
   @Test
+  void failedTaskOnTheAppendLoop_takesTheDirectoryOffline() {
+    LogFixture fixture = new LogFixture();
+    fixture.append("a");
+
+    fixture.appendLoop.execute(() -> fixture.manager.appendTaskFailed(new AssertionError("a bug")));
+    fixture.run();
+
+    assertThat(fixture.append("b").error()).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
+    assertThat(fixture.manager.directories().get(0).offlineReason()).contains("a bug", "restart");
+  }
+
+  @Test
   void tooManyOpenFiles_delayAFlushAndACheckpoint() {
     LogFixture fixture = LogFixture.withoutJournal();
     fixture.disk.refuseToOpen(true);

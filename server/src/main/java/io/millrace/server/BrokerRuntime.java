@@ -249,9 +249,12 @@ final class BrokerRuntime {
     for (int i = 0; i < cleanerThreads; i++) {
       cleaners.add(loops.start("cleaner-" + i));
     }
+    CompletableFuture<LogManager> opened = new CompletableFuture<>();
     List<LogDirectory> served = new ArrayList<>();
     for (int i = 0; i < directories.size(); i++) {
-      ThreadEventLoop append = loops.start("append-" + i);
+      ThreadEventLoop append =
+          loops.start(
+              "append-" + i, failure -> opened.thenAccept(logs -> logs.appendTaskFailed(failure)));
       DeferredWakeUps.enableOn(append);
       if (config.storage().journal().inlineFlushNanos() > 0) {
         append.allowBorrowing();
@@ -270,8 +273,11 @@ final class BrokerRuntime {
               loops.startReaders("read-" + i)));
     }
     try {
-      return DirectoryLogManager.open(
-          logConfig, served, dataDirectories.unusable(), dataDirectories.anyMissing(), clock);
+      LogManager logs =
+          DirectoryLogManager.open(
+              logConfig, served, dataDirectories.unusable(), dataDirectories.anyMissing(), clock);
+      opened.complete(logs);
+      return logs;
     } catch (LogStorageException e) {
       throw new NodeStartException(String.valueOf(e.getMessage()), e);
     }

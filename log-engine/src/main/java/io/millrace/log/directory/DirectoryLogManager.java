@@ -198,6 +198,16 @@ public final class DirectoryLogManager implements LogManager {
     }
   }
 
+  @Override
+  public void appendTaskFailed(Throwable failure) {
+    for (Served served : directories) {
+      if (served.directory().appendLoop().inEventLoop()) {
+        String reason = "internal error, restart the node and report it: " + failure;
+        served.runtime().failed(new IOException(reason, failure));
+      }
+    }
+  }
+
   private void directoryFailed(String root, String reason) {
     offlineListeners.forEach(listener -> listener.accept(root, reason));
   }
