@@ -10,6 +10,7 @@ import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.network.ConnectionException.Kind;
 import io.millrace.protocol.sasl.LoginFailure;
+import io.millrace.protocol.tls.NodeTrust;
 import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -68,7 +69,13 @@ public final class Connection {
    */
   public static CompletableFuture<Connection> connect(
       NetworkLoops loops, String host, int port, ConnectionConfig config) {
-    return new Connector(loops, host, port, config).connect();
+    return new Connector(loops, host, port, config, null).connect();
+  }
+
+  /** The same, but skips the addresses at which another node or another cluster answers. */
+  public static CompletableFuture<Connection> connect(
+      NetworkLoops loops, String host, int port, ConnectionConfig config, ExpectedNode expected) {
+    return new Connector(loops, host, port, config, expected).connect();
   }
 
   /** {@code host:port}, as given by the caller. */
@@ -83,6 +90,10 @@ public final class Connection {
       throw new IllegalStateException("versions are not negotiated yet, peer=" + peer);
     }
     return known;
+  }
+
+  int provenNode() {
+    return NodeTrust.provenNode(channel);
   }
 
   Executor loop() {

@@ -8,6 +8,7 @@ import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.network.ConnectionException.Kind;
 import io.millrace.protocol.sasl.ClientLogin;
 import io.millrace.protocol.sasl.LoginFailure;
+import io.millrace.protocol.tls.NodeRule;
 import io.millrace.protocol.tls.TlsFailures;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -19,7 +20,10 @@ import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -37,14 +41,29 @@ final class Connector {
    */
   private static final short FIRST_ASKED = 4;
 
+  /** From this version on, the broker compares the expected ids with its own. */
+  private static final short FIRST_WITH_IDS = 5;
+
   private final NetworkLoops loops;
   private final String host;
   private final int port;
   private final ConnectionConfig config;
   private final String peer;
   private final CompletableFuture<Connection> result = new CompletableFuture<>();
+  private final @Nullable ExpectedNode expected;
+  private final short firstAsked;
 
-  Connector(NetworkLoops loops, String host, int port, ConnectionConfig config) {
+  /** The addresses that have not been tried. Only one attempt runs at a time. */
+  private final Queue<InetAddress> untried = new ArrayDeque<>();
+
+  Connector(
+      NetworkLoops loops,
+      String host,
+      int port,
+      ConnectionConfig config,
+      @Nullable ExpectedNode expected) {
+    this.expected = expected;
+    this.firstAsked = expected == null ? FIRST_ASKED : FIRST_WITH_IDS;
     this.loops = loops;
     this.host = host;
     this.port = port;
@@ -71,13 +90,22 @@ final class Connector {
       return;
     }
     try {
-      tryAddress(addresses, 0);
+      untried.addAll(List.of(addresses));
+      tryNextAddress();
     } catch (RuntimeException e) {
       fail(String.valueOf(e.getMessage()), e);
     }
   }
 
-  private void tryAddress(InetAddress[] addresses, int index) {
+  private void skipAddress(String why, @Nullable Throwable cause) {
+    if (untried.isEmpty()) {
+      fail(why, cause);
+    } else {
+      tryNextAddress();
+    }
+  }
+
+  private void tryNextAddress() {
     InFlightPlaces inFlight = new InFlightPlaces(config.maxInFlight());
     ConnectionHandler handler = new ConnectionHandler(peer, config, inFlight);
     ChannelFuture connecting =
@@ -103,17 +131,15 @@ final class Connector {
                             handler);
                   }
                 })
-            .connect(new InetSocketAddress(addresses[index], port));
+            .connect(new InetSocketAddress(untried.remove(), port));
     connecting.addListener(
         done -> {
           if (done.isSuccess()) {
             awaitTls(
                 connecting.channel(),
                 new Connection(connecting.channel(), peer, config, handler, inFlight));
-          } else if (index + 1 < addresses.length) {
-            tryAddress(addresses, index + 1);
           } else {
-            fail(String.valueOf(done.cause().getMessage()), done.cause());
+            skipAddress(String.valueOf(done.cause().getMessage()), done.cause());
           }
         });
   }
@@ -121,7 +147,7 @@ final class Connector {
   private void awaitTls(Channel channel, Connection connection) {
     SslHandler tls = channel.pipeline().get(SslHandler.class);
     if (tls == null) {
-      negotiate(connection, FIRST_ASKED);
+      negotiate(connection, firstAsked);
       return;
     }
     Future<?> timeout =
@@ -139,7 +165,7 @@ final class Connector {
             done -> {
               timeout.cancel(false);
               if (done.isSuccess()) {
-                negotiate(connection, FIRST_ASKED);
+                negotiate(connection, firstAsked);
               } else {
                 fail(
                     "it closed the connection in the TLS handshake. Is this a TLS port?",
@@ -149,13 +175,15 @@ final class Connector {
   }
 
   private void negotiate(Connection connection, short version) {
-    ApiVersionsRequest request =
+    var request =
         ApiVersionsRequest.builder()
             .clientSoftwareName(config.softwareName())
-            .clientSoftwareVersion(config.softwareVersion())
-            .build();
+            .clientSoftwareVersion(config.softwareVersion());
+    if (expected != null && version >= FIRST_WITH_IDS) {
+      request.clusterId(expected.clusterId()).nodeId(expected.nodeId());
+    }
     connection
-        .sendAs(request, version, config.connectTimeout())
+        .sendAs(request.build(), version, config.connectTimeout())
         .whenComplete(
             (response, failure) -> {
               if (failure != null) {
@@ -189,6 +217,19 @@ final class Connector {
               Kind.NOT_FOR_CLIENTS,
               peer
                   + " is the port of a controller. Use the node's port for clients, by default 9092"));
+      return;
+    }
+    if (expected != null
+        && (response.errorCode() == ErrorCode.REBOOTSTRAP_REQUIRED.code()
+            || !NodeRule.mayActAs(connection.provenNode(), expected.nodeId()))) {
+      connection.close();
+      skipAddress(
+          "it is not node "
+              + expected.nodeId()
+              + " of cluster "
+              + expected.clusterId()
+              + ". If this lasts, check DNS and advertised.listeners",
+          null);
       return;
     }
     if (response.errorCode() != ErrorCode.NONE.code()) {

@@ -8,9 +8,11 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.util.AttributeKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Objects;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLParameters;
 import org.slf4j.Logger;
@@ -28,6 +30,7 @@ public final class NodeTrust {
   static final String SERVER_NAME = "node.millrace.invalid";
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeTrust.class);
+  private static final AttributeKey<Integer> PROVEN_NODE = AttributeKey.valueOf("proven-node");
 
   private final TlsContext context;
   private final NodeRule rule;
@@ -77,7 +80,9 @@ public final class NodeTrust {
               public void userEventTriggered(ChannelHandlerContext ctx, Object event)
                   throws CertificateException {
                 if (SslHandshakeCompletionEvent.SUCCESS.equals(event)) {
-                  context.admit(channel, TlsGate.peerChain(handler), used);
+                  X509Certificate[] chain = TlsGate.peerChain(handler);
+                  channel.attr(PROVEN_NODE).set(nodeOf(chain[0]));
+                  context.admit(channel, chain, used);
                 }
                 ctx.fireUserEventTriggered(event);
               }
@@ -96,6 +101,14 @@ public final class NodeTrust {
                 ctx.fireExceptionCaught(cause);
               }
             });
+  }
+
+  /**
+   * The id in the certificate at the other end of an outgoing connection that has carried an
+   * answer; {@link NodeRule#ANY_NODE} if there is none.
+   */
+  public static int provenNode(Channel channel) {
+    return Objects.requireNonNullElse(channel.attr(PROVEN_NODE).get(), NodeRule.ANY_NODE);
   }
 
   int nodeOf(X509Certificate peer) throws CertificateException {

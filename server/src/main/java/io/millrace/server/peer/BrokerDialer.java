@@ -8,6 +8,7 @@ import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.network.Connection;
 import io.millrace.protocol.network.ConnectionConfig;
 import io.millrace.protocol.network.ConnectionSecurity;
+import io.millrace.protocol.network.ExpectedNode;
 import io.millrace.protocol.network.NetworkLoops;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -56,15 +57,17 @@ public record BrokerDialer(
                     .whenComplete((response, failure) -> connection.close()));
   }
 
-  /** Fails if the broker is unknown or cannot be reached. */
+  /** Fails if the broker is unknown or cannot be reached, or another node has its address. */
   public CompletableFuture<Connection> connect(int id, ConnectionConfig config) {
+    ExpectedNode expected = new ExpectedNode(image.get().cluster().clusterId(), id);
     InetSocketAddress own = security.ownAddress();
     if (id == nodeId && own != null) {
       return Connection.connect(
           network,
           own.getAddress().getHostAddress(),
           own.getPort(),
-          config.withSecurity(security.toSelf()));
+          config.withSecurity(security.toSelf()),
+          expected);
     }
     BrokerImage broker = image.get().cluster().broker(id);
     Endpoint endpoint = broker == null ? null : broker.endpoint(listener);
@@ -72,6 +75,10 @@ public record BrokerDialer(
         ? CompletableFuture.failedFuture(
             new IllegalStateException("broker " + id + " has no listener " + listener))
         : Connection.connect(
-            network, endpoint.host(), endpoint.port(), config.withSecurity(security.toOthers()));
+            network,
+            endpoint.host(),
+            endpoint.port(),
+            config.withSecurity(security.toOthers()),
+            expected);
   }
 }
