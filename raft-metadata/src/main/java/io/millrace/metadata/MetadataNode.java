@@ -4,8 +4,10 @@ import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.LoopFailureHandler;
 import io.millrace.concurrent.ThreadEventLoop;
 import io.millrace.metadata.controller.Controller;
+import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.network.ControllerListener;
 import io.millrace.metadata.network.ControllerNetwork;
+import io.millrace.metadata.network.LocalNode;
 import io.millrace.metadata.network.NetworkPortProbe;
 import io.millrace.metadata.network.NetworkVoterDirectory;
 import io.millrace.metadata.network.VoterService;
@@ -71,10 +73,13 @@ public final class MetadataNode implements AutoCloseable {
     this.clock = clock;
     this.fatal = fatal;
     this.voters = config.voters();
+    QuorumConfig quorum = config.voter();
+    String storedCluster = quorum == null ? "" : quorum.disk().clusterId();
     this.network =
         new ControllerNetwork(
             new NetworkLoops("metadata-network-" + config.nodeId(), NETWORK_THREADS),
-            config.trust());
+            config.trust(),
+            new LocalNode(config.nodeId(), storedCluster, this::image, clock));
     // The client's loop serves its own connections, so a message wakes only one thread.
     this.clientThread = new NetworkLoops("metadata-client-" + config.nodeId(), 1);
     Path directory = config.directory();
@@ -88,11 +93,16 @@ public final class MetadataNode implements AutoCloseable {
               learned = changed;
               rememberVoters();
             },
-            new ControllerNetwork(clientThread, config.trust()),
+            // The start compares the first image with the data directories, and explains a
+            // mismatch.
+            new ControllerNetwork(
+                clientThread,
+                config.trust(),
+                new LocalNode(config.nodeId(), "", this::image, clock)),
             clientThread.nextLoop(),
             clock,
             config.controller().sessions().timeout());
-    QuorumConfig quorum = config.voter();
+
     this.started = quorum == null ? CompletableFuture.completedFuture(null) : startVoter(quorum);
     client.start();
   }
@@ -105,6 +115,10 @@ public final class MetadataNode implements AutoCloseable {
     joined = true;
     tellCluster();
     rememberVoters();
+  }
+
+  private MetadataImage image() {
+    return client.image();
   }
 
   private void tellCluster() {

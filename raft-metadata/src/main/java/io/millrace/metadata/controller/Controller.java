@@ -30,6 +30,7 @@ import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -75,6 +76,7 @@ public final class Controller implements AutoCloseable {
   private final BatchWriter writer;
   private final BrokerSessions sessions;
   private final BrokerRevisions revisions = new BrokerRevisions();
+  private final FeatureReports features = new FeatureReports();
   private final ReturnedBrokers returned;
   private final SelfBalancing balancing;
   private final DecisionContext context;
@@ -132,7 +134,8 @@ public final class Controller implements AutoCloseable {
             () -> image.revision(),
             log::status,
             log::view,
-            clock::wallMillis);
+            clock::wallMillis,
+            features::of);
   }
 
   /** Starts to follow the log. Call once. */
@@ -191,10 +194,20 @@ public final class Controller implements AutoCloseable {
             });
   }
 
+  /**
+   * Takes note of a node's highest feature levels, until its connection is lost. Any thread.
+   *
+   * @param connection later connections have higher numbers
+   */
+  public void featuresReported(long connection, int node, Map<String, Integer> levels) {
+    loop.execute(() -> features.add(connection, node, levels));
+  }
+
   /** A connection broke. The broker that used it has a grace period to reconnect. Any thread. */
   public void connectionLost(long connection) {
     loop.execute(
         () -> {
+          features.connectionLost(connection);
           BrokerSessions.Owner owner = sessions.ownerOf(connection);
           if (owner != null) {
             sessions.connectionLost(connection, clock.monotonicNanos());

@@ -1,13 +1,15 @@
 package io.millrace.metadata.image;
 
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A feature whose level can be changed while the cluster runs, with Kafka's name and levels. The
  * level in force is in the metadata, as a default of all brokers.
  *
- * <p>Brokers do not register the levels that they support. During an upgrade from a version that
- * does not know {@link #STREAMS_VERSION}, its level applies to the new brokers only.
+ * <p>Whatever an earlier release cannot read or would wrongly ignore gets a feature whose name
+ * begins with {@code millrace.} and whose initial level is 0. See decision 245.
  */
 public enum Feature {
   /** At level 1, groups can use the consumer protocol (KIP-848). */
@@ -21,7 +23,13 @@ public enum Feature {
    * From level 1 there are share groups (KIP-932). Unlike in Kafka, dead letters need no higher
    * level.
    */
-  SHARE_VERSION("share.version", 0, 2, 2);
+  SHARE_VERSION("share.version", 0, 2, 2),
+  /** For Kafka's tools: the level of Kafka 4.4 (4.4-IV2). No stored format depends on it. */
+  METADATA_VERSION("metadata.version", 33, 33, 33),
+  /** At level 1, all nodes refuse the keys in {@link RevokedKey#CONFIG}. */
+  REVOCATION("millrace.revocation", 0, 1, 0);
+
+  private static final String OWN_PREFIX = "millrace.";
 
   private final String key;
   private final int lowest;
@@ -29,7 +37,7 @@ public enum Feature {
   private final int initial;
 
   /**
-   * @param initial the level until somebody changes it
+   * @param initial the level until somebody changes it. Every release can run at this level
    */
   Feature(String key, int lowest, int highest, int initial) {
     this.key = key;
@@ -64,5 +72,43 @@ public enum Feature {
   public int level(MetadataImage image) {
     String level = image.configs().get(ConfigResource.BROKER_DEFAULT, key);
     return level == null ? initial : Integer.parseInt(level);
+  }
+
+  /** The highest level of each feature that this version supports, by name. */
+  public static Map<String, Integer> supported() {
+    Map<String, Integer> levels = new TreeMap<>();
+    for (Feature feature : values()) {
+      levels.put(feature.key, feature.highest);
+    }
+    return levels;
+  }
+
+  /**
+   * The highest level at which a node can run.
+   *
+   * @param reported its {@link #supported}; empty if it has reported nothing
+   */
+  public int highestOf(Map<String, Integer> reported) {
+    return reported.getOrDefault(key, initial);
+  }
+
+  /**
+   * A level in force that a node does not support, as {@code name=level}; null if there is none.
+   * This includes features of later versions.
+   *
+   * @param reported as in {@link #highestOf}
+   */
+  public static @Nullable String missingFrom(Map<String, Integer> reported, MetadataImage image) {
+    for (var config : image.configs().of(ConfigResource.BROKER_DEFAULT)) {
+      String name = config.getKey();
+      Feature known = named(name);
+      if (known != null || name.startsWith(OWN_PREFIX)) {
+        int highest = known != null ? known.highestOf(reported) : reported.getOrDefault(name, 0);
+        if (Integer.parseInt(config.getValue()) > highest) {
+          return name + "=" + config.getValue();
+        }
+      }
+    }
+    return null;
   }
 }

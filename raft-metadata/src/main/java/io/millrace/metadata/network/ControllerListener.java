@@ -148,10 +148,14 @@ public final class ControllerListener implements AutoCloseable {
   }
 
   private void addHandlers(ChannelHandlerContext ctx, int node) {
+    long connection = connectionIds.incrementAndGet();
+    PeerAdmission peer =
+        new PeerAdmission(
+            network.self(), String.valueOf(ctx.channel().remoteAddress()), node, connection);
     ctx.pipeline()
         .addLast(
             new FrameDecoder(ControllerProtocol.MAX_REQUEST_BYTES),
-            new VoterSession(service, clock, connectionIds.incrementAndGet(), node));
+            new VoterSession(service, clock, connection, node, peer));
   }
 
   private void refused(ChannelHandlerContext ctx, String seen) {

@@ -8,5 +8,16 @@ import org.jspecify.annotations.Nullable;
  * The threads and the security of a node's connections to and from controller ports.
  *
  * @param trust null for plain connections
+ * @param self null to connect without a greeting, to whichever node answers
  */
-public record ControllerNetwork(NetworkLoops loops, @Nullable NodeTrust trust) {}
+public record ControllerNetwork(
+    NetworkLoops loops, @Nullable NodeTrust trust, @Nullable LocalNode self) {
+  public ControllerNetwork(NetworkLoops loops, @Nullable NodeTrust trust) {
+    this(loops, trust, null);
+  }
+
+  /** For questions whose purpose is to find out who is at an address. */
+  ControllerNetwork withoutGreeting() {
+    return new ControllerNetwork(loops, trust, null);
+  }
+}

@@ -29,13 +29,17 @@ public final class NetworkVoterDirectory implements VoterDirectory {
 
   @Override
   public CompletableFuture<VoterStatus> probe(VoterAddress voter) {
-    return ask(voter, Request.newBuilder().setProbe(ProbeCall.getDefaultInstance()), PROBE_TIMEOUT)
+    return ask(
+            network.withoutGreeting(),
+            voter,
+            Request.newBuilder().setProbe(ProbeCall.getDefaultInstance()),
+            PROBE_TIMEOUT)
         .thenApply(Response::getProbe);
   }
 
   @Override
   public CompletableFuture<JoinAnswer> join(VoterAddress voter, JoinRequest request) {
-    return ask(voter, Request.newBuilder().setJoin(request), JOIN_TIMEOUT)
+    return ask(network, voter, Request.newBuilder().setJoin(request), JOIN_TIMEOUT)
         .thenApply(
             response -> {
               if (!response.hasJoin()) {
@@ -61,8 +65,8 @@ public final class NetworkVoterDirectory implements VoterDirectory {
     return new RaftLink(network, voter);
   }
 
-  private CompletableFuture<Response> ask(
-      VoterAddress voter, Request.Builder request, Duration timeout) {
+  private static CompletableFuture<Response> ask(
+      ControllerNetwork network, VoterAddress voter, Request.Builder request, Duration timeout) {
     return VoterConnection.connect(network, voter, CONNECT_TIMEOUT)
         .thenCompose(
             connection ->

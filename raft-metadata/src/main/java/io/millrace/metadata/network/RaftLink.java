@@ -33,8 +33,20 @@ final class RaftLink implements VoterDirectory.Link {
     return connection()
         .copy()
         .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+        .thenApply(this::requireFeatures)
         .thenCompose(open -> open.call(Request.newBuilder().setRaft(call), timeout.toNanos()))
         .thenApply(this::reply);
+  }
+
+  /** Checked for each request, because a feature can be turned on while the connection is open. */
+  private VoterConnection requireFeatures(VoterConnection open) {
+    LocalNode self = network.self();
+    String problem = self == null ? null : self.missingFeature(open.peer());
+    if (self != null && problem != null) {
+      self.logRefusal(voter, problem);
+      throw new CompletionException(new IOException("voter " + voter + ": " + problem));
+    }
+    return open;
   }
 
   private ByteString reply(Response response) {

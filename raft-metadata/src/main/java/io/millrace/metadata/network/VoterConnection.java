@@ -1,5 +1,7 @@
 package io.millrace.metadata.network;
 
+import io.millrace.metadata.network.proto.NodeInfo;
+import io.millrace.metadata.network.proto.ProbeCall;
 import io.millrace.metadata.network.proto.Request;
 import io.millrace.metadata.network.proto.Response;
 import io.millrace.metadata.network.proto.WatchCall;
@@ -28,6 +30,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -44,11 +47,13 @@ import org.slf4j.LoggerFactory;
 public final class VoterConnection implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(VoterConnection.class);
+  private static final long GREETING_NANOS = 3_000_000_000L;
 
   private final VoterAddress voter;
   private final Channel channel;
   private final Answers answers;
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
+  private volatile NodeInfo peer = NodeInfo.getDefaultInstance();
 
   private VoterConnection(VoterAddress voter, Channel channel, Answers answers) {
     this.voter = voter;
@@ -58,8 +63,8 @@ public final class VoterConnection implements AutoCloseable {
   }
 
   /**
-   * Connects. The host name is looked up on another thread, because the loops also carry
-   * heartbeats.
+   * Connects to the first address of the host at which this voter answers. The host name is looked
+   * up on another thread, because the loops also carry heartbeats.
    */
   public static CompletableFuture<VoterConnection> connect(
       ControllerNetwork network, VoterAddress voter, Duration connectTimeout) {
@@ -74,7 +79,9 @@ public final class VoterConnection implements AutoCloseable {
                 InetSocketAddress next = new InetSocketAddress(address, voter.port());
                 connected =
                     connected.exceptionallyCompose(
-                        failure -> connect(network, voter, next, connectTimeout));
+                        failure ->
+                            connect(network, voter, next, connectTimeout)
+                                .thenCompose(open -> open.greet(network.self())));
               }
               return connected;
             });
@@ -122,6 +129,51 @@ public final class VoterConnection implements AutoCloseable {
                   connected.complete(new VoterConnection(voter, done.channel(), answers));
                 });
     return connected;
+  }
+
+  /** Closes the connection unless the expected voter of this cluster is at the other end. */
+  private CompletableFuture<VoterConnection> greet(@Nullable LocalNode self) {
+    if (self == null) {
+      return CompletableFuture.completedFuture(this);
+    }
+    Request.Builder greeting =
+        Request.newBuilder().setProbe(ProbeCall.newBuilder().setSender(self.info()));
+    return call(greeting, GREETING_NANOS)
+        .thenApply(
+            answer -> {
+              peer = senderOf(answer);
+              String problem =
+                  peer.getNodeId() != voter.nodeId()
+                      ? "it is node " + peer.getNodeId() + ", not " + voter.nodeId()
+                      : self.wrongIdentity(peer, NodeTrust.provenNode(channel));
+              if (problem != null) {
+                self.logRefusal(channel.remoteAddress(), problem);
+                throw new CompletionException(
+                    new IOException("cannot connect to voter " + voter + ": " + problem));
+              }
+              return this;
+            })
+        .whenComplete(
+            (greeted, failure) -> {
+              if (failure != null) {
+                close();
+              }
+            });
+  }
+
+  /** Earlier builds have their ids only in the status. */
+  private static NodeInfo senderOf(Response answer) {
+    return answer.hasSender()
+        ? answer.getSender()
+        : NodeInfo.newBuilder()
+            .setNodeId(answer.getProbe().getSelf().getNodeId())
+            .setClusterId(answer.getProbe().getClusterId())
+            .build();
+  }
+
+  /** The voter's answer to the greeting. */
+  NodeInfo peer() {
+    return peer;
   }
 
   public VoterAddress voter() {

@@ -10,11 +10,15 @@ import io.millrace.metadata.network.proto.Response;
 import io.millrace.metadata.network.proto.Unavailable;
 import io.millrace.metadata.quorum.proto.JoinAnswer;
 import io.millrace.metadata.quorum.proto.JoinRequest;
+import io.millrace.metadata.quorum.proto.RaftCall;
 import io.millrace.metadata.request.AlterPartition;
 import io.millrace.metadata.request.ControllerRequest;
+import io.millrace.metadata.request.ControllerResponse;
 import io.millrace.metadata.request.Heartbeat;
 import io.millrace.metadata.request.Operations;
 import io.millrace.metadata.request.RegisterBroker;
+import io.millrace.metadata.request.Result;
+import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.tls.NodeRule;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -52,6 +56,7 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
   private final Clock clock;
   private final long connection;
   private final int node;
+  private final PeerAdmission peer;
   private final long opened;
   private @Nullable WatchStream watch;
   private int inFlight;
@@ -62,7 +67,8 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
    * @param connection this connection's number, never 0
    * @param node the id in the peer's certificate, or {@link NodeRule#ANY_NODE}
    */
-  VoterSession(VoterService service, Clock clock, long connection, int node) {
+  VoterSession(VoterService service, Clock clock, long connection, int node, PeerAdmission peer) {
+    this.peer = peer;
     this.node = node;
     this.service = service;
     this.clock = clock;
@@ -81,15 +87,21 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
       burstEnd = now + BURST_NANOS;
     }
     lastRead = now;
+    if (!request.hasProbe() && peer.isStranger()) {
+      ctx.close();
+      return;
+    }
     switch (request.getKindCase()) {
       case PROBE ->
-          answer(ctx, request.getId(), Response.newBuilder().setProbe(service.voterStatus()));
+          answer(
+              ctx, request.getId(), peer.greet(request.getProbe()).setProbe(service.voterStatus()));
       case JOIN ->
           answerLater(
               ctx,
               request.getId(),
               admit(request.getJoin()).thenApply(one -> Response.newBuilder().setJoin(one)));
       case WATCH -> {
+        peer.watches(service.controller());
         if (watch != null) {
           watch.close();
         }
@@ -103,13 +115,7 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
           answerLater(ctx, request.getId(), control(request.getOperation(), mayBeDelayed(request)));
       case APPLIED_REVISION ->
           service.controller().revisionApplied(connection, request.getAppliedRevision());
-      case RAFT ->
-          answerLater(
-              ctx,
-              request.getId(),
-              service
-                  .receive(request.getRaft())
-                  .thenApply(one -> Response.newBuilder().setRaft(one)));
+      case RAFT -> answerLater(ctx, request.getId(), receive(request.getRaft()));
       case KIND_NOT_SET ->
           answer(
               ctx,
@@ -118,15 +124,24 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
     }
   }
 
+  private CompletableFuture<Response.Builder> receive(RaftCall call) {
+    String missing = peer.missingFeature();
+    return missing != null
+        ? CompletableFuture.completedFuture(Response.newBuilder().setRejected(missing))
+        : service.receive(call).thenApply(one -> Response.newBuilder().setRaft(one));
+  }
+
   private CompletableFuture<JoinAnswer> admit(JoinRequest request) {
     int claimed = request.getJoiner().getNodeId();
-    return NodeRule.mayActAs(node, claimed)
+    String problem =
+        NodeRule.mayActAs(node, claimed) ? peer.missingFeature() : wrongCertificate(claimed);
+    return problem == null
         ? service.admit(request)
         : CompletableFuture.completedFuture(
             JoinAnswer.newBuilder()
                 .setStatus(JoinAnswer.Status.REFUSED)
                 .setLeaderId(QuorumStatus.NO_LEADER)
-                .setReason(wrongCertificate(claimed))
+                .setReason(problem)
                 .build());
   }
 
@@ -164,6 +179,11 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
                   "this voter does not belong to cluster " + call.getClusterId(),
                   QuorumStatus.NO_LEADER)));
     }
+    ControllerResponse refusal = admitBroker(request);
+    if (refusal != null) {
+      return CompletableFuture.completedFuture(
+          Response.newBuilder().setOperation(Operations.encode(refusal)));
+    }
     // Epochs protect changes of the ISR, and producers wait for them.
     if (mayBeDelayed && !(request instanceof Heartbeat || request instanceof AlterPartition)) {
       return CompletableFuture.completedFuture(
@@ -181,6 +201,27 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
                     .setOperation(Operations.encode(reply.response()))
                     .setRevision(reply.revision()))
         .exceptionally(VoterSession::failed);
+  }
+
+  /**
+   * The answer for a broker that lacks a feature in use; otherwise null. Every release ends its
+   * start with this message. Only the leader answers, because another voter may be behind.
+   */
+  private @Nullable ControllerResponse admitBroker(ControllerRequest<?> request) {
+    if (request instanceof RegisterBroker broker) {
+      peer.actsAs(broker.brokerId(), service.controller());
+    } else if (request instanceof Heartbeat heartbeat) {
+      peer.actsAs(heartbeat.brokerId(), service.controller());
+    } else {
+      return null;
+    }
+    String missing = peer.missingFeature();
+    if (missing == null || !service.log().isLeader()) {
+      return null;
+    }
+    return request instanceof RegisterBroker
+        ? new RegisterBroker.Response(Result.of(ErrorCode.UNSUPPORTED_VERSION, missing), -1)
+        : new Heartbeat.Response(Result.of(ErrorCode.BROKER_ID_NOT_REGISTERED, missing), true);
   }
 
   /** Only an unavailable controller is worth another attempt. */

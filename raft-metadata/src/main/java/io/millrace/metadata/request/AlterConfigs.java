@@ -3,6 +3,7 @@ package io.millrace.metadata.request;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PersistentMap;
+import io.millrace.metadata.image.RevokedKey;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.placement.AutomaticMoves;
 import io.millrace.metadata.placement.Elections;
@@ -201,7 +202,9 @@ public record AlterConfigs(List<ResourceChange> resources, boolean validateOnly)
     wanted
         .entrySet()
         .removeIf(entry -> Objects.equals(entry.getValue(), present.get(entry.getKey())));
-    return Result.OK;
+    return wanted.containsKey(RevokedKey.CONFIG)
+        ? Revocations.plan(image, context, resource, wanted)
+        : Result.OK;
   }
 
   private static boolean isTrue(@Nullable String value) {

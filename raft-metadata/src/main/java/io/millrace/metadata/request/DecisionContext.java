@@ -2,7 +2,9 @@ package io.millrace.metadata.request;
 
 import io.millrace.metadata.kv.KvView;
 import io.millrace.metadata.kv.QuorumStatus;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -20,6 +22,8 @@ import java.util.function.Supplier;
  * @param quorum the state of the metadata quorum
  * @param store the entries behind the image
  * @param wallMillis the time on the controller
+ * @param features the highest levels that a node supports; empty if it is not connected or does not
+ *     report them
  */
 public record DecisionContext(
     TopicLimits topics,
@@ -30,7 +34,32 @@ public record DecisionContext(
     LongSupplier committedRevision,
     Supplier<QuorumStatus> quorum,
     Supplier<KvView> store,
-    LongSupplier wallMillis) {
+    LongSupplier wallMillis,
+    IntFunction<Map<String, Integer>> features) {
+
+  /** A context in which no node has reported its features. */
+  public DecisionContext(
+      TopicLimits topics,
+      ConfigValidator configs,
+      SplittableRandom random,
+      IntPredicate sessionAlive,
+      IntPredicate sessionConnected,
+      LongSupplier committedRevision,
+      Supplier<QuorumStatus> quorum,
+      Supplier<KvView> store,
+      LongSupplier wallMillis) {
+    this(
+        topics,
+        configs,
+        random,
+        sessionAlive,
+        sessionConnected,
+        committedRevision,
+        quorum,
+        store,
+        wallMillis,
+        node -> Map.of());
+  }
 
   /**
    * @param defaultPartitions for topics created without a number of partitions

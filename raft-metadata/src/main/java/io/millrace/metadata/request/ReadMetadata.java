@@ -69,6 +69,11 @@ public record ReadMetadata(String prefix, long historyAfter, String from)
 
   @Override
   public ControlDecision<Response> decide(MetadataImage image, DecisionContext context) {
+    if (historyAfter < 0 && prefix.startsWith(FeatureSupport.PREFIX)) {
+      List<Entry> features = new FeatureSupport(image, context).entries();
+      features.removeIf(entry -> !entry.key().startsWith(prefix));
+      return ControlDecision.answer(new Response(features, true, image.revision(), ""));
+    }
     KvView store = context.store().get();
     return ControlDecision.answer(historyAfter < 0 ? entries(image, store) : history(image, store));
   }

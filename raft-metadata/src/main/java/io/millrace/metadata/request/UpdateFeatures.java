@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Changes the levels of features: all of them or, if one is refused, none. */
+/**
+ * Changes the levels of features: all of them or, if one is refused, none. A level is raised only
+ * if all brokers and voters support it.
+ */
 public record UpdateFeatures(List<Update> updates, boolean validateOnly)
     implements ControllerRequest<Result> {
 
@@ -33,7 +36,7 @@ public record UpdateFeatures(List<Update> updates, boolean validateOnly)
     List<MetadataChange> changes = new ArrayList<>();
     for (Update update : updates) {
       Feature feature = Feature.named(update.feature());
-      String problem = problem(image, feature, update);
+      String problem = problem(image, context, feature, update);
       if (feature == null || problem != null) {
         return ControlDecision.answer(
             Result.of(
@@ -53,7 +56,7 @@ public record UpdateFeatures(List<Update> updates, boolean validateOnly)
   }
 
   private static @Nullable String problem(
-      MetadataImage image, @Nullable Feature feature, Update update) {
+      MetadataImage image, DecisionContext context, @Nullable Feature feature, Update update) {
     if (feature == null) {
       return "this cluster does not have the feature";
     }
@@ -67,6 +70,11 @@ public record UpdateFeatures(List<Update> updates, boolean validateOnly)
     if (update.level() > present && update.downgrade()) {
       return "a downgrade cannot raise the present level " + present;
     }
-    return null;
+    if (update.level() <= present) {
+      return null;
+    }
+    FeatureSupport support = new FeatureSupport(image, context);
+    List<Integer> lacking = support.lacking(feature, update.level());
+    return lacking.isEmpty() ? null : support.explain(lacking);
   }
 }

@@ -223,7 +223,8 @@ class OperationsIT extends SharedCluster {
         .isInstanceOf(UnsupportedVersionException.class);
     assertThat(kafkaTool("FeatureCommand", "describe"))
         .containsPattern("group.version.*FinalizedVersionLevel: 0\\s")
-        .doesNotContain("metadata.version", "kraft.version");
+        .containsPattern("metadata.version.*FinalizedVersionLevel: 4.4-IV2")
+        .doesNotContain("kraft.version");
 
     kafkaTool("FeatureCommand", "upgrade --feature group.version=1");
     awaitGroupVersion(1);

@@ -1,0 +1,79 @@
+package io.millrace.metadata.network;
+
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.metadata.controller.Controller;
+import io.millrace.metadata.network.proto.NodeInfo;
+import io.millrace.metadata.network.proto.ProbeCall;
+import io.millrace.metadata.network.proto.Response;
+import io.millrace.protocol.tls.NodeRule;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Who has opened a connection to the controller port, and whether that node may take part. */
+@ConfinedTo("the channel's loop")
+final class PeerAdmission {
+  private final @Nullable LocalNode self;
+  private final String address;
+  private final int proven;
+  private final long connection;
+
+  /** Null before the greeting. Earlier builds send none. */
+  private @Nullable NodeInfo peer;
+
+  private boolean reported;
+
+  /**
+   * @param self null to admit every node
+   * @param proven the id in the peer's certificate, or {@link NodeRule#ANY_NODE}
+   */
+  PeerAdmission(@Nullable LocalNode self, String address, int proven, long connection) {
+    this.self = self;
+    this.address = address;
+    this.proven = proven;
+    this.connection = connection;
+  }
+
+  /** Begins the answer to a probe. Every node gets one, so that it can say what is wrong. */
+  Response.Builder greet(ProbeCall probe) {
+    if (peer == null && probe.hasSender()) {
+      peer = probe.getSender();
+    }
+    return self == null ? Response.newBuilder() : Response.newBuilder().setSender(self.info());
+  }
+
+  /** Whether the peer belongs to another cluster, or has the certificate of another node. */
+  boolean isStranger() {
+    return self != null && peer != null && logged(self.wrongIdentity(peer, proven)) != null;
+  }
+
+  /** See {@link LocalNode#missingFeature}. */
+  @Nullable String missingFeature() {
+    return self == null ? null : logged(self.missingFeature(info()));
+  }
+
+  /** Reports the features of a node that follows the metadata, as every node does. */
+  void watches(Controller controller) {
+    if (peer != null) {
+      actsAs(peer.getNodeId(), controller);
+    }
+  }
+
+  /** Reports the features of a node, also if it has named none. */
+  void actsAs(int node, Controller controller) {
+    if (!reported && NodeRule.mayActAs(proven, node)) {
+      reported = true;
+      controller.featuresReported(connection, node, info().getFeaturesMap());
+    }
+  }
+
+  private NodeInfo info() {
+    return Objects.requireNonNullElse(peer, NodeInfo.getDefaultInstance());
+  }
+
+  private @Nullable String logged(@Nullable String problem) {
+    if (self != null && problem != null) {
+      self.logRefusal(address, problem);
+    }
+    return problem;
+  }
+}
