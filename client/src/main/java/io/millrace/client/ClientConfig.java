@@ -37,6 +37,32 @@ public record ClientConfig(
     Duration connectTimeout,
     SecuritySettings security) {
 
+  /** Settings without encryption and login. */
+  public ClientConfig(
+      List<String> bootstrapServers,
+      String clientId,
+      Duration requestTimeout,
+      Duration apiTimeout,
+      Duration metadataMaxAge,
+      Duration reconnectBackoff,
+      Duration reconnectBackoffMax,
+      Duration retryBackoff,
+      Duration retryBackoffMax,
+      Duration connectTimeout) {
+    this(
+        bootstrapServers,
+        clientId,
+        requestTimeout,
+        apiTimeout,
+        metadataMaxAge,
+        reconnectBackoff,
+        reconnectBackoffMax,
+        retryBackoff,
+        retryBackoffMax,
+        connectTimeout,
+        SecuritySettings.PLAINTEXT);
+  }
+
   public ClientConfig {
     bootstrapServers = List.copyOf(bootstrapServers);
     if (bootstrapServers.isEmpty()) {

@@ -26,6 +26,16 @@ public record LogDirectory(
   /** The same threshold as a fraction of the file system; the lower one applies. */
   private static final int PART_TO_GO_ON = 20;
 
+  /** A directory without a background check. */
+  public LogDirectory(
+      String path,
+      boolean failed,
+      long totalBytes,
+      long usableBytes,
+      Map<TopicPartition, Long> sizes) {
+    this(path, failed, totalBytes, usableBytes, -1, sizes);
+  }
+
   public LogDirectory {
     sizes = Map.copyOf(sizes);
   }

@@ -39,6 +39,37 @@ public record ProducerConfig(
     @Nullable String transactionalId,
     Duration transactionTimeout) {
 
+  /** Settings without transactions. */
+  public ProducerConfig(
+      ClientConfig client,
+      Acks acks,
+      boolean idempotence,
+      Duration linger,
+      int batchSize,
+      CompressionType compression,
+      long bufferMemory,
+      Duration maxBlock,
+      Duration deliveryTimeout,
+      int maxRequestSize,
+      int maxInFlight,
+      Partitioner partitioner) {
+    this(
+        client,
+        acks,
+        idempotence,
+        linger,
+        batchSize,
+        compression,
+        bufferMemory,
+        maxBlock,
+        deliveryTimeout,
+        maxRequestSize,
+        maxInFlight,
+        partitioner,
+        null,
+        Duration.ofMinutes(1));
+  }
+
   public ProducerConfig {
     deliveryTimeout = Checks.positive("delivery.timeout.ms", deliveryTimeout);
     linger = Checks.notNegative("linger.ms", linger);
