@@ -7,6 +7,7 @@ import io.millrace.metadata.request.ConfigValidator;
 import io.millrace.protocol.tls.NodeTrust;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param controller the controller's settings, the same on every node
  * @param validator knows the dynamic configs
  * @param trust null if the controller ports are plain
+ * @param heartbeatInterval the time between the heartbeats of a broker; null for the default
  */
 public record MetadataConfig(
     int nodeId,
@@ -33,7 +35,32 @@ public record MetadataConfig(
     int maxConnections,
     ControllerConfig controller,
     ConfigValidator validator,
-    @Nullable NodeTrust trust) {
+    @Nullable NodeTrust trust,
+    @Nullable Duration heartbeatInterval) {
+
+  /** Settings with the default heartbeat interval. */
+  public MetadataConfig(
+      int nodeId,
+      @Nullable Path directory,
+      List<VoterAddress> voters,
+      @Nullable QuorumConfig voter,
+      @Nullable InetSocketAddress bindAddress,
+      int maxConnections,
+      ControllerConfig controller,
+      ConfigValidator validator,
+      @Nullable NodeTrust trust) {
+    this(
+        nodeId,
+        directory,
+        voters,
+        voter,
+        bindAddress,
+        maxConnections,
+        controller,
+        validator,
+        trust,
+        null);
+  }
 
   public MetadataConfig {
     voters = List.copyOf(voters);

@@ -104,6 +104,9 @@ public final class MetadataNode implements AutoCloseable {
             config.controller().sessions().timeout());
 
     this.started = quorum == null ? CompletableFuture.completedFuture(null) : startVoter(quorum);
+    if (config.heartbeatInterval() != null) {
+      client.heartbeatEvery(config.heartbeatInterval());
+    }
     client.start();
   }
 

@@ -69,7 +69,8 @@ final class MetadataSetup {
         MAX_CONTROLLER_CONNECTIONS,
         controller(config),
         new Validator(config.topicConfigDefaults()),
-        trust);
+        trust,
+        config.quorum().heartbeatInterval());
   }
 
   static @Nullable InetSocketAddress bindAddress(NodeConfig config) {

@@ -83,6 +83,11 @@ public final class RemoteMetadataClient implements MetadataClient {
             calls, connections, loop, clock, () -> follower.image().revision(), sessionTimeout);
   }
 
+  /** Sets the time between the heartbeats of an unfenced broker. */
+  public void heartbeatEvery(Duration interval) {
+    loop.execute(() -> session.beatEvery(interval));
+  }
+
   /** Starts to follow the metadata. Call once. */
   public void start() {
     loop.execute(() -> follower.start(session::imageAdvanced));

@@ -47,6 +47,7 @@ final class SessionKeeper {
   private @Nullable RegisterBroker registration;
   private long firstRefusal = -1;
   private String refusal = "";
+  private long beatNanos = BEAT_NANOS;
   private long term;
   private boolean beating;
   private boolean needsBeat;
@@ -72,6 +73,10 @@ final class SessionKeeper {
     this.imageRevision = imageRevision;
     this.lease = new BrokerLease(sessionTimeout.toNanos() / 100 * 66);
     this.duplicatePatienceNanos = sessionTimeout.toNanos() * 2;
+  }
+
+  void beatEvery(Duration interval) {
+    beatNanos = interval.toNanos();
   }
 
   CompletableFuture<Long> register(RegisterBroker request) {
@@ -276,7 +281,7 @@ final class SessionKeeper {
           own.brokerId(),
           epoch());
     }
-    timer = loop.schedule(this::beat, response.fenced() ? FENCED_BEAT_NANOS : BEAT_NANOS);
+    timer = loop.schedule(this::beat, response.fenced() ? FENCED_BEAT_NANOS : beatNanos);
   }
 
   /** The name of a broker in the history of the metadata. */

@@ -3,6 +3,7 @@ package io.millrace.server.config;
 import io.millrace.config.ConfigException;
 import io.millrace.config.ConfigKey;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -28,7 +29,39 @@ public record QuorumConfig(
     List<InetSocketAddress> bootstrapServers,
     Optional<Endpoint> controllerBind,
     int sessionTimeoutMs,
+    int heartbeatIntervalMs,
     int fetchTimeoutMs) {
+
+  private static final int DEFAULT_HEARTBEAT_MS = 400;
+
+  /** Settings with the default heartbeat interval. */
+  public QuorumConfig(
+      int nodeId,
+      Optional<String> rack,
+      boolean broker,
+      boolean controller,
+      List<Voter> voters,
+      List<InetSocketAddress> bootstrapServers,
+      Optional<Endpoint> controllerBind,
+      int sessionTimeoutMs,
+      int fetchTimeoutMs) {
+    this(
+        nodeId,
+        rack,
+        broker,
+        controller,
+        voters,
+        bootstrapServers,
+        controllerBind,
+        sessionTimeoutMs,
+        DEFAULT_HEARTBEAT_MS,
+        fetchTimeoutMs);
+  }
+
+  /** The time between heartbeats, shortened so that the broker's lease cannot end between two. */
+  public Duration heartbeatInterval() {
+    return Duration.ofMillis(Math.min(heartbeatIntervalMs, sessionTimeoutMs / 3));
+  }
 
   /** A voter as {@code controller.quorum.voters} names it. */
   public record Voter(int nodeId, String host, int port) {
@@ -71,6 +104,14 @@ public record QuorumConfig(
           "a comma-separated list of host:port",
           "Controller addresses, used when controller.quorum.voters is not set. In a new"
               + " cluster, these controllers become the voters.");
+  static final ConfigKey<Integer> HEARTBEAT_INTERVAL =
+      ConfigKey.integer(
+          "broker.heartbeat.interval.ms",
+          DEFAULT_HEARTBEAT_MS,
+          1,
+          Integer.MAX_VALUE,
+          "The time between a broker's heartbeats; at most a third of the session timeout is used."
+              + " With a longer time, a frozen controller is noticed later.");
   static final ConfigKey<Integer> SESSION_TIMEOUT =
       ConfigKey.integer(
               "broker.session.timeout.ms",
@@ -107,11 +148,20 @@ public record QuorumConfig(
         List.of(),
         controllerBind,
         sessionTimeoutMs,
+        heartbeatIntervalMs,
         fetchTimeoutMs);
   }
 
   static List<ConfigKey<?>> keys() {
-    return List.of(NODE_ID, RACK, ROLES, VOTERS, BOOTSTRAP_SERVERS, SESSION_TIMEOUT, FETCH_TIMEOUT);
+    return List.of(
+        NODE_ID,
+        RACK,
+        ROLES,
+        VOTERS,
+        BOOTSTRAP_SERVERS,
+        SESSION_TIMEOUT,
+        HEARTBEAT_INTERVAL,
+        FETCH_TIMEOUT);
   }
 
   static QuorumConfig from(ConfigValues values) {
@@ -154,6 +204,7 @@ public record QuorumConfig(
         bootstrapServers,
         bind,
         values.get(SESSION_TIMEOUT),
+        values.get(HEARTBEAT_INTERVAL),
         values.get(FETCH_TIMEOUT));
   }
 
