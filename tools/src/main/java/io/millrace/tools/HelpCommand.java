@@ -16,6 +16,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     name = "help",
     description = "Shows the help of a command.",
     helpCommand = true,
+    mixinStandardHelpOptions = true,
     footerHeading = "%nExample:%n",
     footer = "  millrace help topics create")
 final class HelpCommand implements Callable<Integer> {

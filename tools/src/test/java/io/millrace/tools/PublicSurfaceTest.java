@@ -1,0 +1,28 @@
+package io.millrace.tools;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PublicSurfaceTest {
+  @ParameterizedTest
+  @ValueSource(strings = {"292c6e8", "bea99cb"})
+  void whatAReleaseOffered_stillExists(String release) throws Exception {
+    Set<String> missing =
+        new TreeSet<>(Files.readAllLines(Path.of("src/test/resources/releases", release + ".txt")));
+    assertThat(missing).isNotEmpty();
+
+    missing.removeAll(PublicSurface.list());
+
+    assertThat(missing)
+        .as(
+            "removed or changed since release %s. Keep former constructors, and give new methods of interfaces a default",
+            release)
+        .isEmpty();
+  }
+}
