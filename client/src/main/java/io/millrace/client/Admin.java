@@ -189,6 +189,16 @@ public interface Admin extends AutoCloseable {
   CompletableFuture<Void> addVoter(int nodeId, Uuid directoryId);
 
   /**
+   * Changes the level of a feature. Fails with {@code INVALID_UPDATE_VERSION} if a broker or a
+   * voter does not support it.
+   *
+   * @param downgrade true to lower the level, false to raise it
+   */
+  default CompletableFuture<Void> updateFeature(String feature, short level, boolean downgrade) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("updateFeature"));
+  }
+
+  /**
    * Removes a voter from the metadata quorum. Fails with {@code VOTER_NOT_FOUND} if it is not a
    * voter.
    *

@@ -321,6 +321,11 @@ public final class ClusterAdmin implements Admin {
   }
 
   @Override
+  public CompletableFuture<Void> updateFeature(String feature, short level, boolean downgrade) {
+    return counted(FeatureUpdate.send(cluster, feature, level, downgrade, timeoutNanos));
+  }
+
+  @Override
   public CompletableFuture<Void> removeVoter(int nodeId, Uuid directoryId) {
     return counted(voters.remove(nodeId, directoryId));
   }

@@ -9,10 +9,11 @@ import picocli.CommandLine.Command;
     description = "Shows the state of the cluster.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {ClusterStatusCommand.class},
+    subcommands = {ClusterStatusCommand.class, ClusterFeaturesCommand.class},
     footerHeading = "%nExamples:%n",
     footer = {
       "  millrace cluster status",
-      "  millrace cluster status --wait-s 300       waits until the cluster is healthy"
+      "  millrace cluster status --wait-s 300       waits until the cluster is healthy",
+      "  millrace cluster features                  what the nodes support"
     })
 public final class ClusterCommand extends CommandGroup {}
