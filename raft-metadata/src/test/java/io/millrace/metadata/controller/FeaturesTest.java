@@ -2,10 +2,14 @@ package io.millrace.metadata.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Feature;
+import io.millrace.metadata.image.RevokedKey;
+import io.millrace.metadata.request.AlterConfigs;
 import io.millrace.metadata.request.UpdateFeatures;
 import io.millrace.metadata.simulation.SimulatedQuorum.Weather;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +39,68 @@ class FeaturesTest {
         .contains("0 to 1");
     assertThat(update(false, new UpdateFeatures.Update("group.version", 1, false))).isNull();
     assertThat(Feature.GROUP_VERSION.level(cluster.image())).isEqualTo(1);
+  }
+
+  @Test
+  void newFeature_isRefusedUntilEveryBrokerSupportsIt() {
+    startTwoBrokersOfWhichOneReports();
+    UpdateFeatures.Update raise = new UpdateFeatures.Update("millrace.revocation", 1, false);
+
+    assertThat(update(false, raise)).contains("node 2", "upgrade it").doesNotContain("node 1");
+    stopSecondBroker();
+    assertThat(update(false, raise)).contains("node 2 is down");
+    assertThat(Feature.missingFrom(Map.of(), cluster.image())).isNull();
+
+    cluster.leader().featuresReported(2, 2, Feature.supported());
+    assertThat(update(false, raise)).isNull();
+    assertThat(Feature.missingFrom(Map.of(), cluster.image())).isEqualTo("millrace.revocation=1");
+    assertThat(Feature.missingFrom(Feature.supported(), cluster.image())).isNull();
+  }
+
+  @Test
+  void revocation_waitsForRunningNodesOnly_andCannotBeUndone() {
+    startTwoBrokersOfWhichOneReports();
+
+    assertThat(setRevoked("3:abc")).contains("'3:abc' is not");
+    assertThat(setRevoked("3:" + "a".repeat(64))).contains("node 2", "upgrade it");
+    stopSecondBroker();
+    assertThat(setRevoked("3:" + "a".repeat(64))).isNull();
+
+    assertThat(Feature.REVOCATION.level(cluster.image())).isEqualTo(1);
+    assertThat(setRevoked("")).contains("cannot be undone");
+  }
+
+  @Test
+  void node_cannotDelayItsOwnRevocation() {
+    startTwoBrokersOfWhichOneReports();
+
+    assertThat(setRevoked("2:" + "a".repeat(64))).isNull();
+  }
+
+  private void startTwoBrokersOfWhichOneReports() {
+    cluster.quorum.elect(1);
+    cluster.startBroker(1);
+    cluster.startBroker(2);
+    cluster.awaitActive(1, 2);
+    cluster.leader().featuresReported(1, 1, Feature.supported());
+  }
+
+  private void stopSecondBroker() {
+    cluster.stopBroker(2);
+    cluster.time.runUntil(
+        "fenced", () -> !cluster.image().cluster().isActive(2), 60 * SimulatedControllers.SECOND);
+  }
+
+  private @Nullable String setRevoked(String list) {
+    var change = new AlterConfigs.Change(RevokedKey.CONFIG, AlterConfigs.Operation.SET, list);
+    var resource =
+        new AlterConfigs.ResourceChange(ConfigResource.BROKER_DEFAULT, List.of(change), false);
+    return cluster
+        .await(new AlterConfigs(List.of(resource), false))
+        .resources()
+        .get(0)
+        .result()
+        .message();
   }
 
   private @Nullable String update(boolean validateOnly, UpdateFeatures.Update... updates) {

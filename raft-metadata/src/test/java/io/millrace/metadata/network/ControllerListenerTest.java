@@ -10,6 +10,7 @@ import io.millrace.metadata.controller.ControllerConfig;
 import io.millrace.metadata.controller.PortProbe;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Endpoint;
+import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.kv.AppliedLog;
 import io.millrace.metadata.kv.KvView;
 import io.millrace.metadata.kv.MetadataLog;
@@ -25,7 +26,11 @@ import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.quorum.proto.JoinAnswer;
 import io.millrace.metadata.quorum.proto.JoinRequest;
 import io.millrace.metadata.quorum.proto.RaftCall;
+import io.millrace.metadata.quorum.proto.VoterIdentity;
 import io.millrace.metadata.quorum.proto.VoterStatus;
+import io.millrace.metadata.record.ImageReplay;
+import io.millrace.metadata.record.MetadataChange;
+import io.millrace.metadata.record.MetadataRecord.ConfigRecord;
 import io.millrace.metadata.request.AlterConfigs;
 import io.millrace.metadata.request.ConfigValidator;
 import io.millrace.metadata.request.ControllerRequest;
@@ -213,6 +218,30 @@ class ControllerListenerTest {
     assertServes();
   }
 
+  /** This listener has no {@link LocalNode}, so it answers a greeting as earlier builds do. */
+  @Test
+  void voterOfAnEarlierBuild_isChecked_andGetsNoEntriesOnceItLacksAFeature() {
+    ImageReplay replay = ImageReplay.after(MetadataImage.EMPTY);
+    replay.apply(
+        MetadataChange.put(new ConfigRecord(ConfigResource.BROKER_DEFAULT, "millrace.next", "1")),
+        1);
+    MetadataImage upgraded = replay.finish(1, 1).image();
+
+    assertThat(raftCall(1, "ours", MetadataImage.EMPTY)).isEqualTo("answered");
+    assertThat(raftCall(2, "ours", MetadataImage.EMPTY)).contains("it is node 1, not 2");
+    assertThat(raftCall(1, "other", MetadataImage.EMPTY)).contains("belongs to cluster ours");
+    assertThat(raftCall(1, "ours", upgraded)).contains("millrace.next=1");
+  }
+
+  private String raftCall(int voter, String cluster, MetadataImage image) {
+    return new RaftLink(
+            new ControllerNetwork(loops, null, new LocalNode(3, cluster, () -> image, clock)),
+            new VoterAddress(voter, address.getHostString(), address.getPort()))
+        .call(RaftCall.getDefaultInstance(), Duration.ofSeconds(30))
+        .handle((reply, failure) -> failure == null ? "answered" : failure.toString())
+        .join();
+  }
+
   private static long termAt(VoterConnection connection) throws Exception {
     Request.Builder probe = Request.newBuilder().setProbe(ProbeCall.getDefaultInstance());
     return connection.call(probe, 5_000_000_000L).get(10, TimeUnit.SECONDS).getProbe().getTerm();
@@ -368,7 +397,11 @@ class ControllerListenerTest {
 
     @Override
     public VoterStatus voterStatus() {
-      return VoterStatus.newBuilder().setTerm(term).build();
+      return VoterStatus.newBuilder()
+          .setTerm(term)
+          .setSelf(VoterIdentity.newBuilder().setNodeId(1))
+          .setClusterId("ours")
+          .build();
     }
 
     @Override

@@ -1,0 +1,183 @@
+package io.millrace.server;
+
+import static io.millrace.server.TestNodes.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.network.ControllerNetwork;
+import io.millrace.metadata.network.LocalNode;
+import io.millrace.metadata.network.VoterConnection;
+import io.millrace.metadata.network.proto.NodeInfo;
+import io.millrace.metadata.network.proto.OperationCall;
+import io.millrace.metadata.network.proto.ProbeCall;
+import io.millrace.metadata.network.proto.Request;
+import io.millrace.metadata.network.proto.Response;
+import io.millrace.metadata.quorum.VoterAddress;
+import io.millrace.metadata.quorum.proto.JoinRequest;
+import io.millrace.metadata.quorum.proto.RaftCall;
+import io.millrace.metadata.request.ControllerRequest;
+import io.millrace.metadata.request.ControllerResponse;
+import io.millrace.metadata.request.Heartbeat;
+import io.millrace.metadata.request.Operations;
+import io.millrace.metadata.request.RegisterBroker;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.network.Connection;
+import io.millrace.protocol.network.ConnectionConfig;
+import io.millrace.protocol.network.ExpectedNode;
+import io.millrace.protocol.network.NetworkLoops;
+import io.millrace.server.config.NodeConfig;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a node requires of the nodes that it talks to. */
+class NodeIdentityTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(TestNodes.START_SECONDS);
+
+  private static NetworkLoops loops;
+  private static Node node;
+  private static VoterAddress voter;
+  private static String cluster;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) {
+    loops = new NetworkLoops("test", 1);
+    node = TestNodes.start(TestNodes.cluster(directory, 1).get(0));
+    voter = Advertised.controller(node.config());
+    cluster = Objects.requireNonNull(node.image().cluster().clusterId());
+  }
+
+  @AfterAll
+  static void stop() {
+    await(node.kill());
+    loops.close();
+  }
+
+  @Test
+  void brokerConnection_needsTheRightNodeAndCluster() {
+    assertThat(connect(cluster, 1).isOpen()).isTrue();
+    assertThatThrownBy(() -> connect(cluster, 2)).hasMessageContaining("is not node 2");
+    assertThatThrownBy(() -> connect("other", 1)).hasMessageContaining("of cluster other");
+  }
+
+  @Test
+  void controllerConnection_needsTheRightNodeAndCluster() {
+    assertThat(greet(cluster, 1).isOpen()).isTrue();
+    assertThat(greet("", 1).isOpen()).as("a new node").isTrue();
+    assertThatThrownBy(() -> greet(cluster, 2)).hasMessageContaining("it is node 1, not 2");
+    assertThatThrownBy(() -> greet("other", 1)).hasMessageContaining("to cluster other");
+  }
+
+  @Test
+  void nodeOfAnotherCluster_getsNoMetadata() {
+    VoterConnection connection = withoutGreeting();
+    call(
+        connection,
+        Request.newBuilder()
+            .setProbe(
+                ProbeCall.newBuilder().setSender(NodeInfo.newBuilder().setClusterId("other"))));
+    AtomicInteger events = new AtomicInteger();
+
+    connection.watch(-1, event -> events.incrementAndGet());
+
+    await(connection.closed());
+    assertThat(events).hasValue(0);
+  }
+
+  @Test
+  void nodeOfAnEarlierBuild_isRefusedOnceAFeatureIsInUse() throws Exception {
+    VoterConnection old = withoutGreeting();
+    Request.Builder raft = Request.newBuilder().setRaft(RaftCall.getDefaultInstance());
+    assertThat(call(old, raft).hasRejected()).isFalse();
+
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", "localhost:" + node.port()))) {
+      admin
+          .updateFeatures(
+              Map.of(
+                  "millrace.revocation",
+                  new FeatureUpdate((short) 1, FeatureUpdate.UpgradeType.UPGRADE)),
+              new UpdateFeaturesOptions())
+          .all()
+          .get();
+    }
+
+    assertThat(
+            Arrays.asList(
+                call(old, raft).getRejected(),
+                call(old, Request.newBuilder().setJoin(JoinRequest.getDefaultInstance()))
+                    .getJoin()
+                    .getReason(),
+                send(old, new RegisterBroker(2, new Uuid(1, 1), new Uuid(2, 2), null, List.of()))
+                    .result()
+                    .message(),
+                send(old, new Heartbeat(2, 1, 1, false)).result().message()))
+        .allSatisfy(
+            reason -> assertThat(reason).contains("uses the feature millrace.revocation=1"));
+  }
+
+  @Test
+  void listenerOnEveryInterface_advertisesTheNameOfThisMachine() throws IOException {
+    Properties file = new Properties();
+    file.setProperty("listeners", "PLAINTEXT://:9092");
+    NodeConfig config = NodeConfig.from(file);
+
+    assertThat(
+            Advertised.endpoints(config.listeners().client(), config.listeners(), config.quorum())
+                .get(0)
+                .host())
+        .isEqualTo(InetAddress.getLocalHost().getCanonicalHostName());
+  }
+
+  private static Connection connect(String clusterId, int id) {
+    return await(
+        Connection.connect(
+            loops,
+            "127.0.0.1",
+            node.port(),
+            ConnectionConfig.withClientId("test"),
+            new ExpectedNode(clusterId, id)));
+  }
+
+  private static VoterConnection greet(String clusterId, int id) {
+    LocalNode self = new LocalNode(9, clusterId, () -> MetadataImage.EMPTY, Clock.system());
+    return await(
+        VoterConnection.connect(
+            new ControllerNetwork(loops, null, self),
+            new VoterAddress(id, "127.0.0.1", voter.port()),
+            TIMEOUT));
+  }
+
+  private static VoterConnection withoutGreeting() {
+    return await(VoterConnection.connect(new ControllerNetwork(loops, null), voter, TIMEOUT));
+  }
+
+  private static Response call(VoterConnection connection, Request.Builder request) {
+    return await(connection.call(request, TIMEOUT.toNanos()));
+  }
+
+  private static <R extends ControllerResponse> R send(
+      VoterConnection connection, ControllerRequest<R> request) {
+    OperationCall.Builder operation =
+        OperationCall.newBuilder()
+            .setNumber(Operations.number(request))
+            .setRequest(Operations.encode(request));
+    return Operations.decodeResponse(
+        request, call(connection, Request.newBuilder().setOperation(operation)).getOperation());
+  }
+}
