@@ -35,6 +35,9 @@ final class ImageFollower {
   private static final long SILENCE_NANOS = 2_000_000_000L;
   private static final long CHECK_NANOS = 250_000_000L;
 
+  /** A voter sends a tick every 500 ms. */
+  private static final long TICK_OVERDUE_NANOS = 600_000_000L;
+
   private final VoterConnections connections;
   private final EventLoop loop;
   private final Clock clock;
@@ -80,6 +83,11 @@ final class ImageFollower {
   void start(ImageListener onAdvance) {
     advanced = onAdvance;
     check();
+  }
+
+  /** Whether the watch shows a running quorum leader, in which case heartbeats can be rare. */
+  boolean hearsLeader() {
+    return isWatched(leaderHint) && clock.monotonicNanos() - lastEvent < TICK_OVERDUE_NANOS;
   }
 
   void close() {

@@ -85,7 +85,7 @@ public final class RemoteMetadataClient implements MetadataClient {
 
   /** Sets the time between the heartbeats of an unfenced broker. */
   public void heartbeatEvery(Duration interval) {
-    loop.execute(() -> session.beatEvery(interval));
+    loop.execute(() -> session.beatEvery(interval, follower::hearsLeader));
   }
 
   /** Starts to follow the metadata. Call once. */

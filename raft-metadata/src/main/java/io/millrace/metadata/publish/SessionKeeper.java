@@ -11,6 +11,7 @@ import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +49,7 @@ final class SessionKeeper {
   private long firstRefusal = -1;
   private String refusal = "";
   private long beatNanos = BEAT_NANOS;
+  private BooleanSupplier hearsLeader = () -> false;
   private long term;
   private boolean beating;
   private boolean needsBeat;
@@ -75,7 +77,8 @@ final class SessionKeeper {
     this.duplicatePatienceNanos = sessionTimeout.toNanos() * 2;
   }
 
-  void beatEvery(Duration interval) {
+  void beatEvery(Duration interval, BooleanSupplier hearsLeader) {
+    this.hearsLeader = hearsLeader;
     beatNanos = interval.toNanos();
   }
 
@@ -281,7 +284,24 @@ final class SessionKeeper {
           own.brokerId(),
           epoch());
     }
-    timer = loop.schedule(this::beat, response.fenced() ? FENCED_BEAT_NANOS : beatNanos);
+    beatAfter(response.fenced() ? FENCED_BEAT_NANOS : beatNanos);
+  }
+
+  /**
+   * A long wait ends early if the controller falls silent, because its successor waits only briefly
+   * for a heartbeat.
+   */
+  private void beatAfter(long nanos) {
+    timer =
+        loop.schedule(
+            () -> {
+              if (nanos > BEAT_NANOS && hearsLeader.getAsBoolean()) {
+                beatAfter(nanos - BEAT_NANOS);
+              } else {
+                beat();
+              }
+            },
+            Math.min(nanos, BEAT_NANOS));
   }
 
   /** The name of a broker in the history of the metadata. */
