@@ -106,6 +106,16 @@ public final class DynamicBrokerConfigs {
       ConfigKey.bool(
           "broker.drain.enable", false, "Moves all replicas of the broker to other brokers.");
 
+  /** See {@code RevokedKey}. The controller checks the items. */
+  static final ConfigKey<String> REVOKED_KEYS =
+      new ConfigKey<>(
+          "security.revoked.keys",
+          ConfigType.LIST,
+          "",
+          "a list of NODE_ID:HASH",
+          "The keys that all nodes refuse. 'millrace secure revoke' adds to it.",
+          text -> text);
+
   /** The configs that a node's file cannot set. */
   public static final List<ConfigKey<?>> ONLY_DYNAMIC =
       List.of(
@@ -114,7 +124,8 @@ public final class DynamicBrokerConfigs {
           DRAIN,
           FOLLOWER_THROTTLED_RATE,
           LEADER_THROTTLED_RATE,
-          REASSIGNMENT_THROTTLED_RATE);
+          REASSIGNMENT_THROTTLED_RATE,
+          REVOKED_KEYS);
 
   /** The configs of a node's file, apart from the defaults of topic configs. */
   private static final List<ConfigKey<?>> ALSO_IN_FILE =
@@ -163,11 +174,14 @@ public final class DynamicBrokerConfigs {
   }
 
   /**
-   * Whether the config is the state of a cordon, a drain or a move. Tools that replace all configs
-   * of a broker do not know it, and must not reset it.
+   * Whether the config is the state of a cordon, a drain, a move or a revocation. Tools that
+   * replace all configs of a broker do not know it, and must not reset it.
    */
   public static boolean belongsToAnOperation(ConfigKey<?> key) {
-    return key.equals(CORDONED) || key.equals(DRAIN) || key.equals(REASSIGNMENT_THROTTLED_RATE);
+    return key.equals(CORDONED)
+        || key.equals(REVOKED_KEYS)
+        || key.equals(DRAIN)
+        || key.equals(REASSIGNMENT_THROTTLED_RATE);
   }
 
   /** Whether the config can only be set for all brokers together. */

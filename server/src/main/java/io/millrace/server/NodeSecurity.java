@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.IdleThreadExecutor;
+import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.protocol.acl.Principal;
 import io.millrace.protocol.network.ConnectionSecurity;
 import io.millrace.protocol.security.SecurityProtocol;
@@ -49,6 +50,7 @@ final class NodeSecurity {
   private final Map<String, TlsContext> contexts = new HashMap<>();
   private final Map<String, ListenerSecurity> listeners = new HashMap<>();
   private final List<CertificateWatch> watches = new ArrayList<>();
+  private @Nullable RevocationWatch revocations;
 
   /**
    * Reads the certificates.
@@ -134,6 +136,13 @@ final class NodeSecurity {
       return;
     }
     EventLoop loop = loops.start("certificates");
+    List<TlsContext> all = new ArrayList<>(contexts.values());
+    if (trust != null) {
+      all.add(trust.context());
+    }
+    revocations =
+        new RevocationWatch(
+            MetadataSetup.quorumDirectory(config.storage().metadataDir()), all, loop);
     watches.forEach(watch -> watch.start(loop, config.listeners().tls().reloadIntervalMs()));
     metrics.gauge(
         "tls-certificate-seconds-left",
@@ -146,6 +155,13 @@ final class NodeSecurity {
     metrics.gauge("tls-handshakes-failed-total", () -> sum(ListenerSecurity::failedHandshakes));
     metrics.gauge("tls-handshakes-pending", () -> sum(ListenerSecurity::pendingHandshakes));
     metrics.gauge("plain-connections", () -> sum(ListenerSecurity::plainConnections));
+  }
+
+  /** Applies the revocations in the metadata from now on. */
+  void follow(MetadataClient metadata) {
+    if (revocations != null) {
+      metadata.addListener(revocations);
+    }
   }
 
   private long sum(ToLongFunction<ListenerSecurity> count) {

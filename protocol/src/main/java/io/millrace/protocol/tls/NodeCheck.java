@@ -13,8 +13,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
 final class NodeCheck extends X509ExtendedTrustManager {
   private final Credentials credentials;
   private final NodeRule rule;
+  private final KeyRevocations revoked;
 
-  NodeCheck(Credentials credentials, NodeRule rule) {
+  NodeCheck(Credentials credentials, NodeRule rule, KeyRevocations revoked) {
+    this.revoked = revoked;
     this.credentials = credentials;
     this.rule = rule;
   }
@@ -23,6 +25,7 @@ final class NodeCheck extends X509ExtendedTrustManager {
   public void checkClientTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
     credentials.peers().checkClientTrusted(chain, authType);
+    revoked.check(chain[0]);
     rule.nodeOf(chain[0], credentials.certificate());
   }
 
@@ -42,6 +45,7 @@ final class NodeCheck extends X509ExtendedTrustManager {
   public void checkServerTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
     credentials.peers().checkServerTrusted(chain, authType);
+    revoked.check(chain[0]);
     rule.nodeOf(chain[0], credentials.certificate());
   }
 

@@ -2,12 +2,14 @@ package io.millrace.protocol.tls;
 
 import io.millrace.protocol.security.SecuritySettings;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Locale;
@@ -43,6 +45,7 @@ public final class TlsContext {
       @Nullable SslContext server) {}
 
   private final SecuritySettings settings;
+  private final KeyRevocations revoked;
   private final Function<Credentials, Loaded> loader;
 
   /** The connections whose peers are checked again after a reload. */
@@ -51,6 +54,12 @@ public final class TlsContext {
   private volatile Loaded loaded;
 
   private TlsContext(SecuritySettings settings, Function<Credentials, Loaded> loader) {
+    this(settings, new KeyRevocations(), loader);
+  }
+
+  private TlsContext(
+      SecuritySettings settings, KeyRevocations revoked, Function<Credentials, Loaded> loader) {
+    this.revoked = revoked;
     this.settings = settings;
     this.loader = loader;
     this.loaded = loader.apply(Credentials.of(new StoreFiles(settings)));
@@ -79,10 +88,12 @@ public final class TlsContext {
   }
 
   static TlsContext ofNode(SecuritySettings settings, NodeRule rule) {
+    KeyRevocations revoked = new KeyRevocations();
     return new TlsContext(
         settings,
+        revoked,
         own -> {
-          NodeCheck peers = new NodeCheck(own, rule);
+          NodeCheck peers = new NodeCheck(own, rule, revoked);
           SslContextBuilder server = server(own, peers, ClientAuth.REQUIRE);
           try {
             rule.checkOwn(own);
@@ -164,6 +175,40 @@ public final class TlsContext {
   }
 
   /**
+   * Refuses peers with these keys from now on, and closes their connections. Does not block.
+   *
+   * @param hashes see {@link KeyRevocations#hashOf}
+   */
+  public void revoke(Collection<String> hashes) {
+    revoked.add(hashes);
+    admitted.forEach(
+        (channel, chain) -> {
+          if (revoked.contains(chain[0])) {
+            LOG.info(
+                "closed connection: {} is revoked, remote={}",
+                PeerCheck.describe(chain[0]),
+                channel.remoteAddress());
+            closeAtOnce(channel);
+          }
+        });
+  }
+
+  /** Skips the TLS handler, which would first send what is queued. */
+  private static void closeAtOnce(Channel channel) {
+    ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
+    if (tls != null) {
+      tls.close();
+    } else {
+      channel.close();
+    }
+  }
+
+  /** Whether this end's own key has been passed to {@link #revoke}. */
+  public boolean isRevoked() {
+    return revoked.contains(credentials().certificate());
+  }
+
+  /**
    * Registers a peer after its handshake. It is registered before it is checked, so that either
    * this method or a concurrent reload applies the new files to it.
    *
@@ -173,6 +218,7 @@ public final class TlsContext {
     admitted.put(channel, chain);
     channel.closeFuture().addListener(closed -> admitted.remove(channel));
     PeerCheck.checkDates(chain[0]); // a resumed session has skipped all checks
+    revoked.check(chain[0]);
     if (!loaded.equals(used)) {
       loaded.peers.checkClientTrusted(chain, PeerCheck.ANY_KEY_EXCHANGE);
     }

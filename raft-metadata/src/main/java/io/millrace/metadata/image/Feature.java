@@ -74,6 +74,11 @@ public enum Feature {
     return level == null ? initial : Integer.parseInt(level);
   }
 
+  /** False if data may depend on the level: lowering it would admit nodes that cannot use them. */
+  public boolean canBeLowered() {
+    return !key.startsWith(OWN_PREFIX);
+  }
+
   /** The highest level of each feature that this version supports, by name. */
   public static Map<String, Integer> supported() {
     Map<String, Integer> levels = new TreeMap<>();

@@ -70,6 +70,9 @@ public record UpdateFeatures(List<Update> updates, boolean validateOnly)
     if (update.level() > present && update.downgrade()) {
       return "a downgrade cannot raise the present level " + present;
     }
+    if (update.level() < present && !feature.canBeLowered()) {
+      return "it cannot be lowered, because stored data may depend on level " + present;
+    }
     if (update.level() <= present) {
       return null;
     }

@@ -68,6 +68,8 @@ class FeaturesTest {
 
     assertThat(Feature.REVOCATION.level(cluster.image())).isEqualTo(1);
     assertThat(setRevoked("")).contains("cannot be undone");
+    assertThat(update(false, new UpdateFeatures.Update("millrace.revocation", 0, true)))
+        .contains("cannot be lowered");
   }
 
   @Test

@@ -5,8 +5,10 @@ import io.millrace.storage.DurableFiles;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -21,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Date;
 import java.util.HexFormat;
 import java.util.List;
@@ -178,6 +181,27 @@ public final class CertificateAuthority {
           .map(name -> Integer.valueOf(name.group(1)))
           .collect(Collectors.toSet());
     }
+  }
+
+  /** All certificates that a node has had, the newest one last. */
+  public List<X509Certificate> certificatesOf(int nodeId) throws IOException, CertificateException {
+    record Copy(X509Certificate certificate, Instant validFrom, FileTime written) {}
+    if (!Files.isDirectory(issued)) {
+      return List.of();
+    }
+    List<Copy> copies = new ArrayList<>();
+    try (DirectoryStream<Path> files =
+        Files.newDirectoryStream(issued, "node-" + nodeId + "-*.pem")) {
+      for (Path file : files) {
+        X509Certificate one = Pem.certificate(Files.readString(file));
+        copies.add(new Copy(one, one.getNotBefore().toInstant(), Files.getLastModifiedTime(file)));
+      }
+    }
+    // The dates of a certificate are whole seconds.
+    return copies.stream()
+        .sorted(Comparator.comparing(Copy::validFrom).thenComparing(Copy::written))
+        .map(Copy::certificate)
+        .toList();
   }
 
   /** The host names and addresses for which a certificate is valid. */

@@ -48,13 +48,7 @@ public final class Invitations {
    */
   public String invite(int nodeId, Duration lifetime, Map<String, String> settings)
       throws IOException {
-    DurableFiles.createDirectories(directory);
-    try (DirectoryStream<Path> earlier =
-        Files.newDirectoryStream(directory, "node-" + nodeId + "-*")) {
-      for (Path file : earlier) {
-        Files.deleteIfExists(file);
-      }
-    }
+    cancel(nodeId);
     byte[] random = new byte[SECRET_BYTES];
     new SecureRandom().nextBytes(random);
     String secret = HexFormat.of().formatHex(random);
@@ -62,6 +56,18 @@ public final class Invitations {
     fields.put(EXPIRES, Long.toString(clock.wallMillis() + lifetime.toMillis()));
     DurableFiles.replacePrivate(file(nodeId, secret), JoinMessages.write(fields));
     return secret;
+  }
+
+  /** Makes a node's unused token invalid. */
+  public void cancel(int nodeId) throws IOException {
+    DurableFiles.createDirectories(directory);
+    try (DirectoryStream<Path> earlier =
+        Files.newDirectoryStream(directory, "node-" + nodeId + "-*")) {
+      for (Path file : earlier) {
+        Files.deleteIfExists(file);
+      }
+    }
+    DurableFiles.forceDirectory(directory);
   }
 
   /**

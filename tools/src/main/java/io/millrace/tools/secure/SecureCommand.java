@@ -33,6 +33,7 @@ import picocli.CommandLine.Parameters;
       SecureInviteCommand.class,
       SecureJoinCommand.class,
       SecureRenewCommand.class,
+      SecureRevokeCommand.class,
       SecureAdvanceCommand.class,
       SecureFinishCommand.class
     },

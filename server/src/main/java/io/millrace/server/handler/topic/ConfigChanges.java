@@ -11,6 +11,7 @@ import io.millrace.config.TopicConfigs;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.ConfigsImage;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.RevokedKey;
 import io.millrace.metadata.request.AlterConfigs;
 import io.millrace.metadata.request.AlterConfigs.Change;
 import io.millrace.metadata.request.AlterConfigs.Operation;
@@ -282,7 +283,9 @@ final class ConfigChanges {
       if (change.operation() == Operation.DELETE) {
         continue;
       }
-      if (change.operation() != Operation.SET || change.value() == null) {
+      boolean revokes =
+          change.operation() == Operation.APPEND && change.key().equals(RevokedKey.CONFIG);
+      if ((change.operation() != Operation.SET && !revokes) || change.value() == null) {
         return notSettable(change);
       }
       List<String> known =
