@@ -360,6 +360,11 @@ final class DataDirectories {
     return ids;
   }
 
+  /** Whether release 292c6e8 was the last to join a cluster with one of these directories. */
+  boolean areOfFirstRelease() {
+    return usable.stream().anyMatch(directory -> directory.identity().version().equals("1"));
+  }
+
   List<Path> paths() {
     return usable.stream().map(Directory::path).toList();
   }
@@ -439,6 +444,12 @@ final class DataDirectories {
    * @throws NodeStartException naming both clusters
    */
   void joinCluster(String clusterId) {
+    requireCluster(clusterId);
+    store(clusterId);
+  }
+
+  /** The check of {@link #joinCluster} alone. Writes nothing. */
+  void requireCluster(String clusterId) {
     for (Directory directory : usable) {
       String known = directory.identity().clusterId();
       if (known != null && !known.equals(clusterId)) {
@@ -453,7 +464,6 @@ final class DataDirectories {
                 + " disks are mounted.");
       }
     }
-    store(clusterId);
   }
 
   private void store(String clusterId) {

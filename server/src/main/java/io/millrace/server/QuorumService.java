@@ -6,6 +6,7 @@ import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.request.AddInitialUser;
+import io.millrace.metadata.request.DescribeQuorum;
 import io.millrace.server.config.InitialUser;
 import io.millrace.server.config.NodeConfig;
 import java.net.BindException;
@@ -66,6 +67,22 @@ final class QuorumService implements NodeService {
                 security.trust()),
             context.clock(),
             context::fatal);
+    security.follow(metadata.client());
+    if (directories.ofLogs().areOfFirstRelease()) {
+      awaitUpgradedController();
+    }
+  }
+
+  /**
+   * Opening the logs and joining write files that release 292c6e8 cannot read. So a node keeps its
+   * way back until it is sure to join.
+   */
+  private void awaitUpgradedController() throws InterruptedException {
+    awaitQuorum();
+    await(
+        metadata().client().send(new DescribeQuorum(), TimeUnit.DAYS.toNanos(1)),
+        "a majority of the voters to run this version (to upgrade from 292c6e8, stop all nodes first)");
+    directories.ofLogs().requireCluster(awaitCluster());
   }
 
   MetadataNode metadata() {

@@ -18,6 +18,8 @@ class PublicSurfaceTest {
     assertThat(missing).isNotEmpty();
 
     missing.removeAll(PublicSurface.list());
+    // Release bea99cb has added to these two, and its own listing fixes them from there on.
+    missing.removeAll(Set.of("api Admin abstract methods: 21", "api Producer abstract methods: 8"));
 
     assertThat(missing)
         .as(

@@ -5,7 +5,7 @@ import io.millrace.metadata.kv.proto.KvCommand;
 /** The format of log entries and snapshots. See {@code docs/decisions/042}. */
 public final class KvFormat {
 
-  /** The format that this version writes and reads. Format 1 was never released. */
+  /** The format that this version writes. It also reads {@link FormatZero}. */
   public static final int VERSION = 2;
 
   /** The maximum size of a command. Ratis sends at most 4 MiB at a time. */

@@ -74,6 +74,9 @@ public final class KvSnapshot {
       throw new IOException("snapshot is damaged: it begins with " + first);
     }
     KvSnapshotHead head = first.getHead();
+    if (head.getFormat() == FormatZero.SNAPSHOT_FORMAT) {
+      return new KvSnapshot(FormatZero.readSnapshot(head, in));
+    }
     KvFormat.check(head.getFormat(), "A snapshot of the metadata");
     PersistentMap<String, KvEntry> entries = PersistentMap.empty();
     KvSnapshotPart part = readPart(in);

@@ -142,10 +142,7 @@ public final class VoterConnection implements AutoCloseable {
         .thenApply(
             answer -> {
               peer = senderOf(answer);
-              String problem =
-                  peer.getNodeId() != voter.nodeId()
-                      ? "it is node " + peer.getNodeId() + ", not " + voter.nodeId()
-                      : self.wrongIdentity(peer, NodeTrust.provenNode(channel));
+              String problem = objectionTo(answer, self);
               if (problem != null) {
                 self.logRefusal(channel.remoteAddress(), problem);
                 throw new CompletionException(
@@ -161,7 +158,17 @@ public final class VoterConnection implements AutoCloseable {
             });
   }
 
-  /** Earlier builds have their ids only in the status. */
+  private @Nullable String objectionTo(Response greeting, LocalNode self) {
+    if (!greeting.hasSender() && greeting.getConnectionAgeNanos() == 0) {
+      // Its metadata events would be misread, not rejected.
+      return "it runs release 292c6e8, which has another protocol. Stop all nodes for this upgrade";
+    }
+    return peer.getNodeId() != voter.nodeId()
+        ? "it is node " + peer.getNodeId() + ", not " + voter.nodeId()
+        : self.wrongIdentity(peer, NodeTrust.provenNode(channel));
+  }
+
+  /** Release bea99cb has its ids only in the status. */
   private static NodeInfo senderOf(Response answer) {
     return answer.hasSender()
         ? answer.getSender()

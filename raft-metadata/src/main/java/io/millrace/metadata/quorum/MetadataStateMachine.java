@@ -2,6 +2,7 @@ package io.millrace.metadata.quorum;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.millrace.metadata.kv.AppliedLog;
+import io.millrace.metadata.kv.FormatZero;
 import io.millrace.metadata.kv.UnknownFormatException;
 import io.millrace.metadata.kv.proto.KvCommand;
 import io.millrace.metadata.kv.proto.KvResult;
@@ -20,6 +21,7 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -54,6 +56,8 @@ final class MetadataStateMachine extends BaseStateMachine {
   private final Events events;
   // Written by the applier thread: the term of the configuration applied last.
   private volatile long lastConfigurationTerm;
+  // Applier thread: whether the command applied last had format 0.
+  private boolean inFormatZero;
 
   MetadataStateMachine(
       AppliedLog applied,
@@ -149,7 +153,9 @@ final class MetadataStateMachine extends BaseStateMachine {
   public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
     LogEntryProto entry = transaction.getLogEntry();
     Message answer = Message.EMPTY;
-    KvCommand command = commandOf(entry);
+    byte[] data = entry.getStateMachineLogEntry().getLogData().toByteArray();
+    inFormatZero = FormatZero.apply(entry.getTerm(), data, applied);
+    KvCommand command = inFormatZero ? null : commandOf(entry, data);
     if (command != null) {
       KvResult result = apply(entry, command);
       if (transaction.getServerRole() == RaftPeerRole.LEADER) {
@@ -169,9 +175,9 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
   }
 
-  private static @Nullable KvCommand commandOf(LogEntryProto entry) {
+  private static @Nullable KvCommand commandOf(LogEntryProto entry, byte[] data) {
     try {
-      return KvCommand.parseFrom(entry.getStateMachineLogEntry().getLogData().toByteArray());
+      return KvCommand.parseFrom(data);
     } catch (InvalidProtocolBufferException e) {
       LOG.error(
           "Ignoring an entry of the metadata log that is not a command, index={}",
@@ -183,6 +189,10 @@ final class MetadataStateMachine extends BaseStateMachine {
 
   @Override
   public long takeSnapshot() {
+    if (inFormatZero) {
+      // The release that wrote this log can still use it, but could not read our snapshot.
+      return RaftLog.INVALID_LOG_INDEX;
+    }
     return snapshots.freezeOrReport(getLastAppliedTermIndex(), applied.snapshot());
   }
 
