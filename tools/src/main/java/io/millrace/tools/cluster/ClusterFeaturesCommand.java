@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,7 +46,8 @@ final class ClusterFeaturesCommand implements Callable<Integer> {
   @Option(
       names = "--set",
       paramLabel = "FEATURE=LEVEL",
-      description = "Change a level. Nodes that do not support it cannot join afterwards.")
+      description =
+          "Change a level. Raising a millrace.* feature is final, and keeps out versions that lack it.")
   private @Nullable String setting;
 
   @Option(names = "--downgrade", description = "Let --set lower the level.")
@@ -119,7 +121,11 @@ final class ClusterFeaturesCommand implements Callable<Integer> {
     Table table = new Table("FEATURE", ">LEVEL", ">SUPPORTED", "NODES BEHIND");
     List<Map<String, Object>> json = new ArrayList<>();
     for (Feature one : features) {
-      table.row(one.name(), one.level(), one.supported(), one.nodesBehind());
+      table.row(
+          one.name(),
+          one.level(),
+          one.supported(),
+          one.nodesBehind().stream().map(String::valueOf).collect(Collectors.joining(",")));
       json.add(
           new TreeMap<>(
               Map.of(
