@@ -314,6 +314,10 @@ final class BrokerRuntime {
     return dispatcher;
   }
 
+  AccessControl access() {
+    return access;
+  }
+
   GroupCoordinator groups() {
     return groups.coordinator();
   }

@@ -2,6 +2,8 @@ package io.millrace.server;
 
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.replication.BrokerSettings;
+import io.millrace.server.network.NettyServer;
+import io.millrace.server.peer.BrokerDialer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -34,15 +36,15 @@ final class BrokerService implements NodeService {
     context.step("opening logs");
     directories.noticeEmptied(context.random());
     settings = new BrokerSettings(context.nodeId(), metadata::image, context.config().settings());
+    BrokerDialer.Security peers = security.ofBrokerConnections(listeners.bound());
     runtime =
         BrokerRuntime.open(
-            context,
-            listeners.server().loops(),
-            security.ofBrokerConnections(listeners.bound()),
-            directories,
-            metadata,
-            settings);
+            context, listeners.server().loops(), peers, directories, metadata, settings);
     runtime.publishMetrics(context.metrics());
+    NettyServer server = listeners.server();
+    context.broker(
+        new BrokerAccess(
+            listeners.logins(), runtime.access(), server.quotas(), peers, server.loops().all()));
   }
 
   BrokerRuntime runtime() {

@@ -12,6 +12,7 @@ import io.millrace.server.network.PortTakenException;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import io.millrace.server.network.RequestProcessor;
+import io.millrace.server.peer.PeerRequests;
 import io.millrace.server.sasl.Logins;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,7 @@ final class ListenerService implements NodeService {
   private final DelayedProcessor processor = new DelayedProcessor();
   private List<Endpoint> bound = List.of();
   private @Nullable NettyServer netty;
+  private @Nullable Logins logins;
 
   ListenerService(NodeContext context, NodeSecurity security, Supplier<MetadataImage> image) {
     this.context = context;
@@ -45,7 +47,7 @@ final class ListenerService implements NodeService {
       return;
     }
     context.step("binding ports");
-    Logins logins =
+    logins =
         new Logins(
             context.nodeId(),
             context.config().sasl(),
@@ -85,12 +87,17 @@ final class ListenerService implements NodeService {
     return bound;
   }
 
+  Logins logins() {
+    return Objects.requireNonNull(logins, "the ports are not bound");
+  }
+
   NettyServer server() {
     return Objects.requireNonNull(netty, "the ports are not bound");
   }
 
   void dispatchTo(RequestProcessor handlers) {
-    processor.set(handlers);
+    processor.set(
+        new PeerRequests(handlers, context.config().acls().authorizer(), context.reports()));
   }
 
   /** Closes the network before the logs, which responses in flight still use. */

@@ -10,6 +10,7 @@ import io.millrace.server.metrics.ServerMetrics;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -32,6 +33,7 @@ public final class Node implements AutoCloseable {
 
   private final NodeConfig config;
   private final ServerMetrics metrics;
+  private final Optional<String> consoleUrl;
   private final NodeServices services;
   private final List<Endpoint> listeners;
   private final MetadataNode metadata;
@@ -42,6 +44,7 @@ public final class Node implements AutoCloseable {
       NodeContext context, NodeServices services, List<Endpoint> listeners, MetadataNode metadata) {
     this.config = context.config();
     this.metrics = context.metrics();
+    this.consoleUrl = context.consoleUrl();
     this.services = services;
     this.listeners = listeners;
     this.metadata = metadata;
@@ -91,6 +94,14 @@ public final class Node implements AutoCloseable {
   /** The port of the first client listener. */
   public int port() {
     return listeners.get(0).port();
+  }
+
+  /**
+   * The address of the HTTP listener, such as {@code http://localhost:8092}; empty if there is
+   * none.
+   */
+  public Optional<String> consoleUrl() {
+    return consoleUrl;
   }
 
   /** The newest metadata of this node. */

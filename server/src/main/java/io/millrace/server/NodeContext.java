@@ -5,6 +5,7 @@ import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.QuorumConfig;
 import io.millrace.server.identity.AuditLog;
 import io.millrace.server.metrics.ServerMetrics;
+import io.millrace.server.peer.NodeReports;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,10 @@ public final class NodeContext {
   private final ServerMetrics metrics = new ServerMetrics();
   private final SplittableRandom random = new SplittableRandom(new SecureRandom().nextLong());
   private final CompletableFuture<Node> started = new CompletableFuture<>();
+  private final NodeReports reports = new NodeReports();
   private volatile NodeConfig config;
+  private volatile @Nullable BrokerAccess broker;
+  private volatile @Nullable String consoleUrl;
 
   NodeContext(NodeConfig config, NodeEnvironment environment, NodeProgress progress, Clock clock) {
     this.config = config;
@@ -70,6 +74,28 @@ public final class NodeContext {
     return started.isDone() && !started.isCompletedExceptionally()
         ? Optional.of(started.join()).filter(node -> !node.isStopping())
         : Optional.empty();
+  }
+
+  /** Empty until the logs are open, and on a node that is only a controller. */
+  public Optional<BrokerAccess> broker() {
+    return Optional.ofNullable(broker);
+  }
+
+  void broker(BrokerAccess access) {
+    broker = access;
+  }
+
+  public NodeReports reports() {
+    return reports;
+  }
+
+  /** Sets {@link Node#consoleUrl}. */
+  public void consoleUrl(String url) {
+    consoleUrl = url;
+  }
+
+  Optional<String> consoleUrl() {
+    return Optional.ofNullable(consoleUrl);
   }
 
   Loops loops() {

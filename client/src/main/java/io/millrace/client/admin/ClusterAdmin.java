@@ -118,7 +118,12 @@ public final class ClusterAdmin implements Admin {
 
   /** Starts the loop; connects when the first operation needs it. */
   public static Admin start(ClientConfig config) {
-    return new ClusterAdmin(config, ClientRuntime.start(config, false));
+    return start(config, ClientRuntime.start(config, false));
+  }
+
+  /** The client ends the runtime when it is closed. */
+  public static Admin start(ClientConfig config, ClientRuntime runtime) {
+    return new ClusterAdmin(config, runtime);
   }
 
   @Override

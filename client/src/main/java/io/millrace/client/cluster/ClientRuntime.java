@@ -45,7 +45,12 @@ public final class ClientRuntime {
    * @param autoCreateTopics whether brokers may create topics that this client asks about
    */
   public static ClientRuntime start(ClientConfig config, boolean autoCreateTopics) {
-    BrokerLinks links = NettyLinks.shared(config); // first, because it can reject the settings
+    return start(config, NettyLinks.shared(config), autoCreateTopics);
+  }
+
+  /** The same with connections that the caller makes. */
+  public static ClientRuntime start(
+      ClientConfig config, BrokerLinks links, boolean autoCreateTopics) {
     Clock clock = Clock.system();
     EventLoop loop = new ThreadEventLoop(config.clientId(), clock, LoopFailureHandler::log);
     return new ClientRuntime(config, loop, clock, links, new SplittableRandom(), autoCreateTopics);

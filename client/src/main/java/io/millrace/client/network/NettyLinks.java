@@ -78,6 +78,11 @@ public final class NettyLinks implements BrokerLinks {
     }
   }
 
+  /** A link over a connection that is already open. */
+  public static BrokerLink link(Connection connection) {
+    return new Link(connection);
+  }
+
   private record Link(Connection connection) implements BrokerLink {
     @Override
     public boolean isOpen() {

@@ -74,7 +74,8 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
     return start(config, keys, values, ClientRuntime.start(config.client(), true));
   }
 
-  static <K, V> BatchingProducer<K, V> start(
+  /** The producer ends the runtime when it is closed. */
+  public static <K, V> BatchingProducer<K, V> start(
       ProducerConfig config, Serializer<K> keys, Serializer<V> values, ClientRuntime runtime) {
     BatchingProducer<K, V> producer = new BatchingProducer<>(config, keys, values, runtime);
     runtime.loop().execute(producer.sender::start);

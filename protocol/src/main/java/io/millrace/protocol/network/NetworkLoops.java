@@ -20,6 +20,7 @@ import io.netty.util.concurrent.EventExecutor;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -95,6 +96,10 @@ public final class NetworkLoops implements AutoCloseable {
   /** The loop of one of these threads. */
   public EventLoop loopOf(EventExecutor thread) {
     return Objects.requireNonNull(loops.get(thread));
+  }
+
+  public List<EventLoop> all() {
+    return List.copyOf(loops.values());
   }
 
   public EventLoopGroup group() {

@@ -101,6 +101,7 @@ public record NodeConfig(
     keys.addAll(TlsConfig.keys());
     keys.add(AuthorityConfig.DIRECTORY);
     keys.addAll(NetworkConfig.keys());
+    keys.addAll(HttpConfig.keys());
     keys.addAll(StorageConfig.keys());
     keys.addAll(SaslConfig.keys());
     keys.addAll(ReplicationConfig.keys());

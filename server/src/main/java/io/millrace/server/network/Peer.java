@@ -31,7 +31,7 @@ public final class Peer {
   private static final AtomicLong IDS = new AtomicLong();
 
   private final long id = IDS.incrementAndGet();
-  private final String remote;
+  private volatile String remote;
   private final EventLoop loop;
   private final Map<Object, Runnable> watches = new LinkedHashMap<>();
   private @Nullable Consumer<ApiKey> onNextRequest;
@@ -43,6 +43,7 @@ public final class Peer {
   private long silentNanos;
   private Allowance allowance = Allowance.UNLIMITED;
   private boolean mustProveReplica;
+  private boolean isDelegated;
   private volatile boolean open = true;
 
   /** A peer on this machine. */
@@ -97,7 +98,16 @@ public final class Peer {
 
   /** Records an authentication. Requests that arrived before it keep their identity. */
   public void identify(Identity proven) {
-    identity = proven;
+    if (!isDelegated) {
+      identity = proven;
+    }
+  }
+
+  /** Gives the connection to a user. It stays that user's when the node renews its own login. */
+  public void actFor(Identity user) {
+    identity = user;
+    remote = user.address().toString();
+    isDelegated = true;
   }
 
   public ClientSoftware software() {

@@ -140,6 +140,11 @@ public final class Logins {
         this, Objects.requireNonNull(offers.get(listener)), address, loop, clock, onLogin);
   }
 
+  /** For logins over HTTP, by the rules of a listener with SASL. */
+  public DirectLogins direct(String listener) {
+    return new DirectLogins(this, Objects.requireNonNull(offers.get(listener)), accounts, clock);
+  }
+
   void succeeded(Identity who, String mechanism, boolean again) {
     count(again ? Event.SUCCESSFUL_REAUTHENTICATION_TOTAL : Event.SUCCESSFUL_AUTHENTICATION_TOTAL);
     audit.loggedIn(who, mechanism);

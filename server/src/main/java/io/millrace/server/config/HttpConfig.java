@@ -1,0 +1,103 @@
+package io.millrace.server.config;
+
+import io.millrace.config.ConfigKey;
+import io.millrace.protocol.security.SecurityProtocol;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The HTTP listener. The keys are known without the console's jar, so that one file suits all
+ * nodes.
+ *
+ * @param address null if HTTP is off
+ * @param isDefault whether the address is not configured, so that the node may take another port
+ * @param clientListener the listener whose security applies; null on a node that is only a
+ *     controller
+ */
+public record HttpConfig(
+    @Nullable Endpoint address,
+    boolean isDefault,
+    @Nullable Endpoint clientListener,
+    List<String> allowedHosts,
+    int maxSeries) {
+  private static final String OFF = "off";
+
+  private static final ConfigKey<String> LISTENER =
+      ConfigKey.text(
+          "http.listener",
+          "localhost:8092",
+          "host:port or off",
+          "Address of the web console, metrics and health checks. If the default port is taken, the next free one up to 8099 is used.");
+  private static final ConfigKey<String> CLIENT_LISTENER =
+      ConfigKey.text(
+          "http.client.listener.name",
+          "",
+          "the name of one of the client listeners",
+          "Listener whose TLS settings and logins apply to HTTP; the best secured one when not set.");
+  private static final ConfigKey<List<String>> ALLOWED_HOSTS =
+      ConfigKey.list(
+          "http.allowed.hosts",
+          "",
+          "host names, comma-separated, or *",
+          "Names under which HTTP may be used without logins, besides IP addresses, localhost and the node's own names.");
+  private static final ConfigKey<Integer> MAX_SERIES =
+      ConfigKey.integer(
+          "http.metrics.max.series",
+          10_000,
+          0,
+          1_000_000,
+          "Maximum number of series in /metrics that name a topic or a group.");
+
+  static List<ConfigKey<?>> keys() {
+    return List.of(LISTENER, CLIENT_LISTENER, ALLOWED_HOSTS, MAX_SERIES);
+  }
+
+  /**
+   * @throws ConfigException for a value that is not allowed
+   */
+  public static HttpConfig of(NodeConfig config) {
+    ConfigValues values = new ConfigValues(config.settings());
+    return new HttpConfig(
+        address(values.get(LISTENER)),
+        !values.isGiven(LISTENER),
+        config.quorum().broker()
+            ? clientListener(config.listeners(), values.get(CLIENT_LISTENER))
+            : null,
+        values.get(ALLOWED_HOSTS),
+        values.get(MAX_SERIES));
+  }
+
+  private static @Nullable Endpoint address(String text) {
+    if (text.equalsIgnoreCase(OFF)) {
+      return null;
+    }
+    int colon = text.lastIndexOf(':');
+    if (colon < 0 || text.contains("/")) {
+      throw ConfigValues.bad(LISTENER, text, LISTENER.allowed());
+    }
+    return new Endpoint(
+        "HTTP",
+        Endpoint.host(text.substring(0, colon)),
+        Endpoint.parsePort(LISTENER.name(), text, text.substring(colon + 1)));
+  }
+
+  private static Endpoint clientListener(ListenerConfig listeners, String name) {
+    return listeners.client().stream()
+        .filter(one -> name.isEmpty() || one.listener().equalsIgnoreCase(name))
+        .max(Comparator.comparingInt(one -> rank(listeners, one)))
+        .orElseThrow(() -> ConfigValues.bad(CLIENT_LISTENER, name, CLIENT_LISTENER.allowed()));
+  }
+
+  /**
+   * Logins count most, then client certificates, encryption, and being bound to every interface.
+   */
+  private static int rank(ListenerConfig listeners, Endpoint one) {
+    SecurityProtocol protocol = listeners.protocol(one.listener());
+    TlsConfig.Listener tls = listeners.tls().listeners().get(one.listener());
+    return (protocol.usesSasl() ? 8 : 0)
+        + (protocol == SecurityProtocol.SSL && tls != null && tls.asksForCertificates() ? 4 : 0)
+        + (protocol.usesTls() ? 2 : 0)
+        + (one.bindHost().equals("0.0.0.0") ? 1 : 0);
+  }
+}
