@@ -24,6 +24,7 @@
     <module>coordinator</module>
     <module>server</module>
     <module>client</module>
+    <module>extensions/console</module>
     <module>tools</module>
     <module>bench</module>
   </modules>

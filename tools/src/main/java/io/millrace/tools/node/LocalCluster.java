@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -93,6 +94,14 @@ public final class LocalCluster implements AutoCloseable {
 
   public List<LocalNode> configs() {
     return configs;
+  }
+
+  /** The console with the lowest port, once the nodes have started. */
+  public Optional<String> consoleUrl() {
+    return starting.stream()
+        .flatMap(node -> node.join().consoleUrl().stream())
+        .sorted()
+        .findFirst();
   }
 
   public String bootstrapServers() {

@@ -178,7 +178,8 @@ public final class NodeProcess {
               .collect(Collectors.joining(", "));
       output.accept(
           (addresses.isEmpty() ? "Ready as a controller" : "Ready for clients at " + addresses)
-              + ". Ctrl-C stops the node.");
+              + ". Ctrl-C stops the node."
+              + node.consoleUrl().map(url -> " Web console: " + url).orElse(""));
     }
   }
 }

@@ -113,6 +113,12 @@ public final class QuickstartCommand implements Callable<Integer> {
       cluster.close();
       return ExitCode.OK;
     }
+    console.say("");
+    console.say(
+        cluster
+            .consoleUrl()
+            .map(url -> "Open the web console: " + url)
+            .orElse("There is no web console, because ports 8092 to 8099 are taken."));
     explain(cluster.configs().get(0).clientAddress());
     cluster.awaitStop();
     return ExitCode.OK;

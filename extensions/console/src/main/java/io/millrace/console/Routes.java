@@ -1,0 +1,41 @@
+package io.millrace.console;
+
+import io.millrace.console.access.Authentication;
+import io.millrace.console.api.ApiRoutes;
+import io.millrace.console.http.Route;
+import io.millrace.console.http.Route.Kind;
+import io.millrace.console.http.Router;
+import io.millrace.console.monitor.Probes;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** All routes of a node. */
+public final class Routes {
+  /** The handlers that belong to one node. */
+  record Parts(Authentication sessions, Probes probes) {}
+
+  private Routes() {}
+
+  /** The routes without a node, to list them. */
+  public static List<Route> table() {
+    return of(() -> {
+          throw new IllegalStateException("these routes have no node");
+        })
+        .routes();
+  }
+
+  static Router of(Supplier<Parts> node) {
+    Router router = new Router();
+    router.add("GET", "/health/live", Kind.PROBE, request -> node.get().probes.live());
+    router.add("GET", "/health/ready", Kind.PROBE, request -> node.get().probes.ready());
+    router.add(
+        "GET", "/health/safe-to-stop", Kind.PROBE, request -> node.get().probes.safeToStop());
+    router.add("GET", "/health/cluster", Kind.PROBE, request -> node.get().probes.cluster());
+    router.open("GET", "/api/v1/session", request -> node.get().sessions.describe(request));
+    router.add(
+        "POST", "/api/v1/session", Kind.LOGIN, request -> node.get().sessions.logIn(request));
+    router.open("DELETE", "/api/v1/session", request -> node.get().sessions.logOut(request));
+    ApiRoutes.addTo(router);
+    return router;
+  }
+}

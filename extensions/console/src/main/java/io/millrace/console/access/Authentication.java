@@ -1,0 +1,191 @@
+package io.millrace.console.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.millrace.console.http.HttpException;
+import io.millrace.console.http.Remote;
+import io.millrace.console.http.Request;
+import io.millrace.console.http.Response;
+import io.millrace.protocol.sasl.LoginFailure;
+import io.millrace.server.NodeContext;
+import io.millrace.server.identity.Identity;
+import io.millrace.server.sasl.DirectLogins;
+import io.millrace.server.sasl.ProvenUser;
+import io.netty.handler.codec.http.cookie.Cookie;
+import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the user of a request: by certificate, Authorization header or session cookie. Any thread.
+ */
+public final class Authentication {
+  /** The answer of the session routes. */
+  public record SessionState(
+      @Nullable String user, boolean loginRequired, List<String> methods, int node) {}
+
+  record Secret(@Nullable String user, @Nullable String password, @Nullable String token) {
+    @Override
+    public String toString() {
+      return "Secret";
+    }
+  }
+
+  private final NodeContext context;
+  private final ClusterAccess cluster;
+  private final ListenerRules listener;
+  private final Sessions sessions;
+
+  /** Has the node's id, because browsers share cookies between the ports of a host. */
+  private final String cookieName;
+
+  public Authentication(NodeContext context, ClusterAccess cluster, ListenerRules listener) {
+    this.context = context;
+    this.cluster = cluster;
+    this.listener = listener;
+    this.sessions = new Sessions(context.clock());
+    this.cookieName = "millrace-session-" + context.nodeId();
+  }
+
+  /** Whether {@link #require} has to check a password or a token, which is slow. */
+  public boolean hasCredentials(Request request) {
+    return listener.usesSasl() && request.header("Authorization") != null;
+  }
+
+  public Identity require(Request request) {
+    cluster.node();
+    if (hasCredentials(request)) {
+      return prove(
+              request.remote(), secretOf(Objects.requireNonNull(request.header("Authorization"))))
+          .at(request.remote().address());
+    }
+    return known(request)
+        .orElseThrow(() -> new HttpException(401, "Log in first. With curl, add --user NAME."));
+  }
+
+  private Optional<Identity> known(Request request) {
+    return listener.usesSasl()
+        ? token(request).flatMap(sessions::find).map(user -> user.at(request.remote().address()))
+        : Optional.of(listener.identify(request.remote()));
+  }
+
+  public SessionState describe(Request request) {
+    cluster.node();
+    return state(
+        known(request)
+            .filter(user -> !user.isAnonymous())
+            .map(user -> user.principal().name())
+            .orElse(null));
+  }
+
+  public Response logIn(Request request) {
+    cluster.node();
+    if (!listener.usesSasl()) {
+      throw new HttpException(409, "This node takes no passwords or tokens.");
+    }
+    ProvenUser user = prove(request.remote(), request.body(Secret.class));
+    token(request).ifPresent(sessions::end);
+    return withCookie(
+        Response.json(200, state(user.principal().name())),
+        sessions.begin(user),
+        Sessions.LIFETIME);
+  }
+
+  public Response logOut(Request request) {
+    token(request).ifPresent(sessions::end);
+    return withCookie(Response.empty(204), "", Duration.ZERO);
+  }
+
+  private SessionState state(@Nullable String user) {
+    List<String> methods = new ArrayList<>();
+    if (listener.usesSasl()) {
+      if (logins().takesPasswords()) {
+        methods.add("password");
+      }
+      if (logins().takesTokens()) {
+        methods.add("token");
+      }
+    } else if (user != null) {
+      methods.add("certificate");
+    }
+    return new SessionState(
+        user, listener.usesSasl() || listener.requiresCertificate(), methods, context.nodeId());
+  }
+
+  private DirectLogins logins() {
+    return context.broker().orElseThrow().logins().direct(listener.name());
+  }
+
+  private ProvenUser prove(Remote remote, Secret secret) {
+    // On the client listener, each attempt costs a connection.
+    if (context.broker().orElseThrow().quotas().connectionDelayMillis(remote.address()) != 0) {
+      throw new HttpException(
+          429, "This address has exceeded its connection_creation_rate. Try again.");
+    }
+    try {
+      if (secret.token != null) {
+        return logins().withToken(remote.address(), secret.token);
+      }
+      if (secret.user == null || secret.password == null) {
+        throw new HttpException(400, "Send user and password, or token.");
+      }
+      if (!remote.usesTls()
+          && !remote.address().isLoopbackAddress()
+          && !logins().takesPlainPasswords()) {
+        throw new HttpException(
+            403, "Passwords from other machines need TLS. Use SASL_SSL, or an SSH tunnel.");
+      }
+      return logins().withPassword(remote.address(), secret.user, secret.password);
+    } catch (LoginFailure failure) {
+      throw failure.isTemporary()
+          ? new HttpException(
+              503, "The node cannot check the login at the moment. Its audit log has the reason.")
+          : new HttpException(401, "The user name, password or token is wrong.");
+    }
+  }
+
+  private static Secret secretOf(String header) {
+    String[] parts = header.split(" +", 2);
+    if (parts.length == 2 && parts[0].equalsIgnoreCase("Bearer")) {
+      return new Secret(null, null, parts[1]);
+    }
+    HttpException malformed =
+        new HttpException(
+            401, "Authorization must be Basic with a user and a password, or Bearer with a token.");
+    if (parts.length != 2 || !parts[0].equalsIgnoreCase("Basic")) {
+      throw malformed;
+    }
+    try {
+      String[] login = new String(Base64.getDecoder().decode(parts[1]), UTF_8).split(":", 2);
+      return new Secret(login[0], login.length == 2 ? login[1] : "", null);
+    } catch (IllegalArgumentException notBase64) {
+      throw malformed;
+    }
+  }
+
+  private Optional<String> token(Request request) {
+    return ServerCookieDecoder.LAX
+        .decodeAll(Objects.requireNonNullElse(request.header("Cookie"), ""))
+        .stream()
+        .filter(cookie -> cookie.name().equals(cookieName))
+        .map(Cookie::value)
+        .findFirst();
+  }
+
+  private Response withCookie(Response response, String token, Duration lifetime) {
+    return response.withHeader(
+        "Set-Cookie",
+        cookieName
+            + "="
+            + token
+            + "; Max-Age="
+            + lifetime.toSeconds()
+            + "; Path=/; HttpOnly; SameSite=Strict"
+            + (listener.usesTls() ? "; Secure" : ""));
+  }
+}

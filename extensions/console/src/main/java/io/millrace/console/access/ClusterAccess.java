@@ -1,0 +1,127 @@
+package io.millrace.console.access;
+
+import io.millrace.console.http.HttpException;
+import io.millrace.metadata.image.BrokerImage;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.protocol.ApiKey;
+import io.millrace.protocol.network.NetworkLoops;
+import io.millrace.protocol.security.SecurityProtocol;
+import io.millrace.server.BrokerAccess;
+import io.millrace.server.Node;
+import io.millrace.server.NodeContext;
+import io.millrace.server.acl.Permissions;
+import io.millrace.server.config.Endpoint;
+import io.millrace.server.identity.Identity;
+import io.millrace.server.peer.BrokerDialer;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+
+/** The node and its connections to all brokers. They have a thread of their own. Any thread. */
+public final class ClusterAccess implements AutoCloseable {
+  private final NodeContext context;
+  private final NetworkLoops loops;
+
+  public ClusterAccess(NodeContext context) {
+    this.context = context;
+    this.loops = new NetworkLoops("http-clients@" + context.nodeId(), 1);
+  }
+
+  /** Refuses the request while the node's users and ACLs may be out of date. */
+  public Node node() {
+    return context
+        .running()
+        .orElseThrow(
+            () ->
+                new HttpException(
+                    503,
+                    "Node "
+                        + context.nodeId()
+                        + " is starting or stopping. Try again, or use another node."));
+  }
+
+  public Permissions permissionsOf(Identity user) {
+    return context
+        .broker()
+        .filter(broker -> enforcesAcls())
+        .map(broker -> broker.acls().permissions(user, ApiKey.DESCRIBE_CLUSTER))
+        .orElse(Permissions.all());
+  }
+
+  boolean enforcesAcls() {
+    return context.config().acls().enabled();
+  }
+
+  /** Connects with the rights of the node. */
+  public BrokerDialer dialer() {
+    Node node = node();
+    BrokerAccess broker = context.broker().orElse(null);
+    if (broker == null) {
+      return new BrokerDialer(
+          context.nodeId(),
+          anyListener(node.image()),
+          node::image,
+          loops,
+          BrokerDialer.Security.NONE);
+    }
+    String listener = node.config().listeners().interBroker();
+    // In a container, the advertised address may not lead back to this node.
+    Endpoint own =
+        node.listeners().stream()
+            .filter(one -> one.listener().equals(listener))
+            .findFirst()
+            .orElseThrow();
+    InetAddress bound = new InetSocketAddress(own.bindHost(), own.port()).getAddress();
+    var self =
+        new InetSocketAddress(
+            bound == null || bound.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : bound,
+            own.port());
+    BrokerDialer.Security peers = broker.peers();
+    return new BrokerDialer(
+        context.nodeId(),
+        listener,
+        node::image,
+        loops,
+        peers.ownAddress() == null
+            ? new BrokerDialer.Security(peers.toOthers(), peers.toSelf(), self)
+            : peers);
+  }
+
+  private static String anyListener(MetadataImage image) {
+    for (BrokerImage broker : image.cluster().brokers().values()) {
+      if (broker.isActive()) {
+        return broker.endpoints().get(0).listener();
+      }
+    }
+    throw new HttpException(503, "No broker is running. Start one.");
+  }
+
+  /**
+   * A node that is only a controller does not have the brokers' security settings, so it cannot
+   * apply them.
+   */
+  public void requireOpenClusterOrBroker() {
+    if (context.config().quorum().broker()) {
+      return;
+    }
+    MetadataImage image = node().image();
+    boolean secured =
+        enforcesAcls()
+            || context.config().listeners().tls().nodes() != null
+            || image.acls().size() > 0;
+    for (BrokerImage broker : image.cluster().brokers().values()) {
+      secured |=
+          broker.endpoints().stream()
+              .anyMatch(one -> !one.securityProtocol().equals(SecurityProtocol.PLAINTEXT.name()));
+    }
+    if (secured) {
+      throw new HttpException(
+          403,
+          "This node is only a controller and cannot check logins. Open the console of a broker.");
+    }
+  }
+
+  @Override
+  public void close() {
+    loops.close();
+  }
+}

@@ -1,0 +1,99 @@
+package io.millrace.console.access;
+
+import io.millrace.client.Admin;
+import io.millrace.client.ClientConfig;
+import io.millrace.client.Producer;
+import io.millrace.client.ProducerConfig;
+import io.millrace.client.Serializers;
+import io.millrace.client.admin.ClusterAdmin;
+import io.millrace.client.cluster.ClientRuntime;
+import io.millrace.client.producer.BatchingProducer;
+import io.millrace.console.http.Caller;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.server.acl.Permissions;
+import io.millrace.server.identity.Identity;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** The clients of one user at one address. They start when they are first used. Any thread. */
+final class UserClient implements Caller {
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final int BUFFER_BYTES = 4 << 20;
+
+  private final ClusterAccess cluster;
+  private final Identity user;
+  private @Nullable Admin admin;
+  private @Nullable Producer<byte[], byte[]> producer;
+
+  UserClient(ClusterAccess cluster, Identity user) {
+    this.cluster = cluster;
+    this.user = user;
+  }
+
+  @Override
+  public String name() {
+    return user.principal().name();
+  }
+
+  @Override
+  public synchronized Admin admin() {
+    if (admin == null) {
+      UserLinks links = links();
+      ClientConfig config = config(links).client();
+      admin = ClusterAdmin.start(config, ClientRuntime.start(config, links, false));
+    }
+    return admin;
+  }
+
+  @Override
+  public synchronized Producer<byte[], byte[]> producer() {
+    if (producer == null) {
+      UserLinks links = links();
+      ProducerConfig config = config(links);
+      producer =
+          BatchingProducer.start(
+              config,
+              Serializers.bytes(),
+              Serializers.bytes(),
+              ClientRuntime.start(config.client(), links, false));
+    }
+    return producer;
+  }
+
+  private UserLinks links() {
+    return new UserLinks(cluster.dialer(), user, cluster.enforcesAcls());
+  }
+
+  private static ProducerConfig config(UserLinks links) {
+    return Producer.builder()
+        .bootstrapServers(links.bootstrapServers())
+        .clientId(UserLinks.CLIENT_ID)
+        .requestTimeout(REQUEST_TIMEOUT)
+        .apiTimeout(TIMEOUT)
+        .deliveryTimeout(TIMEOUT)
+        .maxBlock(TIMEOUT)
+        .bufferMemory(BUFFER_BYTES)
+        .maxRequestSize(BUFFER_BYTES)
+        .config();
+  }
+
+  @Override
+  public Permissions permissions() {
+    return cluster.permissionsOf(user);
+  }
+
+  @Override
+  public MetadataImage image() {
+    return cluster.node().image();
+  }
+
+  synchronized void close() {
+    if (producer != null) {
+      producer.close(Duration.ZERO);
+    }
+    if (admin != null) {
+      admin.close(Duration.ZERO);
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package io.millrace.console.access;
+
+import io.millrace.client.MillraceException;
+import io.millrace.client.network.BrokerLink;
+import io.millrace.client.network.BrokerLinks;
+import io.millrace.client.network.NettyLinks;
+import io.millrace.metadata.image.BrokerImage;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.network.Connection;
+import io.millrace.protocol.network.ConnectionConfig;
+import io.millrace.server.identity.Identity;
+import io.millrace.server.peer.BrokerDialer;
+import io.millrace.server.peer.Delegation;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/**
+ * Connects as the node, and hands each connection to a user before a client sees it.
+ *
+ * @param required whether a broker that refuses this must not be used, because ACLs are on
+ */
+record UserLinks(BrokerDialer brokers, Identity user, boolean required) implements BrokerLinks {
+  static final String CLIENT_ID = "millrace-console";
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+  private static final ConnectionConfig CONFIG =
+      ConnectionConfig.withClientId(CLIENT_ID).withConnectTimeout(TIMEOUT).withMaxInFlight(1024);
+
+  /** This broker, or all brokers for a node that is none. */
+  String[] bootstrapServers() {
+    Map<Integer, String> all = addresses();
+    String own = all.get(brokers.nodeId());
+    return own == null ? all.values().toArray(String[]::new) : new String[] {own};
+  }
+
+  private Map<Integer, String> addresses() {
+    Map<Integer, String> addresses = new TreeMap<>();
+    for (BrokerImage broker : brokers.image().get().cluster().brokers().values()) {
+      var endpoint = broker.endpoint(brokers.listener());
+      if (endpoint != null) {
+        addresses.put(broker.id(), endpoint.host() + ":" + endpoint.port());
+      }
+    }
+    return addresses;
+  }
+
+  @Override
+  public CompletableFuture<BrokerLink> connect(String host, int port) {
+    for (var broker : addresses().entrySet()) {
+      if (broker.getValue().equals(host + ":" + port)) {
+        return brokers.connect(broker.getKey(), CONFIG).thenCompose(this::delegate);
+      }
+    }
+    return CompletableFuture.failedFuture(
+        unavailable("no broker has the address " + host + ":" + port));
+  }
+
+  private CompletableFuture<BrokerLink> delegate(Connection connection) {
+    return Delegation.actFor(connection, user, TIMEOUT)
+        .handle(
+            (agreed, failure) -> {
+              if (failure == null && (agreed || !required)) {
+                return NettyLinks.link(connection);
+              }
+              connection.close();
+              throw failure != null
+                  ? new CompletionException(failure)
+                  : unavailable(
+                      connection.peer()
+                          + " does not let this node act for users. Finish the upgrade; without node certificates, add the brokers' user to super.users");
+            });
+  }
+
+  private static MillraceException unavailable(String why) {
+    return new MillraceException(ErrorCode.NETWORK_EXCEPTION, why);
+  }
+
+  @Override
+  public void close() {}
+}

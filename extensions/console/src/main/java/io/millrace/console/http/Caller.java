@@ -1,0 +1,34 @@
+package io.millrace.console.http;
+
+import io.millrace.client.Admin;
+import io.millrace.client.MillraceException;
+import io.millrace.client.Producer;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Resource;
+import io.millrace.server.acl.Permissions;
+
+/** The user of a request. Valid until its handler has returned. */
+public interface Caller {
+  /** The user's name; {@code ANONYMOUS} without a login. */
+  String name();
+
+  /** A client with the user's permissions and quotas. It is shared: do not close it. */
+  Admin admin();
+
+  /** Like {@link #admin}. It does not create topics. */
+  Producer<byte[], byte[]> producer();
+
+  Permissions permissions();
+
+  /** All metadata of this node. Show only what {@link #permissions} allows. */
+  MetadataImage image();
+
+  /** Refuses the request unless the user has a permission. */
+  default void require(AclOperation operation, Resource resource) {
+    var refusal = permissions().check(operation, resource);
+    if (refusal != null) {
+      throw new MillraceException(refusal.error(), String.valueOf(refusal.message()));
+    }
+  }
+}

@@ -1,0 +1,150 @@
+package io.millrace.console;
+
+import io.millrace.server.Node;
+import io.millrace.server.NodeContext;
+import io.millrace.server.NodeEnvironment;
+import io.millrace.server.NodeExtension;
+import io.millrace.server.NodeProgress;
+import io.millrace.server.config.NodeConfig;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Nodes with HTTP in this process. All are voters. */
+public final class HttpNodes implements AutoCloseable {
+  public static final String ADMIN_PASSWORD = "admin-secret";
+
+  private final Path directory;
+  private final IntFunction<Map<String, String>> settings;
+  private final int size;
+  private final List<Integer> ports;
+  private final Map<Integer, CompletableFuture<Node>> nodes = new TreeMap<>();
+  private final Map<Integer, NodeContext> contexts = new ConcurrentHashMap<>();
+
+  /**
+   * @param settings by node id, from 1; the listeners are CLIENT and CONTROLLER
+   */
+  public HttpNodes(Path directory, int size, IntFunction<Map<String, String>> settings) {
+    this.directory = directory;
+    this.size = size;
+    this.settings = settings;
+    this.ports = freePorts(3 * size);
+  }
+
+  /** Below the ports of outgoing connections, which could take one before its node starts. */
+  public static List<Integer> freePorts(int count) {
+    return new SplittableRandom()
+        .ints(10_000, 20_000)
+        .distinct()
+        .filter(HttpNodes::isFree)
+        .limit(count)
+        .boxed()
+        .toList();
+  }
+
+  private static boolean isFree(int port) {
+    try (ServerSocket socket = new ServerSocket(port)) {
+      return socket.isBound();
+    } catch (IOException taken) {
+      return false;
+    }
+  }
+
+  public HttpNodes startAll() {
+    IntStream.rangeClosed(1, size).forEach(this::start);
+    nodes.keySet().forEach(this::node);
+    return this;
+  }
+
+  /** Does not wait for the node. An empty setting removes its key. */
+  public void start(int id) {
+    Properties file = new Properties();
+    file.setProperty("node.id", Integer.toString(id));
+    file.setProperty("log.dirs", directory.resolve("node-" + id).toString());
+    boolean isBroker = !"controller".equals(settings.apply(id).get("process.roles"));
+    file.setProperty(
+        "listeners",
+        (isBroker ? "CLIENT://" + address(id) + "," : "")
+            + "CONTROLLER://localhost:"
+            + ports.get(3 * id - 2));
+    file.setProperty("listener.security.protocol.map", "CLIENT:PLAINTEXT,CONTROLLER:PLAINTEXT");
+    file.setProperty(
+        "controller.quorum.voters",
+        IntStream.rangeClosed(1, size)
+            .mapToObj(one -> one + "@localhost:" + ports.get(3 * one - 2))
+            .collect(Collectors.joining(",")));
+    file.setProperty("http.listener", "localhost:" + http(id).port());
+    file.setProperty("offsets.topic.num.partitions", "3");
+    file.putAll(settings.apply(id));
+    file.values().removeIf(""::equals);
+    NodeExtension console =
+        context -> {
+          contexts.put(id, context);
+          return new ConsoleExtension().create(context);
+        };
+    nodes.put(
+        id,
+        Node.start(
+            NodeConfig.from(file),
+            NodeProgress.SILENT,
+            new NodeEnvironment(
+                Map.of("MILLRACE_ADMIN_PASSWORD", ADMIN_PASSWORD),
+                (what, cause) -> {},
+                List.of(console))));
+  }
+
+  public Node node(int id) {
+    return Objects.requireNonNull(nodes.get(id)).copy().orTimeout(2, TimeUnit.MINUTES).join();
+  }
+
+  public NodeContext context(int id) {
+    return Objects.requireNonNull(contexts.get(id));
+  }
+
+  public String address(int id) {
+    return "localhost:" + ports.get(3 * id - 3);
+  }
+
+  public RawHttp http(int id) {
+    return RawHttp.plain(ports.get(3 * id - 1));
+  }
+
+  /** Repeats assertions until they hold. */
+  public static void eventually(Runnable assertions) {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
+    while (true) {
+      try {
+        assertions.run();
+        return;
+      } catch (AssertionError | UncheckedIOException notYet) {
+        if (System.nanoTime() > deadline) {
+          throw notYet;
+        }
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    nodes.values().forEach(node -> node.cancel(false));
+    nodes.values().stream()
+        .map(node -> node.thenCompose(Node::kill).exceptionally(neverStarted -> null))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+}
