@@ -38,7 +38,7 @@ final class ApiWriter {
       out.line(
           String.format(
               Locale.ROOT,
-              "%s(%d, \"%s\", %d, %d, %d, %d, %d, %b, %b)%s",
+              "%s(%s, \"%s\", %s, %s, %s, %s, %s, %b, %b)%s",
               Names.apiConstant(request),
               request.apiKey(),
               Names.apiName(request),

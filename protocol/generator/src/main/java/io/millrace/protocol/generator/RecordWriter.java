@@ -222,7 +222,7 @@ final class RecordWriter {
       out.line(
           String.format(
               Locale.ROOT,
-              "WireFormat.requireVersion(\"%s\", version, %d, %d);",
+              "WireFormat.requireVersion(\"%s\", version, %s, %s);",
               struct.name(),
               valid.low(),
               valid.high()));
