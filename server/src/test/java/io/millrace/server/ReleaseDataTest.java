@@ -1,17 +1,22 @@
 package io.millrace.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.millrace.server.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -21,6 +26,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +34,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Opens data directories that releases wrote with {@code releases/make-data.py}. */
 class ReleaseDataTest {
   private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+
+  private static final String METADATA = "__metadata";
 
   @TempDir Path directory;
 
@@ -39,35 +47,123 @@ class ReleaseDataTest {
     "292c6e8,3,kill",
     "bea99cb,1,kill"
   })
-  void dataOfARelease_opensWhole_alsoAfterAKill(String release, int count, String ending)
-      throws Exception {
-    unpack(release + "-" + count + "-" + ending);
-    List<Properties> configs = TestNodes.cluster(directory, count);
-    for (int id = 1; count > 1 && id <= count; id++) {
-      // The stored ports may be taken. A voter adopts new ones if they differ from those in this
-      // file.
-      Files.writeString(
-          directory.resolve("node-" + id + "/__metadata/configured-voters"),
-          "1@localhost:1\n2@localhost:2\n3@localhost:3\n");
+  void dataOfARelease_opensWhole(String release, int count, String ending) throws Exception {
+    List<Properties> configs = unpack(release + "-" + count + "-" + ending, count);
+    assertOpensWhole(configs);
+    if (count == 1) {
+      assertOpensWhole(configs);
+    }
+  }
+
+  /**
+   * Each file is replaced atomically, so a power cut leaves the earlier ones new, the later ones
+   * old, and half of a temporary file. {@code PowerCutTest} covers the steps inside the Raft log.
+   */
+  @Test
+  void powerCutDuringTheFirstStart_losesNothing() throws Exception {
+    Path data = directory.resolve("node-1");
+    assertOpensWhole(unpack("292c6e8-1-kill", 1));
+    Path upgraded = Files.move(data, directory.resolve("upgraded"));
+    unpack("292c6e8-1-kill", 1);
+    Path old = Files.move(data, directory.resolve("old"));
+    List<Path> steps = changedFiles(old, upgraded);
+    assertThat(steps).contains(Path.of("meta.properties"));
+
+    for (int done = 0; done < steps.size(); done++) {
+      List<Properties> configs = unpack("292c6e8-1-kill", 1);
+      Files.move(data.resolve(METADATA), directory.resolve("metadata-" + done));
+      for (Path file : files(upgraded)) {
+        if (file.startsWith(METADATA) || steps.subList(0, done).contains(file)) {
+          Files.createDirectories(data.resolve(file).getParent());
+          Files.copy(
+              upgraded.resolve(file), data.resolve(file), StandardCopyOption.REPLACE_EXISTING);
+        }
+      }
+      byte[] next = Files.readAllBytes(upgraded.resolve(steps.get(done)));
+      Files.write(data.resolve(steps.get(done) + ".tmp"), Arrays.copyOf(next, next.length / 2));
+
+      assertThatCode(() -> assertOpensWhole(configs))
+          .as("cut at %s", steps.get(done))
+          .doesNotThrowAnyException();
+      Files.move(data, directory.resolve("cut-" + done));
+    }
+  }
+
+  @Test
+  void nodeThatNeverJoins_leavesTheFilesOfTheFirstReleaseAlone() throws Exception {
+    Path data = directory.resolve("node-1");
+    Properties config = unpack("292c6e8-3-stop", 3).get(0);
+    Path old = Files.move(data, directory.resolve("old"));
+    unpack("292c6e8-3-stop", 3);
+    CompletableFuture<String> waiting = new CompletableFuture<>();
+
+    CompletableFuture<Node> start =
+        Node.start(
+            NodeConfig.from(config),
+            new NodeProgress() {
+              @Override
+              public void waiting(String forWhat, boolean needsOthers) {
+                if (forWhat.contains("majority")) {
+                  waiting.complete(forWhat);
+                }
+              }
+            });
+    try {
+      assertThat(TestNodes.await(waiting)).contains("stop all nodes");
+    } finally {
+      start.cancel(false);
+      TestNodes.awaitTrue(
+          () ->
+              Thread.getAllStackTraces().keySet().stream()
+                  .noneMatch(thread -> thread.getName().equals("node-start@1")));
     }
 
-    for (int start = 0; start < 2; start++) {
-      List<CompletableFuture<Node>> nodes =
-          configs.stream().map(config -> Node.start(NodeConfig.from(config))).toList();
-      try {
-        nodes.forEach(TestNodes::await);
-        Map<String, Object> client =
-            Map.of("bootstrap.servers", "localhost:" + nodes.get(0).join().port());
-        assertRecords(client);
-        assertState(client);
-      } finally {
-        nodes.forEach(node -> node.cancel(false));
-        nodes.stream()
-            .filter(node -> !node.isCompletedExceptionally())
-            .map(node -> node.join().kill())
-            .toList()
-            .forEach(TestNodes::await);
+    assertThat(changedFiles(old, data)).isEmpty();
+    assertThat(files(data.resolve(METADATA)))
+        .noneMatch(file -> file.toString().contains("snapshot"));
+  }
+
+  /**
+   * The files with new content outside the metadata directory, in the order of their last change.
+   */
+  private static List<Path> changedFiles(Path before, Path after) throws IOException {
+    List<Path> changed = new ArrayList<>();
+    for (Path file : files(after)) {
+      boolean differs =
+          Files.exists(before.resolve(file))
+              ? Files.mismatch(before.resolve(file), after.resolve(file)) >= 0
+              : Files.size(after.resolve(file)) > 0;
+      if (differs && !file.startsWith(METADATA)) {
+        changed.add(file);
       }
+    }
+    changed.sort(Comparator.comparingLong(file -> after.resolve(file).toFile().lastModified()));
+    return changed;
+  }
+
+  private static List<Path> files(Path root) throws IOException {
+    try (Stream<Path> all = Files.walk(root)) {
+      return all.filter(Files::isRegularFile).map(root::relativize).sorted().toList();
+    }
+  }
+
+  /** Starts the nodes, checks their content, and kills them. */
+  private static void assertOpensWhole(List<Properties> configs) throws Exception {
+    List<CompletableFuture<Node>> nodes =
+        configs.stream().map(config -> Node.start(NodeConfig.from(config))).toList();
+    try {
+      nodes.forEach(TestNodes::await);
+      Map<String, Object> client =
+          Map.of("bootstrap.servers", "localhost:" + nodes.get(0).join().port());
+      assertRecords(client);
+      assertState(client);
+    } finally {
+      nodes.forEach(node -> node.cancel(false));
+      nodes.stream()
+          .filter(node -> !node.isCompletedExceptionally())
+          .map(node -> node.join().kill())
+          .toList()
+          .forEach(TestNodes::await);
     }
   }
 
@@ -112,7 +208,8 @@ class ReleaseDataTest {
     }
   }
 
-  private void unpack(String name) throws IOException {
+  /** Returns the configurations of the nodes. */
+  private List<Properties> unpack(String name, int count) throws IOException {
     try (var zip =
         new ZipInputStream(
             Files.newInputStream(Path.of("src/test/resources/releases", name + ".zip")))) {
@@ -121,9 +218,18 @@ class ReleaseDataTest {
         if (entry.isDirectory()) {
           Files.createDirectories(path);
         } else {
-          Files.copy(zip, path);
+          Files.copy(zip, path, StandardCopyOption.REPLACE_EXISTING);
         }
       }
     }
+    for (int id = 1; count > 1 && id <= count; id++) {
+      // The stored ports may be taken. A voter adopts new ones if they differ from those in this
+      // file.
+      Files.writeString(
+          directory.resolve("node-" + id + "/__metadata/configured-voters"),
+          "1@localhost:1\n2@localhost:2\n3@localhost:3\n");
+    }
+
+    return TestNodes.cluster(directory, count);
   }
 }

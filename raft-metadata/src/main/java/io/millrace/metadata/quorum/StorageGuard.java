@@ -94,6 +94,8 @@ final class StorageGuard {
     }
     if (!segments.isEmpty()) {
       checkTermAndVote(current.resolve("raft-meta"));
+      // Ratis needs it, but a backup may have left out empty directories.
+      DurableFiles.createDirectories(groupDirectory.resolve("sm"));
     }
   }
 
