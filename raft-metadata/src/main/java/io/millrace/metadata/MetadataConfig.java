@@ -1,6 +1,7 @@
 package io.millrace.metadata;
 
 import io.millrace.metadata.controller.ControllerConfig;
+import io.millrace.metadata.network.NodeLogin;
 import io.millrace.metadata.quorum.QuorumConfig;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.request.ConfigValidator;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param controller the controller's settings, the same on every node
  * @param validator knows the dynamic configs
  * @param trust null if the controller ports are plain
+ * @param login null if the controller ports need no password
  * @param heartbeatInterval the time between the heartbeats of a broker; null for the default
  */
 public record MetadataConfig(
@@ -36,9 +38,10 @@ public record MetadataConfig(
     ControllerConfig controller,
     ConfigValidator validator,
     @Nullable NodeTrust trust,
+    @Nullable NodeLogin login,
     @Nullable Duration heartbeatInterval) {
 
-  /** Settings with the default heartbeat interval. */
+  /** Settings without a login and with the default heartbeat interval. */
   public MetadataConfig(
       int nodeId,
       @Nullable Path directory,
@@ -59,6 +62,7 @@ public record MetadataConfig(
         controller,
         validator,
         trust,
+        null,
         null);
   }
 

@@ -79,7 +79,8 @@ public final class MetadataNode implements AutoCloseable {
         new ControllerNetwork(
             new NetworkLoops("metadata-network-" + config.nodeId(), NETWORK_THREADS),
             config.trust(),
-            new LocalNode(config.nodeId(), storedCluster, this::image, clock));
+            new LocalNode(config.nodeId(), storedCluster, this::image, clock),
+            config.login());
     // The client's loop serves its own connections, so a message wakes only one thread.
     this.clientThread = new NetworkLoops("metadata-client-" + config.nodeId(), 1);
     Path directory = config.directory();
@@ -98,7 +99,8 @@ public final class MetadataNode implements AutoCloseable {
             new ControllerNetwork(
                 clientThread,
                 config.trust(),
-                new LocalNode(config.nodeId(), "", this::image, clock)),
+                new LocalNode(config.nodeId(), "", this::image, clock),
+                config.login()),
             clientThread.nextLoop(),
             clock,
             config.controller().sessions().timeout());

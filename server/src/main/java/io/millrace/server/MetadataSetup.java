@@ -16,7 +16,6 @@ import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.request.ConfigValidator;
 import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
-import io.millrace.protocol.tls.NodeTrust;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.coordinator.group.membership.GroupSettings;
 import io.millrace.server.quota.QuotaRules;
@@ -51,7 +50,7 @@ final class MetadataSetup {
       List<VoterAddress> voters,
       QuorumConfig.Disk disk,
       Path directory,
-      @Nullable NodeTrust trust) {
+      NodeSecurity security) {
     int nodeId = config.quorum().nodeId();
     @Nullable QuorumConfig quorum =
         config.quorum().controller()
@@ -69,7 +68,8 @@ final class MetadataSetup {
         MAX_CONTROLLER_CONNECTIONS,
         controller(config),
         new Validator(config.topicConfigDefaults()),
-        trust,
+        security.trust(),
+        security.login(),
         config.quorum().heartbeatInterval());
   }
 

@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.IdleThreadExecutor;
+import io.millrace.metadata.network.NodeLogin;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.protocol.acl.Principal;
 import io.millrace.protocol.network.ConnectionSecurity;
@@ -15,6 +16,7 @@ import io.millrace.protocol.tls.SelfPass;
 import io.millrace.protocol.tls.TlsContext;
 import io.millrace.protocol.tls.TlsPort;
 import io.millrace.protocol.tls.Transition;
+import io.millrace.server.config.ControllerLoginConfig;
 import io.millrace.server.config.Endpoint;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.TlsConfig;
@@ -22,6 +24,7 @@ import io.millrace.server.identity.AuditLog;
 import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.server.network.ListenerSecurity;
 import io.millrace.server.peer.BrokerDialer;
+import io.millrace.server.sasl.ControllerLogin;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -46,6 +49,7 @@ final class NodeSecurity {
   private final NodeConfig config;
   private final Clock clock;
   private final @Nullable NodeTrust trust;
+  private final @Nullable NodeLogin login;
   private final @Nullable SelfPass self;
   private final Map<String, TlsContext> contexts = new HashMap<>();
   private final Map<String, ListenerSecurity> listeners = new HashMap<>();
@@ -62,6 +66,8 @@ final class NodeSecurity {
     this.clock = clock;
     TlsConfig tls = config.listeners().tls();
     this.trust = tls.nodes() == null ? null : loadTrust(tls.nodes());
+    ControllerLoginConfig passwords = config.sasl().controller();
+    this.login = passwords == null ? null : new ControllerLogin(passwords, audit, clock);
     boolean secured =
         trust != null
             || config.acls().enabled()
@@ -171,6 +177,11 @@ final class NodeSecurity {
   /** Null if the nodes do not use certificates with each other. */
   @Nullable NodeTrust trust() {
     return trust;
+  }
+
+  /** Null if the controller ports need no password. */
+  @Nullable NodeLogin login() {
+    return login;
   }
 
   ListenerSecurity listener(String name) {

@@ -51,7 +51,7 @@ final class QuorumService implements NodeService {
   @Override
   public void start() throws InterruptedException {
     isFirstStart = directories.ofLogs().clusterId() == null;
-    List<VoterAddress> voters = discovery.currentVoters(security.trust());
+    List<VoterAddress> voters = discovery.currentVoters(security);
     if (context.config().quorum().voters().isEmpty()) {
       context.useVoters(VoterDiscovery.configured(voters));
     }
@@ -64,7 +64,7 @@ final class QuorumService implements NodeService {
                 voters,
                 diskOf(directories.ofMetadata()),
                 config.storage().metadataDir(),
-                security.trust()),
+                security),
             context.clock(),
             context::fatal);
     security.follow(metadata.client());

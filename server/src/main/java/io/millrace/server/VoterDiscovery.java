@@ -4,7 +4,6 @@ import io.millrace.metadata.network.VoterSearch;
 import io.millrace.metadata.quorum.KnownVoters;
 import io.millrace.metadata.quorum.RatisQuorum;
 import io.millrace.metadata.quorum.VoterAddress;
-import io.millrace.protocol.tls.NodeTrust;
 import io.millrace.server.config.QuorumConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,7 +17,6 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +38,7 @@ final class VoterDiscovery {
   }
 
   /** The voters can have changed since the configuration was written. */
-  List<VoterAddress> currentVoters(@Nullable NodeTrust trust) throws InterruptedException {
+  List<VoterAddress> currentVoters(NodeSecurity security) throws InterruptedException {
     QuorumConfig quorum = context.config().quorum();
     Path directory = MetadataSetup.quorumDirectory(context.config().storage().metadataDir());
     List<VoterAddress> known;
@@ -52,7 +50,7 @@ final class VoterDiscovery {
     if (quorum.voters().isEmpty()) {
       List<VoterAddress> members = RatisQuorum.rememberedVoters(directory);
       return members.isEmpty()
-          ? findVoters(known, trust)
+          ? findVoters(known, security)
           : members.stream().map(voter -> Advertised.current(voter, context.config())).toList();
     }
     // For the same id, the configuration is newer: the address of a node can change.
@@ -97,7 +95,7 @@ final class VoterDiscovery {
    *
    * @param known the voters when this node last ran
    */
-  private List<VoterAddress> findVoters(List<VoterAddress> known, @Nullable NodeTrust trust)
+  private List<VoterAddress> findVoters(List<VoterAddress> known, NodeSecurity security)
       throws InterruptedException {
     QuorumConfig quorum = context.config().quorum();
     Set<InetSocketAddress> servers = new LinkedHashSet<>(quorum.bootstrapServers());
@@ -109,7 +107,8 @@ final class VoterDiscovery {
             quorum.nodeId(),
             MetadataSetup.bindAddress(context.config()),
             List.copyOf(servers),
-            trust,
+            security.trust(),
+            security.login(),
             context.clock())) {
       List<VoterAddress> voters = awaitVoters(search);
       LOG.info("found the voters, node={} voters={}", quorum.nodeId(), voters);

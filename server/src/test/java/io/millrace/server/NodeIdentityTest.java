@@ -158,7 +158,7 @@ class NodeIdentityTest {
     LocalNode self = new LocalNode(9, clusterId, () -> MetadataImage.EMPTY, Clock.system());
     return await(
         VoterConnection.connect(
-            new ControllerNetwork(loops, null, self),
+            new ControllerNetwork(loops, null, self, null),
             new VoterAddress(id, "127.0.0.1", voter.port()),
             TIMEOUT));
   }

@@ -35,7 +35,7 @@ public final class PendingHandshakes {
    * @param displace runs on the channel's loop if a newer connection takes its place
    * @return false if there is no room
    */
-  synchronized boolean add(Channel channel, Runnable displace) {
+  public synchronized boolean add(Channel channel, Runnable displace) {
     long now = clock.monotonicNanos();
     if (byAge.size() >= limit) {
       Map.Entry<Channel, Pending> oldest = byAge.entrySet().iterator().next();
@@ -49,7 +49,7 @@ public final class PendingHandshakes {
     return true;
   }
 
-  synchronized void remove(Channel channel) {
+  public synchronized void remove(Channel channel) {
     byAge.remove(channel);
   }
 
@@ -61,7 +61,7 @@ public final class PendingHandshakes {
     return limit;
   }
 
-  Duration timeout() {
+  public Duration timeout() {
     return timeout;
   }
 }

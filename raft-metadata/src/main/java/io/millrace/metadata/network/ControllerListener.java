@@ -47,6 +47,7 @@ public final class ControllerListener implements AutoCloseable {
       new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
   private final AtomicLong connectionIds = new AtomicLong();
   private final RateLimitedLog strangers;
+  private final PendingHandshakes pending;
   private final @Nullable TlsPort tls;
   private volatile VoterService service;
   private volatile @Nullable Channel listening;
@@ -62,8 +63,7 @@ public final class ControllerListener implements AutoCloseable {
     this.maxConnections = maxConnections;
     this.strangers = new RateLimitedLog(LOG, clock);
     // Unauthenticated peers may use only some of the connections.
-    PendingHandshakes pending =
-        new PendingHandshakes(Math.max(1, maxConnections / 4), HANDSHAKE_TIMEOUT, clock);
+    this.pending = new PendingHandshakes(Math.max(1, maxConnections / 4), HANDSHAKE_TIMEOUT, clock);
     Executor handshakes = new IdleThreadExecutor("handshake-controller");
     NodeTrust trust = network.trust();
     this.tls =
@@ -144,6 +144,14 @@ public final class ControllerListener implements AutoCloseable {
   }
 
   private void serve(Channel channel, int node) {
+    if (network.login() != null) {
+      if (!pending.add(channel, channel::close)) {
+        logRefusal(channel, "too many logins are pending");
+        channel.close();
+        return;
+      }
+      channel.closeFuture().addListener(closed -> pending.remove(channel));
+    }
     channel.pipeline().addLast(new FirstBytes(ctx -> addHandlers(ctx, node), this::refused));
   }
 
@@ -152,10 +160,17 @@ public final class ControllerListener implements AutoCloseable {
     PeerAdmission peer =
         new PeerAdmission(
             network.self(), String.valueOf(ctx.channel().remoteAddress()), node, connection);
-    ctx.pipeline()
-        .addLast(
-            new FrameDecoder(ControllerProtocol.MAX_REQUEST_BYTES),
-            new VoterSession(service, clock, connection, node, peer));
+    FrameDecoder frames = new FrameDecoder(ControllerProtocol.MAX_REQUEST_BYTES);
+    ctx.pipeline().addLast(frames);
+    NodeLogin login = network.login();
+    if (login != null) {
+      NodeLogin.Check check =
+          login.newCheck(((InetSocketAddress) ctx.channel().remoteAddress()).getAddress());
+      ctx.pipeline()
+          .addLast(
+              new LoginGate(check, frames, pending, reason -> logRefusal(ctx.channel(), reason)));
+    }
+    ctx.pipeline().addLast(new VoterSession(service, clock, connection, node, peer));
   }
 
   private void refused(ChannelHandlerContext ctx, String seen) {
@@ -164,6 +179,11 @@ public final class ControllerListener implements AutoCloseable {
             + ctx.channel().remoteAddress()
             + " sent="
             + seen);
+  }
+
+  private void logRefusal(Channel channel, String reason) {
+    strangers.warn(
+        "Controller connection refused: " + reason + ", remote=" + channel.remoteAddress());
   }
 
   private final class Arrival implements TlsPort.Outcome {
@@ -190,8 +210,7 @@ public final class ControllerListener implements AutoCloseable {
 
     @Override
     public void refused(String reason) {
-      strangers.warn(
-          "Controller connection refused: " + reason + ", remote=" + channel.remoteAddress());
+      logRefusal(channel, reason);
     }
   }
 }

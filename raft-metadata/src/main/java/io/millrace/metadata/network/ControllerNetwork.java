@@ -9,15 +9,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param trust null for plain connections
  * @param self null to connect without a greeting, to whichever node answers
+ * @param login null if nodes need no password
  */
 public record ControllerNetwork(
-    NetworkLoops loops, @Nullable NodeTrust trust, @Nullable LocalNode self) {
+    NetworkLoops loops,
+    @Nullable NodeTrust trust,
+    @Nullable LocalNode self,
+    @Nullable NodeLogin login) {
   public ControllerNetwork(NetworkLoops loops, @Nullable NodeTrust trust) {
-    this(loops, trust, null);
+    this(loops, trust, null, null);
   }
 
   /** For questions whose purpose is to find out who is at an address. */
   ControllerNetwork withoutGreeting() {
-    return new ControllerNetwork(loops, trust, null);
+    return new ControllerNetwork(loops, trust, null, login);
   }
 }

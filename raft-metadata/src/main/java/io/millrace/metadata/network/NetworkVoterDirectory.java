@@ -8,8 +8,10 @@ import io.millrace.metadata.quorum.VoterDirectory;
 import io.millrace.metadata.quorum.proto.JoinAnswer;
 import io.millrace.metadata.quorum.proto.JoinRequest;
 import io.millrace.metadata.quorum.proto.VoterStatus;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /**
  * Asks other voters over their controller ports, with a new connection for each probe and join.
@@ -34,7 +36,14 @@ public final class NetworkVoterDirectory implements VoterDirectory {
             voter,
             Request.newBuilder().setProbe(ProbeCall.getDefaultInstance()),
             PROBE_TIMEOUT)
-        .thenApply(Response::getProbe);
+        .thenApply(
+            response -> {
+              if (response.hasRejected()) {
+                throw new CompletionException(
+                    new IOException("voter " + voter + ": " + response.getRejected()));
+              }
+              return response.getProbe();
+            });
   }
 
   @Override

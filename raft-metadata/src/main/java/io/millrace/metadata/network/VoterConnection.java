@@ -9,6 +9,7 @@ import io.millrace.metadata.network.proto.WatchEvent;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.protocol.network.FrameDecoder;
 import io.millrace.protocol.network.NetworkLoops;
+import io.millrace.protocol.sasl.LoginFailure;
 import io.millrace.protocol.tls.NodeTrust;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
@@ -81,7 +82,7 @@ public final class VoterConnection implements AutoCloseable {
                     connected.exceptionallyCompose(
                         failure ->
                             connect(network, voter, next, connectTimeout)
-                                .thenCompose(open -> open.greet(network.self())));
+                                .thenCompose(open -> open.introduce(network)));
               }
               return connected;
             });
@@ -131,7 +132,35 @@ public final class VoterConnection implements AutoCloseable {
     return connected;
   }
 
-  /** Closes the connection unless the expected voter of this cluster is at the other end. */
+  /** Logs in and greets. Closes the connection if either fails. */
+  private CompletableFuture<VoterConnection> introduce(ControllerNetwork network) {
+    NodeLogin login = network.login();
+    CompletableFuture<Void> loggedIn =
+        login == null
+            ? CompletableFuture.completedFuture(null)
+            : login.logIn(voter, this::sendLogin);
+    return loggedIn
+        .thenCompose(done -> greet(network.self()))
+        .whenComplete(
+            (ready, failure) -> {
+              if (failure != null) {
+                close();
+              }
+            });
+  }
+
+  private CompletableFuture<String> sendLogin(String message) {
+    return call(Request.newBuilder().setLogin(message), GREETING_NANOS)
+        .thenApply(
+            answer -> {
+              if (!answer.hasLogin()) {
+                throw LoginFailure.refused(answer.getRejected());
+              }
+              return answer.getLogin();
+            });
+  }
+
+  /** Fails unless the expected voter of this cluster is at the other end. */
   private CompletableFuture<VoterConnection> greet(@Nullable LocalNode self) {
     if (self == null) {
       return CompletableFuture.completedFuture(this);
@@ -149,16 +178,13 @@ public final class VoterConnection implements AutoCloseable {
                     new IOException("cannot connect to voter " + voter + ": " + problem));
               }
               return this;
-            })
-        .whenComplete(
-            (greeted, failure) -> {
-              if (failure != null) {
-                close();
-              }
             });
   }
 
   private @Nullable String objectionTo(Response greeting, LocalNode self) {
+    if (greeting.hasRejected()) {
+      return greeting.getRejected();
+    }
     if (!greeting.hasSender() && greeting.getConnectionAgeNanos() == 0) {
       // Its metadata events would be misread, not rejected.
       return "it runs release 292c6e8, which has another protocol. Stop all nodes for this upgrade";

@@ -55,11 +55,12 @@ public final class VoterSearch implements AutoCloseable {
       @Nullable InetSocketAddress bind,
       List<InetSocketAddress> servers,
       @Nullable NodeTrust trust,
+      @Nullable NodeLogin login,
       Clock clock) {
     this.nodeId = nodeId;
     this.servers = List.copyOf(servers);
     this.network = new NetworkLoops("voter-search-" + nodeId, 1);
-    ControllerNetwork controllers = new ControllerNetwork(network, trust);
+    ControllerNetwork controllers = new ControllerNetwork(network, trust, null, login);
     this.directory = new NetworkVoterDirectory(controllers);
     if (bind == null) {
       incarnation = null;
@@ -96,7 +97,18 @@ public final class VoterSearch implements AutoCloseable {
       List<InetSocketAddress> servers,
       @Nullable NodeTrust trust,
       Clock clock) {
-    return new VoterSearch(nodeId, bind, servers, trust, clock);
+    return start(nodeId, bind, servers, trust, null, clock);
+  }
+
+  /** The same for controller ports that may need a password. */
+  public static VoterSearch start(
+      int nodeId,
+      @Nullable InetSocketAddress bind,
+      List<InetSocketAddress> servers,
+      @Nullable NodeTrust trust,
+      @Nullable NodeLogin login,
+      Clock clock) {
+    return new VoterSearch(nodeId, bind, servers, trust, login, clock);
   }
 
   /**

@@ -116,6 +116,11 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
       case APPLIED_REVISION ->
           service.controller().revisionApplied(connection, request.getAppliedRevision());
       case RAFT -> answerLater(ctx, request.getId(), receive(request.getRaft()));
+      case LOGIN ->
+          answer(
+              ctx,
+              request.getId(),
+              Response.newBuilder().setRejected("this controller listener expects no login"));
       case KIND_NOT_SET ->
           answer(
               ctx,

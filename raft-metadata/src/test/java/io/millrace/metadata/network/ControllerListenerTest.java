@@ -235,7 +235,7 @@ class ControllerListenerTest {
 
   private String raftCall(int voter, String cluster, MetadataImage image) {
     return new RaftLink(
-            new ControllerNetwork(loops, null, new LocalNode(3, cluster, () -> image, clock)),
+            new ControllerNetwork(loops, null, new LocalNode(3, cluster, () -> image, clock), null),
             new VoterAddress(voter, address.getHostString(), address.getPort()))
         .call(RaftCall.getDefaultInstance(), Duration.ofSeconds(30))
         .handle((reply, failure) -> failure == null ? "answered" : failure.toString())

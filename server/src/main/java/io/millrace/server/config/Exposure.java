@@ -30,10 +30,13 @@ public final class Exposure {
     if (plain.isEmpty()) {
       return Optional.empty();
     }
-    boolean controller = config.quorum().controllerBind().filter(plain::contains).isPresent();
+    boolean controller =
+        config.sasl().controller() == null
+            && config.quorum().controllerBind().filter(plain::contains).isPresent();
     boolean isPartlySecured =
-        listeners.client().stream()
-            .anyMatch(one -> listeners.protocol(one.listener()) != SecurityProtocol.PLAINTEXT);
+        config.sasl().controller() != null
+            || listeners.client().stream()
+                .anyMatch(one -> listeners.protocol(one.listener()) != SecurityProtocol.PLAINTEXT);
     return Optional.of(
         "Other machines can connect in plain text to "
             + plain.stream().map(Endpoint::toString).collect(Collectors.joining(", "))

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxUnauthenticated connections that may be in the middle of their first login
  * @param failureDelayMs the pause before a refusal
  * @param interBroker how this broker logs in to other brokers if nodes have no certificates
+ * @param controller null unless the controller listener uses SASL_PLAINTEXT
  */
 public record SaslConfig(
     Map<String, Listener> listeners,
@@ -33,14 +34,27 @@ public record SaslConfig(
     int failureDelayMs,
     List<InitialUser> initialUsers,
     Tokens tokens,
-    SecuritySettings interBroker) {
+    SecuritySettings interBroker,
+    @Nullable ControllerLoginConfig controller) {
+
+  /** Settings without a login on the controller listener. */
+  public SaslConfig(
+      Map<String, Listener> listeners,
+      int maxUnauthenticated,
+      int failureDelayMs,
+      List<InitialUser> initialUsers,
+      Tokens tokens,
+      SecuritySettings interBroker) {
+    this(listeners, maxUnauthenticated, failureDelayMs, initialUsers, tokens, interBroker, null);
+  }
+
   private static final ConfigKey<List<String>> MECHANISMS =
       ConfigKey.list(
           "sasl.enabled.mechanisms",
           "",
           "a comma-separated list of " + SaslMechanism.names(),
           "How clients may log in. Empty for both SCRAM mechanisms, and PLAIN where there is TLS.");
-  private static final ConfigKey<String> JAAS =
+  static final ConfigKey<String> JAAS =
       ConfigKey.password(
           "sasl.jaas.config",
           "Additional PLAIN users, as user_NAME=\"PASSWORD\" options of a login module.");
@@ -157,6 +171,7 @@ public record SaslConfig(
                 TOKEN_SECRET,
                 TOKEN_EXPIRY,
                 TOKEN_LIFETIME));
+    keys.add(ControllerLoginConfig.MECHANISM);
     keys.addAll(OAuthConfig.keys());
     return keys;
   }
@@ -176,7 +191,8 @@ public record SaslConfig(
         values.get(FAILURE_DELAY),
         initialUsers(values.get(INITIAL_USERS)),
         new Tokens(values.get(TOKEN_SECRET), values.get(TOKEN_EXPIRY), values.get(TOKEN_LIFETIME)),
-        interBroker(values, all));
+        interBroker(values, all),
+        ControllerLoginConfig.from(values, all));
   }
 
   private static SecuritySettings interBroker(ConfigValues values, ListenerConfig listeners) {
@@ -254,7 +270,7 @@ public record SaslConfig(
     return enabled;
   }
 
-  private static Map<String, String> plainUsers(String jaas, String listener) {
+  static Map<String, String> plainUsers(String jaas, String listener) {
     String prefix = "user_";
     return options(jaas, listener).entrySet().stream()
         .filter(option -> option.getKey().startsWith(prefix))
@@ -263,7 +279,7 @@ public record SaslConfig(
                 option -> option.getKey().substring(prefix.length()), Map.Entry::getValue));
   }
 
-  private static Map<String, String> options(String jaas, String listener) {
+  static Map<String, String> options(String jaas, String listener) {
     try {
       return jaas.isEmpty() ? Map.of() : JaasText.options(jaas);
     } catch (IllegalArgumentException e) {

@@ -181,12 +181,6 @@ public record TlsConfig(
       if (protocol.usesTls()) {
         return read(values, name, SecurityProtocol.SSL);
       }
-      if (protocol.usesSasl()) {
-        throw ConfigValues.bad(
-            ListenerConfig.SECURITY_MAP,
-            name + ":" + protocol,
-            name + ":SSL, because nodes authenticate with certificates");
-      }
     }
     return null;
   }

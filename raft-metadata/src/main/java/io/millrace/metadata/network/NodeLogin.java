@@ -1,0 +1,30 @@
+package io.millrace.metadata.network;
+
+import io.millrace.metadata.quorum.VoterAddress;
+import java.net.InetAddress;
+import java.util.concurrent.CompletableFuture;
+
+/** Both sides of the password login on controller ports. See decision 247. Thread-safe. */
+public interface NodeLogin {
+  /** Carries one message to the voter, and returns its answer. */
+  interface Transport {
+    CompletableFuture<String> send(String message);
+  }
+
+  /** The voter's side of one login. Used on one loop, and does not block. */
+  interface Check {
+    /**
+     * Answers the peer's next message.
+     *
+     * @throws io.millrace.protocol.sasl.LoginFailure if the peer is refused
+     */
+    String respond(String message);
+
+    boolean isComplete();
+  }
+
+  /** Logs in to a voter. Fails unless that voter proves that it has the password too. */
+  CompletableFuture<Void> logIn(VoterAddress voter, Transport transport);
+
+  Check newCheck(InetAddress peer);
+}
