@@ -151,6 +151,7 @@ final class CompactionReadTest {
           latest.put(key, record.offset());
         }
       }
+      records.release();
       next = data.nextOffset();
     }
     long endNow = log.logEndOffset();

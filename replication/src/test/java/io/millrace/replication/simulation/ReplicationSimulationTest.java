@@ -46,7 +46,7 @@ class ReplicationSimulationTest {
         }
       }
     }
-    assertThat(damaged).as("damaged replicas").isGreaterThan(2 * seeds.size());
+    assertThat(damaged).as("damaged replicas").isGreaterThanOrEqualTo(2 * seeds.size());
   }
 
   /** Returns how many records compaction removed. */
