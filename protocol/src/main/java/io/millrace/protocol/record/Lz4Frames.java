@@ -60,11 +60,17 @@ final class Lz4Frames {
   }
 
   static InputStream input(ByteBuffer in) {
-    return new FrameInput(in.slice().order(ByteOrder.LITTLE_ENDIAN));
+    return new FrameInput(in.slice().order(ByteOrder.LITTLE_ENDIAN), false);
+  }
+
+  /** Fails at a second frame. */
+  static InputStream singleFrameInput(ByteBuffer in) {
+    return new FrameInput(in.slice().order(ByteOrder.LITTLE_ENDIAN), true);
   }
 
   private static final class FrameInput extends BlockInputStream {
     private final ByteBuffer in;
+    private final boolean singleFrame;
     private final LZ4SafeDecompressor decompressor =
         LZ4Factory.fastestInstance().safeDecompressor();
     private final XXHashFactory hashes = XXHashFactory.fastestInstance();
@@ -77,7 +83,8 @@ final class Lz4Frames {
     private long contentSize; // -1 if the frame does not declare it
     private long contentBytes;
 
-    FrameInput(ByteBuffer in) {
+    FrameInput(ByteBuffer in, boolean singleFrame) {
+      this.singleFrame = singleFrame;
       this.in = in;
     }
 
@@ -87,6 +94,10 @@ final class Lz4Frames {
         if (!inFrame) {
           if (!in.hasRemaining()) {
             return false;
+          }
+          if (singleFrame && in.position() > 0) {
+            throw new IOException(
+                in.remaining() + " bytes follow the first frame; put all records into one frame");
           }
           readHeader();
         }

@@ -224,10 +224,14 @@ public final class RecordBatchValidator {
     if (compression == Compression.NONE) {
       return walk(batch, RecordWalker.inPlace(payload), payload.limit(), limits);
     }
-    try (InputStream source = compression.decompressing(payload)) {
+    try (InputStream source = decompressing(compression, payload)) {
       RecordWalker walker = RecordWalker.streaming(source);
       try {
-        return walk(batch, walker, limits.maxDecompressedBytes() - decompressedBytes, limits);
+        Invalid problem =
+            walk(batch, walker, limits.maxDecompressedBytes() - decompressedBytes, limits);
+        return problem == null && compression == Compression.GZIP
+            ? checkGzipTrailer(payload, walker.bytesRead())
+            : problem;
       } finally {
         decompressedBytes += walker.bytesRead();
       }
@@ -241,6 +245,29 @@ public final class RecordBatchValidator {
               + compression.configValue()
               + "; it must be able to write and execute files in java.io.tmpdir");
     }
+  }
+
+  /** Stricter than for stored batches: some of Kafka's consumers cannot get past a second frame. */
+  private static InputStream decompressing(Compression compression, ByteBuffer payload)
+      throws IOException {
+    return switch (compression) {
+      case LZ4 -> Lz4Frames.singleFrameInput(payload);
+      case SNAPPY -> SnappyFrames.singleFrameInput(payload);
+      case NONE, GZIP, ZSTD -> compression.decompressing(payload);
+    };
+  }
+
+  /** The JDK joins gzip frames silently, but each one ends with the size of its own content. */
+  private static @Nullable Invalid checkGzipTrailer(ByteBuffer payload, long contentBytes) {
+    int last = Integer.reverseBytes(payload.getInt(payload.limit() - Integer.BYTES));
+    return last == contentBytes
+        ? null
+        : invalid(
+            "the last gzip frame has "
+                + last
+                + " of "
+                + contentBytes
+                + " bytes; put all records into one frame");
   }
 
   private @Nullable Invalid walk(

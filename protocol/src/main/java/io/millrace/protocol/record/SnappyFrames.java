@@ -34,7 +34,12 @@ final class SnappyFrames {
   }
 
   static InputStream input(ByteBuffer in) {
-    return new BlockInput(in);
+    return new BlockInput(in, false);
+  }
+
+  /** Fails at a second frame. */
+  static InputStream singleFrameInput(ByteBuffer in) {
+    return new BlockInput(in.slice(), true);
   }
 
   private static boolean startsFrame(ByteBuffer in) {
@@ -52,9 +57,11 @@ final class SnappyFrames {
   private static final class BlockInput extends BlockInputStream {
     private final ByteBuffer in;
     private final boolean framed;
+    private final boolean singleFrame;
     private byte[] compressed = new byte[0];
 
-    BlockInput(ByteBuffer in) {
+    BlockInput(ByteBuffer in, boolean singleFrame) {
+      this.singleFrame = singleFrame;
       this.in = in;
       this.framed = startsFrame(in);
     }
@@ -62,7 +69,11 @@ final class SnappyFrames {
     @Override
     boolean nextBlock() throws IOException {
       do {
-        while (framed && startsFrame(in)) { // frames may follow one another
+        while (framed && startsFrame(in)) {
+          if (singleFrame && in.position() > 0) {
+            throw new IOException(
+                in.remaining() + " bytes follow the first frame; put all records into one frame");
+          }
           in.position(in.position() + FRAME_HEADER_BYTES);
         }
         if (!in.hasRemaining()) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.BatchValidation.Invalid;
 import io.millrace.protocol.record.BatchValidation.Valid;
+import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -62,6 +64,38 @@ class RecordBatchValidatorTest {
 
     assertThat(RecordBatchValidator.validateProduce(records, LIMITS))
         .isEqualTo(new Valid(1, 3, 5, 1000));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"GZIP", "SNAPPY", "LZ4"})
+  void recordsInTwoFrames_areRefusedFromProducersButReplicated(Compression compression)
+      throws Exception {
+    ByteBuffer source = batch(Compression.NONE, 4);
+    byte[] plain = new byte[source.remaining()];
+    source.get(plain);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    out.write(plain, 0, RecordBatch.HEADER_SIZE);
+    int half = (plain.length - RecordBatch.HEADER_SIZE) / 2;
+    for (int at = RecordBatch.HEADER_SIZE; at < plain.length; at += half) {
+      try (OutputStream frame =
+          compression.compressing(out, compression.checkLevel(Compression.DEFAULT_LEVEL))) {
+        frame.write(plain, at, half);
+      }
+    }
+    ByteBuffer batch = ByteBuffer.wrap(out.toByteArray());
+    setBit(batch, compression.id());
+    batch.putInt(RecordBatch.LENGTH, batch.limit() - RecordBatch.LOG_OVERHEAD);
+    batch.putInt(
+        RecordBatch.CRC,
+        RecordBatch.crcOf(batch, RecordBatch.ATTRIBUTES, batch.limit() - RecordBatch.ATTRIBUTES));
+
+    BatchValidation result =
+        RecordBatchValidator.validateProduce(MemoryRecords.wrap(batch), LIMITS);
+
+    assertRefused(result, ErrorCode.INVALID_RECORD);
+    assertThat(((Invalid) result).reason()).contains("one frame");
+    assertThat(RecordBatchValidator.validateReplicated(MemoryRecords.wrap(batch)).isValid())
+        .isTrue();
   }
 
   @Test

@@ -281,6 +281,12 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
     if (validation instanceof BatchValidation.Invalid invalid) {
       return ProduceResult.failed(invalid.error(), invalid.reason(), invalid.badRecords());
     }
+    if (validation instanceof BatchValidation.Valid valid && valid.batches() > 1) {
+      return ProduceResult.failed(
+          ErrorCode.INVALID_RECORD,
+          valid.batches()
+              + " batches for one partition, the limit is 1; send each in its own request");
+    }
     ProduceResult badHeaders = topic.shareHeaders() ? checkQueueHeaders(records, topic) : null;
     if (badHeaders != null) {
       return badHeaders;

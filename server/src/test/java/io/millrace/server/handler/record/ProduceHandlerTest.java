@@ -25,6 +25,7 @@ import io.millrace.server.coordinator.transaction.TransactionGuard;
 import io.millrace.server.network.Peer;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -204,6 +205,14 @@ class ProduceHandlerTest {
     assertThat(response.responses().get(0).partitionResponses())
         .flatMap(partition -> partition.recordErrors())
         .hasSize(1_000);
+  }
+
+  @Test
+  void twoBatchesForOnePartition_areRefused() {
+    ByteBuffer one = Batches.of(clock.wallMillis(), "a").nioBuffer();
+    ByteBuffer two = ByteBuffer.allocate(2 * one.remaining()).put(one.duplicate()).put(one).flip();
+
+    assertThat(errorOf(produce(MemoryRecords.wrap(two)))).isEqualTo(ErrorCode.INVALID_RECORD);
   }
 
   @Test
