@@ -14,8 +14,6 @@ public final class TooManyOpenFilesException extends IOException {
   /** How long to wait before the next attempt. */
   public static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private static final String SIGN = "Too many open files";
-
   public TooManyOpenFilesException(String path, Throwable cause) {
     super(
         "cannot open "
@@ -26,7 +24,7 @@ public final class TooManyOpenFilesException extends IOException {
 
   /** Converts a failure to open a file to this exception, if the limit was the cause. */
   static IOException of(String path, IOException cause) {
-    return String.valueOf(cause.getMessage()).contains(SIGN)
+    return DescriptorShortage.OF_PROCESS.caused(cause)
         ? new TooManyOpenFilesException(path, cause)
         : cause;
   }

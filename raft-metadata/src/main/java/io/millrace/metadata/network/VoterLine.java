@@ -2,9 +2,12 @@ package io.millrace.metadata.network;
 
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.quorum.VoterDirectory;
+import io.netty.channel.ConnectTimeoutException;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class VoterLine implements VoterDirectory.Line {
 
+  /** Netty's transport for Linux throws the same type for most errors, and adds the number. */
+  private static final Pattern NATIVE_ERROR = Pattern.compile("error\\(-(\\d+)\\)");
+
+  private static final String ECONNREFUSED = "111";
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
   // The connections of a process that dies may break a moment before its port closes.
   private static final long BROKEN_AGAIN_MILLIS = 20;
@@ -85,13 +92,16 @@ final class VoterLine implements VoterDirectory.Line {
   }
 
   /**
-   * Refused connections and timeouts have the same exception type and differ only in the message.
+   * The text of a system error depends on the locale, so this goes by type and number. The timeouts
+   * of all callers end long before that of the kernel, which has the same type.
    */
   static boolean refused(@Nullable Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof ConnectException
-          && String.valueOf(cause.getMessage()).contains("refused")) {
-        return true;
+      if (cause instanceof ConnectException) {
+        Matcher number = NATIVE_ERROR.matcher(String.valueOf(cause.getMessage()));
+        return number.find()
+            ? number.group(1).equals(ECONNREFUSED)
+            : !(cause instanceof ConnectTimeoutException);
       }
     }
     return false;

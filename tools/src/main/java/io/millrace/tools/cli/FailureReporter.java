@@ -59,7 +59,7 @@ public final class FailureReporter implements IExecutionExceptionHandler {
       err.println("millrace: " + cause.getMessage());
       return ExitCode.USAGE;
     }
-    if (cause instanceof IOException && "Broken pipe".equals(cause.getMessage())) {
+    if (cause instanceof IOException io && BrokenPipe.caused(io)) {
       return ExitCode.OK; // the pipe's reader, such as head, has exited
     }
     if (cause instanceof IOException) {

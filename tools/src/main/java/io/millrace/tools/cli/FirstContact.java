@@ -109,8 +109,8 @@ final class FirstContact {
         } catch (SocketTimeoutException e) {
           failure = "no answer within " + timeoutMs + " ms";
         } catch (ConnectException e) {
-          String message = String.valueOf(e.getMessage());
-          failure = message.contains("refused") ? "connection refused" : message;
+          // Otherwise the kernel has given up, which takes more than a minute.
+          failure = timeoutMs <= 60_000 ? "connection refused" : "connection refused or timed out";
         }
       }
     } catch (UnknownHostException e) {

@@ -9,6 +9,7 @@ import io.millrace.client.OffsetReset;
 import io.millrace.client.PartitionDescription;
 import io.millrace.client.TopicPartition;
 import io.millrace.client.WakeupException;
+import io.millrace.tools.cli.BrokenPipe;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
@@ -360,7 +361,7 @@ public final class ConsumeCommand implements Callable<Integer> {
           offsets.flushed(all);
         }
       } catch (IOException e) {
-        if (printed > 0 && isBrokenPipe(e)) {
+        if (printed > 0 && BrokenPipe.caused(e)) {
           return;
         }
         throw new UncheckedIOException("cannot write to standard output", e);
@@ -387,10 +388,5 @@ public final class ConsumeCommand implements Callable<Integer> {
         && assigned.stream()
             .allMatch(
                 partition -> consumer.position(partition) >= ends.getOrDefault(partition, 0L));
-  }
-
-  /** {@code consume | head}: the reader has ended, which is not an error. */
-  private static boolean isBrokenPipe(IOException e) {
-    return e.getMessage() != null && e.getMessage().contains("Broken pipe");
   }
 }
