@@ -7,6 +7,7 @@ package io.millrace.log;
  * @param lastActiveMs the wall-clock time of its last activity
  * @param coordinatorEpoch of its last transaction marker, -1 when there was none
  * @param transactionStart the first offset of its open transaction, -1 when none is open
+ * @param lastTimestamp the largest timestamp in its last batch
  */
 public record ProducerState(
     long producerId,
@@ -14,4 +15,24 @@ public record ProducerState(
     int lastSequence,
     long lastActiveMs,
     int coordinatorEpoch,
-    long transactionStart) {}
+    long transactionStart,
+    long lastTimestamp) {
+
+  /** With the time of the last activity as its timestamp. */
+  public ProducerState(
+      long producerId,
+      short producerEpoch,
+      int lastSequence,
+      long lastActiveMs,
+      int coordinatorEpoch,
+      long transactionStart) {
+    this(
+        producerId,
+        producerEpoch,
+        lastSequence,
+        lastActiveMs,
+        coordinatorEpoch,
+        transactionStart,
+        lastActiveMs);
+  }
+}

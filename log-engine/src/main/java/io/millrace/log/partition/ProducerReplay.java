@@ -163,6 +163,7 @@ final class ProducerReplay {
         batch.lastOffset(),
         batch.isTransactional() && batch.recordCount() > 0,
         batch.isControl(),
-        null);
+        null,
+        batch.maxTimestamp());
   }
 }

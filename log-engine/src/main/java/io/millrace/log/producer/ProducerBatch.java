@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param transactional whether it has records of a transaction. Compaction removes all records of a
  *     batch only when the transaction is decided
  * @param marker of a control batch, null when it has none any more
+ * @param maxTimestamp of its records; -1 when only checked
  */
 public record ProducerBatch(
     long producerId,
@@ -23,7 +24,32 @@ public record ProducerBatch(
     long lastOffset,
     boolean transactional,
     boolean control,
-    ControlRecords.@Nullable Marker marker) {
+    ControlRecords.@Nullable Marker marker,
+    long maxTimestamp) {
+
+  /** Without a timestamp. */
+  public ProducerBatch(
+      long producerId,
+      short producerEpoch,
+      int baseSequence,
+      int recordCount,
+      long baseOffset,
+      long lastOffset,
+      boolean transactional,
+      boolean control,
+      ControlRecords.@Nullable Marker marker) {
+    this(
+        producerId,
+        producerEpoch,
+        baseSequence,
+        recordCount,
+        baseOffset,
+        lastOffset,
+        transactional,
+        control,
+        marker,
+        RecordBatch.NO_TIMESTAMP);
+  }
 
   public static ProducerBatch of(RecordBatch batch) {
     return new ProducerBatch(
@@ -35,7 +61,8 @@ public record ProducerBatch(
         batch.lastOffset(),
         batch.isTransactional() && batch.recordCount() > 0,
         batch.isControl(),
-        batch.isControl() ? ControlRecords.markerOf(batch) : null);
+        batch.isControl() ? ControlRecords.markerOf(batch) : null,
+        batch.maxTimestamp());
   }
 
   /** Sequences wrap from {@link Integer#MAX_VALUE} to 0. */

@@ -23,6 +23,9 @@ final class ProducerEntry {
   long lastActiveMs;
   long transactionStart = -1;
 
+  /** Of the last batch. Clients choose it, so it does not decide when the entry expires. */
+  long lastTimestamp;
+
   /** Of the last transaction marker, -1 without one. */
   int coordinatorEpoch = -1;
 
@@ -45,6 +48,7 @@ final class ProducerEntry {
     this.producerId = producerId;
     this.epoch = epoch;
     this.lastActiveMs = lastActiveMs;
+    this.lastTimestamp = lastActiveMs;
   }
 
   @Nullable Sent find(int baseSequence, int lastSequence) {

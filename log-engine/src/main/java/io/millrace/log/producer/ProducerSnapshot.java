@@ -19,6 +19,7 @@ import java.util.zip.CRC32C;
  *   batch: baseSequence : int32 | lastSequence : int32 | baseOffset : int64 | lastOffset : int64
  *   decided transactions : int32
  *   decided: firstOffset : int64 | markerOffset : int64
+ *   for each entry: lastTimestamp : int64 (optional; earlier releases ignore it)
  * </pre>
  *
  * <p>Version 1 has neither coordinator epochs nor decided transactions.
@@ -41,7 +42,7 @@ record ProducerSnapshot(Collection<ProducerEntry> entries, Collection<Decided> d
   byte[] encode() {
     int size = HEADER_BYTES + Integer.BYTES + decided.size() * DECIDED_BYTES;
     for (ProducerEntry entry : entries) {
-      size += ENTRY_BYTES + entry.batches.size() * BATCH_BYTES;
+      size += ENTRY_BYTES + Long.BYTES + entry.batches.size() * BATCH_BYTES;
     }
     byte[] bytes = new byte[size];
     ByteBuffer out = ByteBuffer.wrap(bytes).position(4).putShort(VERSION).putInt(entries.size());
@@ -59,6 +60,7 @@ record ProducerSnapshot(Collection<ProducerEntry> entries, Collection<Decided> d
     for (Decided transaction : decided) {
       out.putLong(transaction.firstOffset()).putLong(transaction.markerOffset());
     }
+    entries.forEach(entry -> out.putLong(entry.lastTimestamp));
     out.putInt(0, checksum(bytes));
     return bytes;
   }
@@ -92,6 +94,9 @@ record ProducerSnapshot(Collection<ProducerEntry> entries, Collection<Decided> d
       int transactions = version == WITHOUT_TRANSACTIONS ? 0 : in.getInt();
       for (int i = 0; i < transactions; i++) {
         decided.add(new Decided(in.getLong(), in.getLong()));
+      }
+      if (in.hasRemaining()) {
+        entries.forEach(entry -> entry.lastTimestamp = in.getLong());
       }
       return new ProducerSnapshot(entries, decided);
     } catch (BufferUnderflowException e) {

@@ -194,6 +194,7 @@ public final class ProducerStateTable {
       entries.put(batch.producerId(), entry);
     }
     entry.lastActiveMs = nowMs;
+    entry.lastTimestamp = batch.maxTimestamp();
     entry.advanceEpoch(batch.producerEpoch(), batch.baseOffset());
     if (batch.control()) {
       return batch.marker() == null ? null : end(entry, batch.marker(), batch.lastOffset());
@@ -315,7 +316,8 @@ public final class ProducerStateTable {
                     entry.lastSequence(),
                     entry.lastActiveMs,
                     entry.coordinatorEpoch,
-                    entry.transactionStart))
+                    entry.transactionStart,
+                    entry.lastTimestamp))
         .toList();
   }
 

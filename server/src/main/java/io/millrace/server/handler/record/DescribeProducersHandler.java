@@ -79,7 +79,7 @@ final class DescribeProducersHandler implements RequestHandler<DescribeProducers
                     producer.producerId(),
                     producer.producerEpoch(),
                     producer.lastSequence(),
-                    producer.lastActiveMs(),
+                    producer.lastTimestamp(),
                     producer.coordinatorEpoch(),
                     producer.transactionStart()))
         .sorted(Comparator.comparingLong(ProducerState::producerId))
