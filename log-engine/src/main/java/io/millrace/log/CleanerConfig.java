@@ -1,6 +1,7 @@
 package io.millrace.log;
 
 import java.util.function.DoubleSupplier;
+import java.util.function.IntSupplier;
 
 /**
  * A node's settings for compaction, named as in Kafka.
@@ -11,9 +12,14 @@ import java.util.function.DoubleSupplier;
  * @param ioMaxBytesPerSecond {@code log.cleaner.io.max.bytes.per.second}: read and written, by all
  *     cleanings together; can change at run time
  * @param backoffMs {@code log.cleaner.backoff.ms}: how long to wait when there is nothing to clean
+ * @param activeThreads how many of the cleaner loops may begin a cleaning; can change at run time
  */
 public record CleanerConfig(
-    int threads, long dedupeBufferBytes, DoubleSupplier ioMaxBytesPerSecond, long backoffMs) {
+    int threads,
+    long dedupeBufferBytes,
+    DoubleSupplier ioMaxBytesPerSecond,
+    long backoffMs,
+    IntSupplier activeThreads) {
 
   public static final CleanerConfig DEFAULT =
       new CleanerConfig(1, 128L << 20, Double.MAX_VALUE, 15_000);
@@ -28,6 +34,12 @@ public record CleanerConfig(
     LogConfig.require(backoffMs >= 1, "log.cleaner.backoff.ms", backoffMs, "at least 1");
   }
 
+  /** With a fixed number of threads. */
+  public CleanerConfig(
+      int threads, long dedupeBufferBytes, DoubleSupplier ioMaxBytesPerSecond, long backoffMs) {
+    this(threads, dedupeBufferBytes, ioMaxBytesPerSecond, backoffMs, () -> threads);
+  }
+
   /** With a fixed limit of bytes per second. */
   public CleanerConfig(
       int threads, long dedupeBufferBytes, double ioMaxBytesPerSecond, long backoffMs) {
@@ -36,6 +48,11 @@ public record CleanerConfig(
 
   /** The same with another limit of bytes per second. */
   public CleanerConfig withIoMax(DoubleSupplier bytesPerSecond) {
-    return new CleanerConfig(threads, dedupeBufferBytes, bytesPerSecond, backoffMs);
+    return new CleanerConfig(threads, dedupeBufferBytes, bytesPerSecond, backoffMs, activeThreads);
+  }
+
+  /** The same with a number of threads that can change. */
+  public CleanerConfig withThreads(IntSupplier active) {
+    return new CleanerConfig(threads, dedupeBufferBytes, ioMaxBytesPerSecond, backoffMs, active);
   }
 }

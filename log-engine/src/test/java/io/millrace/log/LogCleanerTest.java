@@ -18,6 +18,26 @@ import org.junit.jupiter.api.Test;
 final class LogCleanerTest {
 
   @Test
+  void numberOfThreads_canChangeAtRunTime() {
+    int[] threads = {0};
+    LogFixture fixture = CompactedLog.open();
+    fixture.configure(
+        ProducerExpiration.DEFAULT,
+        fixture.managerConfig.cleaner().withThreads(() -> threads[0]),
+        0);
+    fixture.reopen();
+
+    for (int count : new int[] {0, 1, 0, 1}) {
+      long before = fixture.manager.cleanerStats().cleanings();
+      threads[0] = count;
+      seal(fixture);
+      CompactedLog.clean(fixture);
+
+      assertThat(fixture.manager.cleanerStats().cleanings() > before).isEqualTo(count > 0);
+    }
+  }
+
+  @Test
   void progress_survivesARestart() {
     // given
     LogFixture fixture = forty();

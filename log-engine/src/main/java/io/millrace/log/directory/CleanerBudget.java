@@ -13,6 +13,8 @@ final class CleanerBudget {
   /** A limit above this means unlimited. */
   private static final double UNLIMITED = 1e15;
 
+  private static final long MIN_MEMORY = 1024;
+
   private final CleanerConfig config;
   private final Clock clock;
   private final AtomicLong memoryLeft;
@@ -28,7 +30,8 @@ final class CleanerBudget {
 
   /** What one cleaning may hold at most. */
   long memoryPerCleaning() {
-    return config.dedupeBufferBytes() / config.threads();
+    return Math.max(
+        MIN_MEMORY, config.dedupeBufferBytes() / Math.max(1, config.activeThreads().getAsInt()));
   }
 
   boolean takeMemory(long bytes) {

@@ -111,9 +111,10 @@ final class CleanerWorker {
   /** Append loop: collects the logs that may need cleaning. */
   private void look() {
     long now = cleaner.clock.wallMillis();
+    boolean active = cleaner.isActive(this);
     List<CleaningInput> inputs = new ArrayList<>();
     for (SegmentedLog log : cleaner.logs.get()) {
-      CleaningInput input = log.cleaningInput(now);
+      CleaningInput input = active ? log.cleaningInput(now) : null;
       if (input != null) {
         inputs.add(input);
       }

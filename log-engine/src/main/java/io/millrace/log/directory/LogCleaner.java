@@ -6,12 +6,13 @@ import io.millrace.log.CleanerConfig;
 import io.millrace.log.CleanerStats;
 import io.millrace.log.partition.LogHost;
 import io.millrace.log.partition.SegmentedLog;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -24,7 +25,9 @@ final class LogCleaner {
   private static final long RETRY_NANOS = 1_000_000;
 
   private final EventLoop appendLoop;
-  private final List<CleanerWorker> workers = new ArrayList<>();
+  private final List<CleanerWorker> workers = new CopyOnWriteArrayList<>();
+  private final List<EventLoop> cleanerLoops;
+  private final IntSupplier activeThreads;
   final LogHost host;
   final CleanerBudget budget;
   final Clock clock;
@@ -46,13 +49,28 @@ final class LogCleaner {
     this.host = host;
     this.logs = logs;
     this.backoffNanos = TimeUnit.MILLISECONDS.toNanos(config.backoffMs());
-    for (EventLoop loop : cleanerLoops) {
-      workers.add(new CleanerWorker(this, loop));
-    }
+    this.cleanerLoops = cleanerLoops;
+    this.activeThreads = config.activeThreads();
   }
 
   void start() {
-    workers.forEach(CleanerWorker::lookLater);
+    addWorkers();
+  }
+
+  /** A loop gets its first task only when the number of threads includes it. */
+  private void addWorkers() {
+    while (workers.size() < Math.min(activeThreads.getAsInt(), cleanerLoops.size())) {
+      CleanerWorker worker = new CleanerWorker(this, cleanerLoops.get(workers.size()));
+      workers.add(worker);
+      worker.lookLater();
+    }
+    if (workers.size() < cleanerLoops.size()) {
+      afterBackoff(this::addWorkers);
+    }
+  }
+
+  boolean isActive(CleanerWorker worker) {
+    return workers.indexOf(worker) < activeThreads.getAsInt();
   }
 
   boolean isStopped() {
