@@ -56,6 +56,17 @@ public final class DynamicBrokerConfigs {
               "Maximum number of open connections; further ones are closed immediately.")
           .usable(1, Integer.MAX_VALUE);
 
+  public static final int MAX_CLEANER_THREADS = 64;
+
+  public static final ConfigKey<Integer> CLEANER_THREADS =
+      ConfigKey.integer(
+              "log.cleaner.threads",
+              1,
+              0,
+              Integer.MAX_VALUE,
+              "Threads that compact logs, for all directories; 0 turns compaction off.")
+          .usable(0, MAX_CLEANER_THREADS);
+
   public static final ConfigKey<Double> CLEANER_IO_MAX =
       ConfigKey.fraction(
               "log.cleaner.io.max.bytes.per.second",
@@ -129,7 +140,13 @@ public final class DynamicBrokerConfigs {
 
   /** The configs of a node's file, apart from the defaults of topic configs. */
   private static final List<ConfigKey<?>> ALSO_IN_FILE =
-      List.of(AUTO_REBALANCE, CLEANER_IO_MAX, HEAL_AFTER, MAX_CONNECTIONS, PRODUCER_EXPIRATION_MS);
+      List.of(
+          AUTO_REBALANCE,
+          CLEANER_IO_MAX,
+          CLEANER_THREADS,
+          HEAL_AFTER,
+          MAX_CONNECTIONS,
+          PRODUCER_EXPIRATION_MS);
 
   /** The active controller uses these for the whole cluster. */
   private static final Set<ConfigKey<?>> CLUSTER_WIDE = Set.of(AUTO_REBALANCE, HEAL_AFTER);

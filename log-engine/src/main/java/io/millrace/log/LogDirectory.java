@@ -40,6 +40,9 @@ public record LogDirectory(
   /** A file that every directory has once its logs have been opened. */
   public static final String CHECKPOINT_FILE = "offsets-checkpoint";
 
+  /** Exists from a clean stop until the logs are opened again. Its content is up to the node. */
+  public static final String CLEAN_STOP_FILE = ".clean-shutdown";
+
   public LogDirectory {
     flushLoops = List.copyOf(flushLoops);
     cleanerLoops = List.copyOf(cleanerLoops);

@@ -131,6 +131,11 @@ public interface PartitionLog {
   /** Stores the log start on disk, then runs a task on the append loop; not if the disk fails. */
   void storeLogStart(Runnable then);
 
+  /** The log would start here or later after a power cut. Any thread. */
+  default long durableStartOffset() {
+    return logStartOffset();
+  }
+
   /**
    * Reads intact batches from the segments that a rebuild set aside. Blocks on the disk.
    *
@@ -179,6 +184,11 @@ public interface PartitionLog {
    * offline.
    */
   void takeOutOfService(String reason);
+
+  /** Takes this log out of service and marks all of it as damaged, so that it is copied again. */
+  default void markOutdated(String reason) {
+    takeOutOfService(reason);
+  }
 
   // ---- any thread
 

@@ -10,6 +10,8 @@ import io.millrace.log.storage.LogFile;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -36,6 +38,41 @@ final class JournalTest {
     try (LogFile file = fixture.disk.open(path, false)) {
       return file.size();
     }
+  }
+
+  private static String journalText(LogFixture fixture) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(64 * BLOCK);
+    for (String name : List.of("journal.0", "journal.1")) {
+      try (LogFile file = fixture.disk.open(name, false)) {
+        file.read(bytes, 0);
+      }
+    }
+    return StandardCharsets.ISO_8859_1.decode(bytes.flip()).toString();
+  }
+
+  @Test
+  void recordsOfADeletedLog_leaveTheJournal_andOthersSurviveAPowerCut() throws IOException {
+    LogFixture fixture = with("a", "b");
+    TopicPartitionId id = new TopicPartitionId(new Uuid(7, 7), "people", 0);
+    fixture
+        .manager
+        .getOrCreate(id, fixture.config)
+        .appendAsLeader(Batches.of(1, "x".repeat(300) + "PRIVATE"), 1);
+    fixture.run();
+    assertThat(journalText(fixture)).contains("PRIVATE");
+
+    fixture.manager.delete(id);
+    fixture.run();
+    for (long millis : List.of(fixture.config.fileDeleteDelayMs(), 30_000L)) {
+      fixture.clock.advanceMillis(millis);
+      fixture.run();
+    }
+    fixture.append("c");
+
+    assertThat(journalText(fixture)).doesNotContain("PRIVATE");
+    fixture.crashAndReopen();
+    assertThat(fixture.manager.getOrCreate(LogFixture.ID, fixture.config).logEndOffset())
+        .isEqualTo(3);
   }
 
   @Test

@@ -16,6 +16,42 @@ final class LogRecoveryTest {
   private static final String FIRST_SEGMENT = "orders-3/00000000000000000000.log";
 
   @Test
+  void lostCheckpoint_keepsLogStartAndHighWatermark() throws IOException {
+    for (boolean deleted : new boolean[] {false, true}) {
+      LogFixture fixture = new LogFixture();
+      List.of("a", "b", "c", "d").forEach(fixture::append);
+      fixture.log.setHighWatermark(3);
+      fixture.log.advanceLogStart(2);
+      fixture.manager.shutdown();
+      fixture.run();
+
+      if (deleted) {
+        fixture.disk.delete("offsets-checkpoint");
+      } else {
+        fixture.disk.cut("offsets-checkpoint", 3);
+      }
+      fixture.reopen();
+
+      assertThat(fixture.log.highWatermark()).isEqualTo(3);
+      assertThat(fixture.values()).containsExactly("c", "d");
+    }
+  }
+
+  @Test
+  void producersTimestamp_isThatOfItsLastBatch_alsoAfterRestarts() {
+    LogFixture fixture = new LogFixture();
+    fixture.append(Batches.ofProducer(7, 0, 0, 123, "a"));
+
+    for (Runnable step :
+        List.<Runnable>of(fixture::run, fixture::crashAndReopen, fixture::stopAndReopen)) {
+      step.run();
+      assertThat(fixture.log.producers())
+          .extracting(ProducerState::lastTimestamp)
+          .containsExactly(123L);
+    }
+  }
+
+  @Test
   void durableRecords_surviveALossOfPower() {
     LogFixture fixture = new LogFixture("segment.bytes", "300");
     for (int i = 0; i < 12; i++) {

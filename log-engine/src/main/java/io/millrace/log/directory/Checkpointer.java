@@ -1,6 +1,7 @@
 package io.millrace.log.directory;
 
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.log.TopicPartitionId;
 import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.partition.SegmentedLog;
 import io.millrace.log.storage.LogStorage;
@@ -58,6 +59,11 @@ final class Checkpointer {
   /** Writes the checkpoint, unless a newer one was already written. Blocking. */
   void write(Checkpoint checkpoint) throws IOException {
     file.write(checkpoint.sequence(), checkpoint.entries());
+  }
+
+  /** The log start in the last checkpoint that this process wrote; -1 if it has none. */
+  long storedStart(TopicPartitionId id) {
+    return file.writtenStart(id);
   }
 
   // ---- append loop

@@ -1,6 +1,7 @@
 package io.millrace.log.directory;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.log.LogDirectory;
 import io.millrace.log.LogManagerConfig;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.journal.Journal;
@@ -34,7 +35,7 @@ final class DirectoryOpener {
 
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryOpener.class);
 
-  private static final String CLEAN_FILE = ".clean-shutdown";
+  private static final String CLEAN_FILE = LogDirectory.CLEAN_STOP_FILE;
   private static final String DELETED_PREFIX = "deleted.";
   private static final String DELETED_SUFFIX = "-delete";
   private static final long UNREADABLE = -1;
@@ -61,6 +62,8 @@ final class DirectoryOpener {
 
   /** Whether the checkpoint is missing or damaged. Any record may then have been flushed. */
   private boolean checkpointLost;
+
+  private Map<String, OffsetsCheckpoint.Entry> checkpointCopy = Map.of();
 
   DirectoryOpener(LogStorage storage, LogManagerConfig config, Clock clock) {
     this.storage = storage;
@@ -116,6 +119,9 @@ final class DirectoryOpener {
     Map<String, OffsetsCheckpoint.Entry> stored = new OffsetsCheckpoint(storage).read();
     Map<String, OffsetsCheckpoint.Entry> checkpoint = stored == null ? Map.of() : stored;
     checkpointLost = stored == null;
+    if (checkpointLost) {
+      checkpointCopy = new OffsetsCheckpoint(storage).readCopy();
+    }
     journal = runtime.journal().open(clean, this::createAgain);
     if (!clean && !isNew && runtime.journal().wasDamaged()) {
       LOG.warn(
@@ -273,7 +279,13 @@ final class DirectoryOpener {
       }
       LogRecovery recovery =
           new LogRecovery(
-              storage, id, config.defaults(), clean, known, durableEnd, clock.wallMillis());
+              storage,
+              id,
+              config.defaults(),
+              clean && !checkpointLost,
+              checkpointLost ? checkpointCopy.get(name) : known,
+              durableEnd,
+              clock.wallMillis());
       runtime.catalog().adopt(id, config.defaults(), recovery.recover());
       return true;
     } catch (DiskFullException e) {

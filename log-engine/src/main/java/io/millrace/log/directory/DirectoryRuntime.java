@@ -41,6 +41,8 @@ final class DirectoryRuntime implements LogHost {
 
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryRuntime.class);
 
+  private static final long JOURNAL_ERASURE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
   private final LogStorage storage;
   private final EventLoop appendLoop;
   private final EventLoop flushLoop;
@@ -273,6 +275,11 @@ final class DirectoryRuntime implements LogHost {
     }
   }
 
+  @Override
+  public long storedStart(TopicPartitionId id) {
+    return checkpointer.storedStart(id);
+  }
+
   private void writeAwaitedCheckpoint() {
     List<Runnable> tasks = List.copyOf(awaitingCheckpoint);
     awaitingCheckpoint.clear();
@@ -286,6 +293,7 @@ final class DirectoryRuntime implements LogHost {
 
   @Override
   public void removeLater(Segment segment, long delayMs) {
+    journal.noteDeletion();
     removals.runLater(() -> remove(segment), delayMs);
   }
 
@@ -309,6 +317,7 @@ final class DirectoryRuntime implements LogHost {
     scheduleCheckpoint();
     scheduleRetention();
     scheduleProducerExpiration();
+    scheduleJournalErasure();
     cleaner.start();
     scrubber.start();
   }
@@ -319,6 +328,17 @@ final class DirectoryRuntime implements LogHost {
 
   CleanerStats cleanerStats() {
     return cleaner.stats();
+  }
+
+  private void scheduleJournalErasure() {
+    appendLoop.schedule(
+        () -> {
+          if (isOnline() && !stopped) {
+            scheduleJournalErasure();
+            disk.run(journal::eraseDeleted);
+          }
+        },
+        JOURNAL_ERASURE_NANOS);
   }
 
   private void scheduleCheckpoint() {

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -86,11 +87,13 @@ public final class Journal implements Closeable {
   private final ReentrantLock lock = new ReentrantLock();
   private volatile boolean stopped;
   private volatile boolean suspended;
+  private final AtomicBoolean hasDeletedRecords = new AtomicBoolean();
 
   // Guarded by the lock.
   private final ArrayDeque<Half> halves = new ArrayDeque<>(); // the first gets new entries
   private final ByteBuffer frame = JournalFile.newFrame();
   private boolean emptying;
+  private int filesToErase;
   private @Nullable IOException failure;
 
   /**
@@ -189,12 +192,13 @@ public final class Journal implements Closeable {
     change(
         () -> {
           writeFrame();
-          switchIfFull();
+          switchIfDue();
         });
   }
 
   /** Flushes the segments of a log and cancels its entries. Does nothing if it has none. */
   public void release(String directory) throws IOException {
+    noteDeletion();
     if (locked(() -> halves.stream().noneMatch(half -> half.writes.containsKey(directory)))) {
       return;
     }
@@ -205,7 +209,7 @@ public final class Journal implements Closeable {
           writeFrame();
           writeReleases(List.of(directory));
           halves.forEach(half -> half.writes.remove(directory));
-          switchIfFull();
+          switchIfDue();
         });
   }
 
@@ -215,10 +219,30 @@ public final class Journal implements Closeable {
    * @throws IOException also if this journal is stopped, because its successor may have one
    */
   public void releaseCreation(String directory) throws IOException {
+    noteDeletion();
     checkRunning();
     if (writesOf(directory).stream()
         .anyMatch(write -> write.entry().segment() == JournalEntry.CREATION)) {
       release(directory);
+    }
+  }
+
+  /** Notes that a log has removed records, of which the files may have copies. Never waits. */
+  public void noteDeletion() {
+    hasDeletedRecords.set(true);
+  }
+
+  /**
+   * If records were removed since the last call, starts to empty and erase both files in turn.
+   * Emptying alone leaves the bytes in place until they are overwritten.
+   */
+  public void eraseDeleted() throws IOException {
+    if (!stopped && !suspended && fileBytes > 0 && hasDeletedRecords.getAndSet(false)) {
+      change(
+          () -> {
+            filesToErase = halves.size();
+            switchIfDue();
+          });
     }
   }
 
@@ -277,8 +301,9 @@ public final class Journal implements Closeable {
     }
   }
 
-  private void switchIfFull() {
-    if (isFull() && !emptying && !suspended) {
+  private void switchIfDue() throws IOException {
+    if ((isFull() || filesToErase > 0) && !emptying && !suspended) {
+      writeFrame(); // its writes are registered with the current file
       emptying = true;
       Half full = halves.removeFirst();
       halves.addLast(full);
@@ -291,11 +316,18 @@ public final class Journal implements Closeable {
       return;
     }
     flush(locked(() -> writesIn(full)));
+    change(() -> reset(full));
+    boolean erases = locked(() -> filesToErase > 0);
+    // In steps, because commits to the other file wait for the lock.
+    while (erases && locked(full.file::hasDroppedFrames)) {
+      change(full.file::eraseSome);
+      full.file.force();
+    }
     change(
         () -> {
-          reset(full);
+          filesToErase -= erases ? 1 : 0;
           emptying = false;
-          switchIfFull();
+          switchIfDue();
         });
   }
 

@@ -6,6 +6,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
+import java.util.Objects;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,6 +39,7 @@ final class JournalFile implements Closeable {
   private static final int STAMP_AT = 8;
   private static final int CONTENT_AT = 16;
   private static final int VERSION = 1;
+  private static final ByteBuffer ZEROS = aligned(64 * BLOCK_BYTES);
   private static final SecureRandom STAMPS = new SecureRandom();
 
   /** Gets the content of a frame, which is valid during the call. */
@@ -61,6 +63,10 @@ final class JournalFile implements Closeable {
   private long generation = -1;
   private long stamp;
   private long end;
+
+  /** The file has only zeros from here on. */
+  private long writtenEnd;
+
   private boolean damaged;
 
   JournalFile(LogStorage storage, String name) throws IOException {
@@ -118,6 +124,23 @@ final class JournalFile implements Closeable {
   /** Gives unused space back to the file system. */
   void shrink() throws IOException {
     file.truncate(end);
+    writtenEnd = end;
+  }
+
+  boolean hasDroppedFrames() {
+    return writtenEnd > end;
+  }
+
+  /** Overwrites the last dropped frames. After a truncation, each flush would allocate blocks. */
+  void eraseSome() throws IOException {
+    long from = Math.max(end, writtenEnd - ZEROS.capacity());
+    write(ZEROS.slice(0, (int) (writtenEnd - from)), from);
+    writtenEnd = from;
+  }
+
+  /** Any thread. */
+  void force() throws IOException {
+    Objects.requireNonNullElse(direct, file).force();
   }
 
   /** Writes the buffer up to its position as a frame, and flushes it. */
@@ -126,16 +149,20 @@ final class JournalFile implements Closeable {
     frame.putInt(LENGTH_AT, length).putLong(STAMP_AT, stamp);
     frame.putInt(0, checksum(frame, length));
     // Whole blocks, because the kernel would first read the rest of a block that is not in memory.
-    write(frame.position(0).limit(padded(length))).force();
+    frame.limit(padded(length));
+    frame.put(
+        length, ZEROS, 0, frame.remaining()); // the buffer still has records of earlier frames
+    write(frame.position(0), end).force();
     end += padded(length);
+    writtenEnd = Math.max(writtenEnd, end);
   }
 
   /** Returns the handle that was written, because some file systems flush each one separately. */
-  private LogFile write(ByteBuffer blocks) throws IOException {
+  private LogFile write(ByteBuffer blocks, long position) throws IOException {
     LogFile uncached = direct;
     if (uncached != null) {
       try {
-        uncached.write(blocks, end);
+        uncached.write(blocks, position);
         directWorks = true;
         return uncached;
       } catch (IOException e) {
@@ -149,7 +176,7 @@ final class JournalFile implements Closeable {
         uncached.close();
       }
     }
-    file.write(blocks.position(0), end);
+    file.write(blocks.position(0), position);
     return file;
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.log.partition;
 
+import io.millrace.log.TopicPartitionId;
 import io.millrace.log.journal.Journal;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.storage.DiskWork;
@@ -26,6 +27,11 @@ public interface LogHost {
 
   /** Writes the checkpoint without waiting for the disk, then runs a task on the append loop. */
   void checkpointSoon(Runnable then);
+
+  /** The start of a log in the last checkpoint; -1 before its first one. Any thread. */
+  default long storedStart(TopicPartitionId id) {
+    return -1;
+  }
 
   /** Deletes a renamed segment after a delay for reads in progress. */
   void removeLater(Segment segment, long delayMs);

@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,6 +30,9 @@ public final class OffsetsCheckpoint {
   private static final Logger LOG = LoggerFactory.getLogger(OffsetsCheckpoint.class);
 
   public static final String FILE = LogDirectory.CHECKPOINT_FILE;
+
+  /** Keeps the offsets that the segments cannot tell, in case the file is lost. */
+  private static final String COPY = FILE + ".copy";
 
   private static final String HEADER = "millrace-offsets 3";
 
@@ -75,6 +79,7 @@ public final class OffsetsCheckpoint {
 
   private final LogStorage storage;
   private long written = -1;
+  private volatile Map<TopicPartitionId, Long> writtenStarts = Map.of();
 
   public OffsetsCheckpoint(LogStorage storage) {
     this.storage = storage;
@@ -83,14 +88,41 @@ public final class OffsetsCheckpoint {
   /** Writes the file, unless a newer checkpoint was already written. Blocking. */
   public synchronized void write(long sequence, Collection<Entry> entries) throws IOException {
     if (sequence > written) {
-      AtomicFile.write(storage, "", FILE, encode(entries));
+      byte[] bytes = encode(entries);
+      AtomicFile.writeUnsynced(storage, COPY, bytes);
+      AtomicFile.write(storage, "", FILE, bytes);
       written = sequence;
+      writtenStarts =
+          entries.stream().collect(Collectors.toMap(Entry::id, Entry::logStart, Math::min));
     }
+  }
+
+  /** The log start that was last written; -1 if there is none. Wait-free. */
+  public long writtenStart(TopicPartitionId id) {
+    return writtenStarts.getOrDefault(id, -1L);
   }
 
   /** What the file says, by directory name; null if it is missing or damaged. */
   public @Nullable Map<String, Entry> read() throws IOException {
-    byte[] bytes = AtomicFile.read(storage, FILE);
+    return read(FILE);
+  }
+
+  /**
+   * The log starts and high watermarks in the copy, by directory name. The rest is left out:
+   * earlier releases do not update the copy, and old sizes would look like damage.
+   */
+  public Map<String, Entry> readCopy() throws IOException {
+    Map<String, Entry> entries = read(COPY);
+    if (entries == null) {
+      return Map.of();
+    }
+    entries.replaceAll(
+        (name, old) -> new Entry(old.id(), 0, old.highWatermark(), old.logStart(), 0, -1));
+    return entries;
+  }
+
+  private @Nullable Map<String, Entry> read(String name) throws IOException {
+    byte[] bytes = AtomicFile.read(storage, name);
     if (bytes == null) {
       return null;
     }
@@ -100,7 +132,7 @@ public final class OffsetsCheckpoint {
       LOG.warn(
           "offsets checkpoint is damaged, the last segments of every log will be checked path={}/{} reason={}",
           storage.describe(),
-          FILE,
+          name,
           e.getMessage());
       return null;
     }

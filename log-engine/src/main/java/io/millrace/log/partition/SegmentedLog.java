@@ -61,6 +61,7 @@ public final class SegmentedLog implements PartitionLog {
   private final LogAppender appender;
   private final LogTrimmer trimmer;
   private final LogReader reader;
+  private final long recoveredStart;
   private final List<LongConsumer> durableListeners = new ArrayList<>();
   private final List<Consumer<String>> offlineListeners = new ArrayList<>();
 
@@ -73,6 +74,7 @@ public final class SegmentedLog implements PartitionLog {
     this.state = state;
     this.appendLoop = appendLoop;
     this.host = host;
+    this.recoveredStart = state.offsets.logStartAcquire();
     this.appender = new LogAppender(state);
     this.trimmer = new LogTrimmer(this, state, host);
     this.reader = new LogReader(state, host.readers(), this::suspect);
@@ -401,6 +403,16 @@ public final class SegmentedLog implements PartitionLog {
     host.checkpointSoon(then);
   }
 
+  @Override
+  public long durableStartOffset() {
+    long start = logStartOffset();
+    if (start <= state.segments.first().baseOffset()) {
+      return start;
+    }
+    long stored = host.storedStart(state.id);
+    return Math.min(start, stored < 0 ? recoveredStart : stored);
+  }
+
   // ---- compaction, on the append loop
 
   @Override
@@ -618,6 +630,14 @@ public final class SegmentedLog implements PartitionLog {
   public void takeOutOfService(String reason) {
     assert appendLoop.owns("takeOutOfService");
     goOffline(reason);
+  }
+
+  @Override
+  public void markOutdated(String reason) {
+    if (isServing()) {
+      damageFound(new LogDamage(logStartOffset(), reason));
+      takeOutOfService(reason);
+    }
   }
 
   /**
