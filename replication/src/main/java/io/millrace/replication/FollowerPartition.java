@@ -179,7 +179,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
 
   @Override
   public long logStartOffset() {
-    return log.logStartOffset();
+    return log.durableStartOffset(); // the leader takes it as the confirmation of a deletion
   }
 
   @Override
@@ -440,13 +440,17 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     }
     if (leadersLogStart > log.logStartOffset() && log.logStartOffset() < log.highWatermark()) {
       log.advanceLogStart(Math.min(leadersLogStart, log.highWatermark()));
+      log.storeLogStart(() -> {});
     }
     Listener listener = waiting;
     if (listener != null && durable >= appendedEnd) {
       waiting = null;
       listener.onPosition(
           new FetchPosition(
-              appendedEnd, log.latestEpoch(), log.logStartOffset(), leadersHighWatermark));
+              appendedEnd,
+              log.latestEpoch(),
+              log.logStartOffset(),
+              Math.max(leadersHighWatermark, log.highWatermark())));
     }
   }
 

@@ -159,6 +159,8 @@ final class InSyncControl {
         || !InSyncRules.mayJoin(
             replica.durableEnd(), log.highWatermark(), leader.epochStartOffset())
         || context.clock().monotonicNanos() - quietUntilNanos < 0
+        // Once elected, it would serve deleted records again.
+        || replica.logStart() < log.logStartOffset()
         || !isEligible(replica)) {
       return;
     }

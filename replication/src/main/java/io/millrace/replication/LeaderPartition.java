@@ -51,6 +51,7 @@ final class LeaderPartition implements PartitionRole {
   private final PendingProduces awaitingDisk = new PendingProduces();
   private final Rejections rejections = new Rejections();
   private final RecordDeletions deletions;
+  private final TruncationGuard truncations;
   private final TransactionStarts transactionStarts;
 
   /** Replaced as a whole when the replicas change; network threads read it. */
@@ -89,6 +90,7 @@ final class LeaderPartition implements PartitionRole {
     this.progress = Map.of();
     this.inSync = new InSyncControl(this, log, context, state);
     this.deletions = new RecordDeletions(log, context, waiters, this::startsEverywhere);
+    this.truncations = new TruncationGuard(log, logEnd, this::isClosed);
     this.transactionStarts = new TransactionStarts(this, log);
     this.snapshot = snapshotOf(state.isr());
     trackReplicas(state);
@@ -205,6 +207,11 @@ final class LeaderPartition implements PartitionRole {
         progress.values().stream()
             .filter(replica -> inSync.isInMaximalSet(replica.replicaId()))
             .toList();
+  }
+
+  /** Whether a follower whose log diverges may be told so. Any thread. */
+  boolean allowsTruncation(ReplicaProgress follower, long committedEnd) {
+    return truncations.allows(follower, committedEnd, rivals);
   }
 
   // ---- produce

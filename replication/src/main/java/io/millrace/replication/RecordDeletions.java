@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The pending DeleteRecords requests of a leader. The leader advances its log start immediately,
- * and followers learn it from their fetches. A request completes when all in-sync replicas have
- * advanced theirs and the new start is on the leader's disk.
+ * and followers learn it from their fetches. A request completes when all in-sync replicas have the
+ * new start on disk.
  */
 @ConfinedTo("the append loop of the partition's log, except isEmpty()")
 final class RecordDeletions {

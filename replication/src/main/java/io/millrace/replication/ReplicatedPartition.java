@@ -311,6 +311,16 @@ public final class ReplicatedPartition {
    * files.
    */
   public ReadResult read(ReadRequest request) {
+    return read(request, -1);
+  }
+
+  /**
+   * As {@link #read(ReadRequest)}.
+   *
+   * @param highWatermark up to where the follower knows that its records are committed; negative if
+   *     it does not say
+   */
+  public ReadResult read(ReadRequest request, long highWatermark) {
     PartitionRole held = role.now();
     ErrorCode refusal =
         request.isFollower()
@@ -343,6 +353,12 @@ public final class ReplicatedPartition {
       result.records().release();
       return ReadResult.failed(
           ErrorCode.NOT_LEADER_OR_FOLLOWER, role.now().leaderId(), role.now().leaderEpoch());
+    }
+    if (replica != null
+        && result.diverging() != null
+        && !leader.allowsTruncation(replica, Math.min(highWatermark, request.fetchOffset()))) {
+      return ReadResult.failed(
+          ErrorCode.NOT_LEADER_OR_FOLLOWER, held.leaderId(), held.leaderEpoch());
     }
     if (replica != null && replica.noteLogStart(request.logStartOffset())) {
       leader.onFollowerLogStart();

@@ -75,6 +75,21 @@ class FollowerPartitionTest {
   }
 
   @Test
+  void deletionOfRecords_isConfirmedOnlyWhenItIsOnDisk() {
+    FetchTarget target = follow(2, 3, 0);
+    target.take(data(batch(0, 3, "a", "b"), 2), listener);
+    node.runAll();
+
+    target.take(new FetchedData(last(), MemoryRecords.EMPTY, 2, 1, null, false), listener);
+    node.runAppends();
+    assertThat(node.log.logStartOffset()).isEqualTo(1);
+    assertThat(target.logStartOffset()).isZero();
+
+    node.runAll();
+    assertThat(target.logStartOffset()).isEqualTo(1);
+  }
+
+  @Test
   void fetchedRecords_positionMovesOnlyWhenTheyAreOnDisk() {
     FetchTarget target = follow(2, 3, 0);
     assertThat(last().fetchOffset()).isZero();

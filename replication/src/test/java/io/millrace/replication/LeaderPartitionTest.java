@@ -24,6 +24,21 @@ class LeaderPartitionTest {
   private final Fixture node = new Fixture();
 
   @Test
+  void replicaThatStillHasDeletedRecords_doesNotJoin() {
+    node.state(1, 0, 0, 1);
+    node.produce(1, "a", "b");
+    node.runAll();
+    node.partition.deleteRecords(1, 1_000);
+    node.runAll();
+
+    node.fetch(2, 2, 0, 0, 0, 0);
+    assertThat(node.proposals).isEmpty();
+
+    node.fetch(2, 2, 0, 0, 0, 1);
+    assertThat(node.proposals).hasSize(1);
+  }
+
+  @Test
   void acksAll_isAnsweredWhenEveryInSyncReplicaHasItOnDisk() {
     node.state(1, 0, 0, 1, 2, 3);
     CompletableFuture<ProduceResult> produced = node.produce(-1, "a", "b");

@@ -131,7 +131,8 @@ final class FetchService {
                     asked.lastFetchedEpoch(),
                     asked.logStartOffset(),
                     (int) Math.min(left, asked.partitionMaxBytes()),
-                    bytes == 0));
+                    bytes == 0),
+                asked.highWatermark());
         reads.add(new Read(asked, partition, result));
         bytes += result.records().sizeInBytes();
         left = Math.max(0, left - result.records().sizeInBytes());

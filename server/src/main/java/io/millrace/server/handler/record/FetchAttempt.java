@@ -352,7 +352,7 @@ final class FetchAttempt {
     }
     int nearest = nearest(wish, partition);
     if (nearest != NearestReplica.NONE) {
-      ReadResult position = partition.read(readRequest(wish, 0, false));
+      ReadResult position = partition.read(readRequest(wish, 0, false), wish.knownHighWatermark());
       boolean leads = position.error() == ErrorCode.NONE && position.diverging() == null;
       return new Outcome(wish, partition, position, false, leads ? nearest : NearestReplica.NONE);
     }
@@ -368,7 +368,10 @@ final class FetchAttempt {
     ReadRequest read = readRequest(wish, leftOut ? 0 : Math.max(0, limit), minOneBatch && !leftOut);
     boolean nearby = !rack.isEmpty() && partition.servesNearby();
     return new Outcome(
-        wish, partition, nearby ? partition.readNearby(read) : partition.read(read), throttled);
+        wish,
+        partition,
+        nearby ? partition.readNearby(read) : partition.read(read, wish.knownHighWatermark()),
+        throttled);
   }
 
   private int nearest(FetchWish wish, ReplicatedPartition partition) {

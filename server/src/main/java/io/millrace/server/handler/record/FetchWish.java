@@ -40,6 +40,11 @@ record FetchWish(
         partition.highWatermark());
   }
 
+  /** -1 if the reader does not say. */
+  long knownHighWatermark() {
+    return highWatermark == UNKNOWN_HIGH_WATERMARK ? -1 : highWatermark;
+  }
+
   Key key() {
     return new Key(topic, topicId, partition);
   }
