@@ -49,6 +49,7 @@ final class NodeStart {
     if (config.quorum().broker()) {
       DataDirectories logs = directories.ofLogs();
       MetadataClient metadata = quorum.metadata().client();
+      services.start(new RestoreCheck(context.nodeId(), logs, quorum));
       // The logs are recovered while the quorum elects its leader.
       var broker = services.start(new BrokerService(context, security, listeners, logs, metadata));
       String clusterId = quorum.join();
