@@ -157,6 +157,7 @@ final class BrokerRuntime {
     this.storage =
         new StorageKeeper(
             context, logs, registry, new ControllerStorageReporter(nodeId, metadata), timers);
+    new InternalTopicGrowth(config, metadata, timers).start();
     this.sizes = new SizeReporter(nodeId, metadata, registry, logs, timers);
     RequestDispatcher handlers =
         Handlers.create(
@@ -239,15 +240,16 @@ final class BrokerRuntime {
             config
                 .storage()
                 .cleaner()
+                .withThreads(() -> changeable.get(DynamicBrokerConfigs.CLEANER_THREADS))
                 .withIoMax(() -> changeable.get(DynamicBrokerConfigs.CLEANER_IO_MAX)),
             scrubBytesPerSecond,
             config.storage().journal());
     EventLoop scrubber = scrubBytesPerSecond > 0 ? loops.start("scrubber") : null;
     List<EventLoop> cleaners = new ArrayList<>();
     int cleanerThreads =
-        config.storage().cleanerEnabled() ? config.storage().cleaner().threads() : 0;
+        config.storage().cleanerEnabled() ? DynamicBrokerConfigs.MAX_CLEANER_THREADS : 0;
     for (int i = 0; i < cleanerThreads; i++) {
-      cleaners.add(loops.start("cleaner-" + i));
+      cleaners.add(new LazyEventLoop(loops, "cleaner-" + i));
     }
     CompletableFuture<LogManager> opened = new CompletableFuture<>();
     List<LogDirectory> served = new ArrayList<>();

@@ -81,6 +81,38 @@ class GroupServiceTest {
   }
 
   @Test
+  void internalTopic_growsWhenABrokerJoins() throws Exception {
+    Properties properties = TestNodes.single(directory.resolve("1"));
+    properties.setProperty("offsets.topic.num.partitions", "3");
+    Node node = start(properties);
+    GroupCalls.findCoordinators(node, (byte) 0, GROUP);
+
+    properties.putAll(
+        Map.of(
+            "node.id",
+            "2",
+            "process.roles",
+            "broker",
+            "listeners",
+            "PLAINTEXT://localhost:0",
+            "log.dirs",
+            directory.resolve("2").toString()));
+    try (Node second = TestNodes.start(properties)) {
+      TestNodes.awaitTrue(
+          () ->
+              second.image().topics().topic(GroupCoordinator.TOPIC).partitions().stream()
+                  .allMatch(state -> state.reassignment() == null && state.isr().size() == 2));
+    }
+  }
+
+  @Test
+  void sendToAnInternalTopicThatDoesNotExistYet_isRefused() {
+    Node node = start(TestNodes.single(directory));
+
+    assertRefused(() -> send(node, GroupCoordinator.TOPIC, 1));
+  }
+
+  @Test
   void firstFindCoordinator_createsTheInternalTopic() throws Exception {
     // given
     Properties properties = TestNodes.single(directory);

@@ -63,14 +63,7 @@ public record StorageConfig(
           "log.cleaner.enable",
           true,
           "Compacts topics with cleanup.policy=compact. If false, their logs keep growing.");
-  static final ConfigKey<Integer> CLEANER_THREADS =
-      ConfigKey.integer(
-              "log.cleaner.threads",
-              1,
-              0,
-              Integer.MAX_VALUE,
-              "Threads that compact logs, for all directories; 0 turns compaction off.")
-          .usable(0, 64);
+  static final ConfigKey<Integer> CLEANER_THREADS = DynamicBrokerConfigs.CLEANER_THREADS;
   static final ConfigKey<Long> CLEANER_DEDUPE_BUFFER =
       ConfigKey.bigInteger(
               "log.cleaner.dedupe.buffer.size",

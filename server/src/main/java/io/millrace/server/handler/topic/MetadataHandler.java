@@ -89,7 +89,6 @@ final class MetadataHandler implements RequestHandler<MetadataRequest> {
       if (name != null
           && context.permissions().sees(name)
           && TopicNames.problem(name) == null
-          && !InternalTopics.isInternal(name)
           && image.topics().topic(name) == null) {
         missing.add(name);
       }

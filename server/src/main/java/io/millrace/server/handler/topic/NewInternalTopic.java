@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
  * The settings of an internal topic when it is created.
  *
  * <p>The first request to its coordinator creates the topic, perhaps while the cluster is starting
- * and only one of three brokers is available. The number of replicas is fixed from then on, so the
- * topic waits for all known brokers: those that have registered, and the voters if this node is
- * both. After ten seconds it is created on the registered ones, even if some are down.
+ * and only one of three brokers is available. Its first records would have no copy until it grows,
+ * so the topic waits for all known brokers: those that have registered, and the voters if this node
+ * is both. After ten seconds it is created on the registered ones, even if some are down.
  *
  * <p>Any thread.
  */
@@ -55,8 +55,7 @@ final class NewInternalTopic {
     if (!config.replicationFactorGiven() && placeable < wanted) {
       LOG.info(
           "creating a topic with fewer replicas than configured topic={} replicas={}"
-              + " configured={}; after adding brokers, run 'millrace reassign apply"
-              + " --replication-factor N'",
+              + " configured={}; it gets the others when brokers join",
           config.name(),
           placeable,
           wanted);
