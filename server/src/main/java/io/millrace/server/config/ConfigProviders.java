@@ -116,7 +116,7 @@ final class ConfigProviders {
     Path real = path.toRealPath();
     boolean isAllowed = allowed.isEmpty();
     for (String root : allowed) {
-      isAllowed |= real.startsWith(Path.of(root).toRealPath());
+      isAllowed |= Files.exists(Path.of(root)) && real.startsWith(Path.of(root).toRealPath());
     }
     if (!isAllowed) {
       throw new IllegalArgumentException(key + " does not allow " + real);
