@@ -6,6 +6,7 @@ import io.millrace.client.QuorumDescription;
 import io.millrace.client.report.ClusterHealth;
 import io.millrace.client.report.ClusterHealth.Load;
 import io.millrace.client.report.ClusterHealth.Troubled;
+import io.millrace.client.report.MissingReplicas;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
@@ -80,10 +81,16 @@ final class ClusterStatusCommand implements Callable<Integer> {
   private int report(long deadline) throws InterruptedException {
     try (Admin admin = cluster.admin()) {
       ClusterHealth health = awaitHealth(admin, deadline);
+      List<MissingReplicas> missing = cluster.await(MissingReplicas.read(admin, health.cluster()));
       if (console.json()) {
-        console.printJson(json(health));
+        Map<String, Object> status = json(health);
+        status.put(
+            "internalTopicsWithMissingReplicas",
+            missing.stream().map(MissingReplicas::topic).toList());
+        console.printJson(status);
       } else {
         print(health);
+        missing.forEach(topic -> console.say(topic.advice()));
       }
       return health.isHealthy() ? ExitCode.OK : ExitCode.NOT_HEALTHY;
     }
