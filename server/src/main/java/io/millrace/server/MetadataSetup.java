@@ -16,6 +16,7 @@ import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.request.ConfigValidator;
 import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.server.config.ClusterIdConfig;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.coordinator.group.membership.GroupSettings;
 import io.millrace.server.quota.QuotaRules;
@@ -94,7 +95,8 @@ final class MetadataSetup {
             new TopicValues(Map.of(), config.topicConfigDefaults())
                 .get(TopicConfigs.UNCLEAN_ELECTION),
             config.replication().placement().autoRebalance(),
-            config.replication().placement().healAfter())
+            config.replication().placement().healAfter(),
+            ClusterIdConfig.of(config))
         .withDefaults(config.topics().partitions(), config.topics().replicationFactor());
   }
 

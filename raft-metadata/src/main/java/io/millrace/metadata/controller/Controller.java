@@ -426,7 +426,8 @@ public final class Controller implements AutoCloseable {
 
   private void nameCluster() {
     if (image.cluster().clusterId() == null) {
-      String id = Uuid.random(random).toString();
+      String id =
+          config.newClusterId().isEmpty() ? Uuid.random(random).toString() : config.newClusterId();
       write(
               "name the cluster",
               now ->

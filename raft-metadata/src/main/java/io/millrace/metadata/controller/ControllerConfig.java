@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
  *     metadata say otherwise
  * @param healAfter how long a broker may be down before its replicas are rebuilt on others, unless
  *     the metadata say otherwise; zero for no limit
+ * @param newClusterId the id of a cluster that has none yet; empty for a random one
  */
 public record ControllerConfig(
     Sessions sessions,
@@ -28,7 +29,8 @@ public record ControllerConfig(
     int maxPendingOperations,
     boolean uncleanLeaderElection,
     boolean autoRebalance,
-    Duration healAfter) {
+    Duration healAfter,
+    String newClusterId) {
 
   /**
    * @param timeout time without a heartbeat after which a broker is fenced
@@ -67,6 +69,26 @@ public record ControllerConfig(
     }
   }
 
+  /** With a random id for a new cluster. */
+  public ControllerConfig(
+      Sessions sessions,
+      Duration rebalanceInterval,
+      TopicLimits topicLimits,
+      int maxPendingOperations,
+      boolean uncleanLeaderElection,
+      boolean autoRebalance,
+      Duration healAfter) {
+    this(
+        sessions,
+        rebalanceInterval,
+        topicLimits,
+        maxPendingOperations,
+        uncleanLeaderElection,
+        autoRebalance,
+        healAfter,
+        "");
+  }
+
   boolean autoRebalance(MetadataImage image) {
     String set = image.configs().get(ConfigResource.BROKER_DEFAULT, MetadataImage.AUTO_REBALANCE);
     return set == null ? autoRebalance : Boolean.parseBoolean(set.trim());
@@ -91,6 +113,7 @@ public record ControllerConfig(
         maxPendingOperations,
         uncleanLeaderElection,
         autoRebalance,
-        healAfter);
+        healAfter,
+        newClusterId);
   }
 }

@@ -161,7 +161,8 @@ public record QuorumConfig(
         BOOTSTRAP_SERVERS,
         SESSION_TIMEOUT,
         HEARTBEAT_INTERVAL,
-        FETCH_TIMEOUT);
+        FETCH_TIMEOUT,
+        ClusterIdConfig.ID);
   }
 
   static QuorumConfig from(ConfigValues values) {
