@@ -313,7 +313,8 @@ final class DataDirectories {
     return new NodeStartException(
         path
             + " contains Apache Kafka data. Set log.dirs to a new directory. Nothing was"
-            + " changed.");
+            + " changed. In a container, use a new volume. To copy the topics, see"
+            + " docs/moving-from-kafka.md.");
   }
 
   /**

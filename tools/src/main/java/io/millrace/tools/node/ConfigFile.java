@@ -30,6 +30,17 @@ public final class ConfigFile {
    * @throws ConfigException naming the file, the key, its value and its range
    */
   public static NodeConfig load(@Nullable Path file, Map<String, String> overrides) {
+    Properties properties = read(file);
+    overrides.forEach(properties::setProperty);
+    try {
+      return NodeConfig.from(properties);
+    } catch (ConfigException e) {
+      throw file == null ? e : new ConfigException(file + ": " + e.getMessage());
+    }
+  }
+
+  /** The settings of a file, not yet validated; none for null. */
+  static Properties read(@Nullable Path file) {
     Properties properties = new Properties();
     if (file != null) {
       try (Reader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
@@ -43,12 +54,7 @@ public final class ConfigFile {
             "configuration file " + file + " is not a properties file: " + e.getMessage());
       }
     }
-    overrides.forEach(properties::setProperty);
-    try {
-      return NodeConfig.from(properties);
-    } catch (ConfigException e) {
-      throw file == null ? e : new ConfigException(file + ": " + e.getMessage());
-    }
+    return properties;
   }
 
   private static String reason(IOException e) {

@@ -4,11 +4,13 @@ import io.millrace.config.ConfigException;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.environment.EnvironmentConfig;
 import io.millrace.tools.output.ShellWord;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -36,6 +38,14 @@ final class ConfigOption {
       description = "Configuration key that overrides the file. Can be repeated.")
   private Map<String, String> overrides = new LinkedHashMap<>();
 
+  @Option(
+      names = "--from-env",
+      description =
+          "Also read variables such as MILLRACE_LOG_DIRS, and those of the Apache, Confluent and Bitnami images of Kafka. They override the file.")
+  private boolean fromEnvironment;
+
+  private @Nullable EnvironmentConfig environment;
+
   /**
    * The configuration file; null for the defaults.
    *
@@ -54,8 +64,20 @@ final class ConfigOption {
     return overrides;
   }
 
+  /** Present after {@link #load} with {@code --from-env}. */
+  Optional<EnvironmentConfig> environment() {
+    return Optional.ofNullable(environment);
+  }
+
   NodeConfig load() {
     try {
+      if (fromEnvironment) {
+        Path root = Path.of("/");
+        Path file = file() != null ? file() : EnvironmentConfig.mountedFile(root).orElse(null);
+        environment =
+            new EnvironmentConfig(System.getenv(), ConfigFile.read(file), overrides, root);
+        return environment.config();
+      }
       return ConfigFile.load(file(), overrides);
     } catch (ConfigException e) {
       throw new CommandFailure(
@@ -70,6 +92,9 @@ final class ConfigOption {
     StringBuilder line = new StringBuilder("millrace node ").append(name);
     if (file() != null) {
       line.append(' ').append(ShellWord.of(String.valueOf(file())));
+    }
+    if (fromEnvironment) {
+      line.append(" --from-env");
     }
     overrides.forEach(
         (key, value) -> line.append(" --override ").append(ShellWord.of(key + '=' + value)));

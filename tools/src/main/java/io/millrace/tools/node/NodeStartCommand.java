@@ -1,10 +1,12 @@
 package io.millrace.tools.node;
 
 import io.millrace.server.Node;
+import io.millrace.server.NodeStartException;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.environment.EnvironmentConfig;
 import io.millrace.tools.logging.LogSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,6 +30,7 @@ import picocli.CommandLine.Option;
     footer = {
       "  millrace node start",
       "  millrace node start node-1.properties --daemon",
+      "  MILLRACE_NUM_PARTITIONS=6 millrace node start --from-env",
       "  millrace node start --override listeners=PLAINTEXT://:19092 --override log.dirs=data-2",
       "",
       "The last example runs alongside the first one, as a separate cluster. MILLRACE_HEAP sets the heap size, such as 2g.",
@@ -46,9 +50,8 @@ final class NodeStartCommand implements Callable<Integer> {
   @Option(
       names = "--log-level",
       paramLabel = "LEVEL",
-      defaultValue = "INFO",
-      description = "TRACE, DEBUG, INFO, WARN or ERROR. Default: ${DEFAULT-VALUE}.")
-  private String logLevel = "INFO";
+      description = "TRACE, DEBUG, INFO, WARN or ERROR. Default: INFO.")
+  private @Nullable String logLevel;
 
   @Option(
       names = "--log-file",
@@ -85,6 +88,7 @@ final class NodeStartCommand implements Callable<Integer> {
           "To run another node, use another log.dirs and other listeners. To stop this one: "
               + config.command("stop"));
     }
+    config.environment().ifPresent(environment -> environment.warnings().forEach(this::tell));
     String news = newData(node);
     if (daemon) {
       // The log is written there. In the foreground, the node checks them itself: this class must
@@ -99,14 +103,41 @@ final class NodeStartCommand implements Callable<Integer> {
       }
       return code;
     }
-    LogSettings.node(logLevel, logFile).apply();
-    return NodeProcess.run(
-        node,
-        stateFile,
-        ready -> {
-          tell(news);
-          console.say(ready);
-        });
+    LogSettings.node(logLevel(), logFile).apply();
+    try {
+      return NodeProcess.run(node, stateFile, ready -> tellReady(news, ready));
+    } catch (CompletionException e) {
+      throw withVariables(e);
+    }
+  }
+
+  private String logLevel() {
+    return logLevel != null
+        ? logLevel
+        : config.environment().flatMap(EnvironmentConfig::logLevel).orElse("INFO");
+  }
+
+  private void tellReady(@Nullable String news, String ready) {
+    tell(news);
+    console.say(ready);
+    if (config.environment().isPresent()) {
+      // Testcontainers waits for the first text, and many scripts for the second.
+      console.say(
+          "For tools that watch Kafka's log: Transitioning from RECOVERY to RUNNING, Kafka Server started");
+    }
+  }
+
+  /** Adds the variables that set the keys in the message of a failed start. */
+  private RuntimeException withVariables(CompletionException failure) {
+    if (failure.getCause() instanceof NodeStartException cause) {
+      String message = String.valueOf(cause.getMessage());
+      String sources =
+          config.environment().map(environment -> environment.sourcesOf(message)).orElse("");
+      if (!sources.isEmpty()) {
+        return new CommandFailure(ExitCode.FAILED, message, sources);
+      }
+    }
+    return failure;
   }
 
   private void tell(@Nullable String news) {
@@ -152,7 +183,10 @@ final class NodeStartCommand implements Callable<Integer> {
   private List<String> arguments(Path log) {
     List<String> arguments =
         new ArrayList<>(
-            List.of("node", "start", "--log-level", logLevel, "--log-file", log.toString()));
+            List.of("node", "start", "--log-level", logLevel(), "--log-file", log.toString()));
+    if (config.environment().isPresent()) {
+      arguments.add("--from-env");
+    }
     Path file = config.file();
     if (file != null) {
       arguments.addAll(List.of("--config", file.toString()));

@@ -1,0 +1,128 @@
+package io.millrace.tools.environment;
+
+import io.millrace.config.ConfigException;
+import io.millrace.server.config.NodeConfig;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.stream.Stream;
+
+/** A node's configuration from {@code MILLRACE_*} and the variables of Kafka's images. */
+public final class EnvironmentConfig {
+  private static final String AUTHORIZER = "authorizer.class.name";
+
+  private final Settings settings;
+  private final List<String> warnings = new ArrayList<>();
+  private final Optional<String> logLevel;
+  private final NodeConfig config;
+
+  /**
+   * Reads the variables.
+   *
+   * @param file settings that variables replace
+   * @param overrides settings that replace variables
+   * @param root of the file system, below which the images have their well-known paths
+   * @throws ConfigException naming the variable as the user wrote it
+   */
+  public EnvironmentConfig(
+      Map<String, String> environment, Properties file, Map<String, String> overrides, Path root) {
+    Variables variables = new Variables(environment);
+    settings = new Settings(file, overrides);
+    logLevel = takeLogLevel(variables);
+    for (String name : List.of("CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID")) {
+      variables
+          .take(name)
+          .filter(id -> !id.text().isEmpty())
+          .ifPresent(id -> settings.set("cluster.id", id));
+    }
+    KeyVariables keys = new KeyVariables(variables, settings);
+    keys.apply();
+    ContainerDefaults.applyListeners(settings);
+    ContainerDefaults.applyDataDirectory(settings, root);
+    new TlsVariables(variables, settings, root).apply();
+    LoginVariables logins = new LoginVariables(variables, settings);
+    if (logins.applyJaasFile()) {
+      warnings.add(
+          "The JVM options in KAFKA_OPTS are ignored. To use them, set MILLRACE_JVM_OPTS.");
+    }
+    logins.applyBitnami(ContainerDefaults.isNewNode(settings));
+    List<String> ignored = keys.ignored();
+    if (!ignored.isEmpty()) {
+      warnings.add("Ignored variables: " + String.join(", ", ignored));
+    }
+    config = withKafkasAuthorizer(parse());
+  }
+
+  /** The properties file that is mounted where one of Kafka's images would read it. */
+  public static Optional<Path> mountedFile(Path root) {
+    return Stream.of("mnt/shared/config", "bitnami/kafka/config", "opt/bitnami/kafka/config")
+        .map(directory -> root.resolve(directory).resolve("server.properties"))
+        .filter(Files::exists)
+        .findFirst();
+  }
+
+  public NodeConfig config() {
+    return config;
+  }
+
+  public List<String> warnings() {
+    return List.copyOf(warnings);
+  }
+
+  public Optional<String> logLevel() {
+    return logLevel;
+  }
+
+  /** Says which variables set the keys that an error message mentions; empty if none did. */
+  public String sourcesOf(String message) {
+    return settings.sourcesOf(message);
+  }
+
+  private NodeConfig parse() {
+    try {
+      return NodeConfig.from(settings.properties());
+    } catch (ConfigException e) {
+      String message = String.valueOf(e.getMessage());
+      String sources = sourcesOf(message);
+      throw sources.isEmpty() ? e : new ConfigException(message + ". " + sources);
+    }
+  }
+
+  /** Variables for Kafka without an authorizer come without ACLs: every user would be refused. */
+  private NodeConfig withKafkasAuthorizer(NodeConfig parsed) {
+    boolean isForKafka =
+        settings.variableOf("listeners").startsWith("KAFKA_")
+            && !settings.variableOf("listener.security.protocol.map").startsWith("MILLRACE_");
+    if (!isForKafka
+        || !parsed.acls().enabled()
+        || !settings.get(AUTHORIZER).isEmpty()
+        || settings.has("super.users")) {
+      return parsed;
+    }
+    settings.properties().setProperty(AUTHORIZER, "none");
+    warnings.add(
+        "As in Kafka without an authorizer, every user may do everything. To enforce ACLs, set MILLRACE_SUPER_USERS=User:NAME.");
+    return parse();
+  }
+
+  private static Optional<String> takeLogLevel(Variables variables) {
+    Optional<Value> kafkas = variables.take("KAFKA_LOG4J_ROOT_LOGLEVEL");
+    return variables.take("MILLRACE_LOG_LEVEL").or(() -> kafkas).map(EnvironmentConfig::level);
+  }
+
+  private static String level(Value value) {
+    String level = value.text().toUpperCase(Locale.ROOT);
+    return switch (level) {
+      case "TRACE", "DEBUG", "INFO", "WARN", "ERROR" -> level;
+      case "FATAL", "OFF" -> "ERROR";
+      default ->
+          throw ConfigException.badValue(
+              value.variable(), value.text(), "TRACE, DEBUG, INFO, WARN or ERROR");
+    };
+  }
+}

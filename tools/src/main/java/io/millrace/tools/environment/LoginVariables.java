@@ -1,0 +1,152 @@
+package io.millrace.tools.environment;
+
+import io.millrace.config.ConfigException;
+import io.millrace.server.config.InitialUser;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.URIParameter;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.function.Function;
+import javax.security.auth.login.AppConfigurationEntry;
+import javax.security.auth.login.Configuration;
+
+/** Takes users from a JAAS file that {@code KAFKA_OPTS} names, and from Bitnami's variables. */
+final class LoginVariables {
+  private static final String JAAS_OPTION = "-Djava.security.auth.login.config=";
+  private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule";
+  private static final Map<String, List<String>> MECHANISMS_BY_MODULE =
+      Map.of(
+          PLAIN,
+          List.of("plain"),
+          "org.apache.kafka.common.security.scram.ScramLoginModule",
+          List.of("scram-sha-256", "scram-sha-512"));
+
+  private final Variables variables;
+  private final Settings settings;
+
+  LoginVariables(Variables variables, Settings settings) {
+    this.variables = variables;
+    this.settings = settings;
+  }
+
+  /** Returns whether {@code KAFKA_OPTS} also has other options, which are ignored. */
+  boolean applyJaasFile() {
+    boolean hasOthers = false;
+    for (String option :
+        variables.take("KAFKA_OPTS").map(Value::text).orElse("").split("[\\s\"']+")) {
+      if (option.startsWith(JAAS_OPTION)) {
+        Configuration file = parse(Path.of(option.substring(JAAS_OPTION.length())));
+        settings.listeners().forEach(listener -> applySection(file, listener));
+      } else {
+        hasOthers |= !option.isEmpty();
+      }
+    }
+    return hasOthers;
+  }
+
+  /** Parsing loads no login module. */
+  private static Configuration parse(Path file) {
+    try {
+      return Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri()));
+    } catch (GeneralSecurityException e) {
+      // The parser's message can quote a password.
+      throw new ConfigException(
+          "KAFKA_OPTS: "
+              + file
+              + (Files.isReadable(file)
+                  ? " is not a valid JAAS file"
+                  : " cannot be read. Is it mounted?"));
+    }
+  }
+
+  private void applySection(Configuration file, String listener) {
+    AppConfigurationEntry[] own = file.getAppConfigurationEntry(listener + ".KafkaServer");
+    AppConfigurationEntry[] entries =
+        own != null ? own : file.getAppConfigurationEntry("KafkaServer");
+    if (entries == null) {
+      return;
+    }
+    for (AppConfigurationEntry entry : entries) {
+      String module = entry.getLoginModuleName();
+      List<String> mechanisms = MECHANISMS_BY_MODULE.get(module);
+      if (mechanisms == null) {
+        throw new ConfigException(
+            "KAFKA_OPTS: the JAAS file uses "
+                + module
+                + ", but only the modules for PLAIN and SCRAM are supported");
+      }
+      for (String mechanism : mechanisms) {
+        settings.setDefault(
+            "listener.name." + listener + "." + mechanism + ".sasl.jaas.config",
+            new Value("KAFKA_OPTS", jaasText(module, entry.getOptions())));
+      }
+    }
+  }
+
+  /**
+   * @param isNewNode SCRAM users are created only then, so that a restart keeps changed passwords
+   */
+  void applyBitnami(boolean isNewNode) {
+    Map<String, String> users =
+        users(
+            "KAFKA_CLIENT_USERS",
+            "KAFKA_CLIENT_PASSWORDS",
+            text -> List.of(text.split("[,;\\s]+")));
+    Map<String, String> broker =
+        users("KAFKA_INTER_BROKER_USER", "KAFKA_INTER_BROKER_PASSWORD", List::of);
+    String variable = users.isEmpty() ? "KAFKA_INTER_BROKER_USER" : "KAFKA_CLIENT_USERS";
+    users.putAll(broker);
+    if (users.isEmpty()) {
+      return;
+    }
+    Map<String, String> options = new LinkedHashMap<>();
+    broker.forEach(
+        (name, password) -> options.putAll(Map.of("username", name, "password", password)));
+    users.forEach((name, password) -> options.put("user_" + name, password));
+    settings.setDefault("sasl.jaas.config", new Value(variable, jaasText(PLAIN, options)));
+    settings.setDefault("sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512");
+    if (isNewNode) {
+      StringJoiner entries = new StringJoiner(",");
+      try {
+        users.forEach(
+            (name, password) -> entries.add(InitialUser.withPassword(name, password).text()));
+      } catch (IllegalArgumentException e) {
+        throw new ConfigException(variable + ": " + e.getMessage());
+      }
+      settings.setDefault("sasl.initial.users", new Value(variable, entries.toString()));
+    }
+  }
+
+  private Map<String, String> users(
+      String ofNames, String ofPasswords, Function<String, List<String>> split) {
+    List<String> names = variables.take(ofNames).map(Value::text).map(split).orElse(List.of());
+    List<String> passwords =
+        variables.take(ofPasswords).map(Value::text).map(split).orElse(List.of());
+    if (names.size() != passwords.size() || passwords.contains("")) {
+      throw new ConfigException(
+          ofPasswords
+              + " must have one password for each name in "
+              + ofNames
+              + "; there are no default users or passwords");
+    }
+    Map<String, String> users = new LinkedHashMap<>();
+    for (int i = 0; i < names.size(); i++) {
+      users.put(names.get(i), passwords.get(i));
+    }
+    return users;
+  }
+
+  private static String jaasText(String module, Map<String, ?> options) {
+    StringJoiner text = new StringJoiner(" ", module + " required ", ";");
+    options.forEach((name, value) -> text.add(quoted(name) + "=" + quoted(value.toString())));
+    return text.toString();
+  }
+
+  private static String quoted(String text) {
+    return "\"" + text.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
+  }
+}
