@@ -34,7 +34,6 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
-import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,8 +54,7 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
   private static final long ADMIN_TIMEOUT_MILLIS = 3_000;
 
   static {
-    // A library must not end the process. Fatal errors are reported to the owner.
-    ExitUtils.disableSystemExit();
+    RatisGlobals.restrain();
   }
 
   private final int nodeId;
@@ -430,7 +428,7 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
     RaftServer.Division division = division();
     if (division != null) {
       CacheEviction.stop(division.getRaftLog());
-      division.close();
+      new IdleLogWorker(division.getRaftLog()).wakeDuring(division::close);
     }
     try {
       server.close();

@@ -1,0 +1,66 @@
+package io.millrace.metadata.quorum;
+
+import java.lang.reflect.Field;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.ratis.server.raftlog.RaftLog;
+
+/**
+ * Saves up to a second of each stop. Ratis 3.3.0 tells the thread that writes its log to end, but
+ * does not wake it, and then waits until its poll of an empty queue times out.
+ */
+final class IdleLogWorker {
+  private static final long POLL_NANOS = 500_000;
+
+  private final ExecutorService thread;
+  private final ReentrantLock queueLock;
+  private final Condition notEmpty;
+  private volatile boolean closed;
+
+  IdleLogWorker(RaftLog log) {
+    Object worker = field(log, "fileLogWorker");
+    thread = (ExecutorService) field(worker, "workerThreadExecutor");
+    Object queue = field(worker, "queue");
+    queueLock = (ReentrantLock) field(queue, "lock");
+    notEmpty = (Condition) field(queue, "notEmpty");
+  }
+
+  /** Runs an action that closes the log, and wakes the worker once it has been told to end. */
+  void wakeDuring(Runnable close) {
+    Thread waker = new Thread(this::wake, "metadata-log-close");
+    waker.start();
+    try {
+      close.run();
+    } finally {
+      closed = true;
+      LockSupport.unpark(waker);
+    }
+  }
+
+  private void wake() {
+    while (!closed && !thread.isTerminated()) {
+      queueLock.lock();
+      try {
+        // Only while it waits for a task: an interrupt during a write would close the file.
+        if (thread.isShutdown() && queueLock.hasWaiters(notEmpty)) {
+          thread.shutdownNow();
+        }
+      } finally {
+        queueLock.unlock();
+      }
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+  }
+
+  private static Object field(Object owner, String name) {
+    try {
+      Field field = owner.getClass().getDeclaredField(name);
+      field.setAccessible(true);
+      return field.get(owner);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this version of Ratis has no field " + name, e);
+    }
+  }
+}
