@@ -51,10 +51,17 @@ public final class DurableFiles {
   /** Like {@link #replace}, for a file that only its owner can read at any time. */
   public static void replacePrivate(Path file, byte[] content) throws IOException {
     Files.deleteIfExists(temporaryFor(file));
-    Files.createFile(
-        temporaryFor(file),
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    if (isPosix(file)) { // otherwise it inherits the access rules of its directory
+      Files.createFile(
+          temporaryFor(file),
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    }
     replace(file, content);
+  }
+
+  /** False on Windows. */
+  public static boolean isPosix(Path path) {
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
 
   private static Path temporaryFor(Path file) {
@@ -91,7 +98,9 @@ public final class DurableFiles {
 
   /** Makes creations, renames and deletions in a directory durable. */
   public static void forceDirectory(Path directory) throws IOException {
-    force(directory, StandardOpenOption.READ);
+    if (isPosix(directory)) { // on Windows, Java cannot open a directory
+      force(directory, StandardOpenOption.READ);
+    }
   }
 
   /** Makes the bytes of a file durable, whoever wrote them. */
