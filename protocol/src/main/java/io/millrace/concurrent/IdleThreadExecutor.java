@@ -1,5 +1,7 @@
 package io.millrace.concurrent;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -14,6 +16,9 @@ public final class IdleThreadExecutor implements Executor {
 
   private static final int MAX_WAITING_TASKS = 1024;
   private static final int IDLE_SECONDS = 5;
+
+  /** The threads of all these executors. */
+  private static final Map<Thread, IdleThreadExecutor> THREADS = new ConcurrentHashMap<>();
 
   private final ThreadPoolExecutor executor;
 
@@ -34,11 +39,28 @@ public final class IdleThreadExecutor implements Executor {
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(maxWaitingTasks),
             task -> {
-              Thread thread = new Thread(task, name);
+              Thread thread = new Thread(() -> runListed(task), name);
               thread.setDaemon(true);
               return thread;
             });
     executor.allowCoreThreadTimeOut(true);
+  }
+
+  private void runListed(Runnable worker) {
+    THREADS.put(Thread.currentThread(), this);
+    try {
+      worker.run();
+    } finally {
+      THREADS.remove(Thread.currentThread());
+    }
+  }
+
+  /**
+   * Makes the threads of all these executors end as soon as they are idle, so that a test leaves
+   * none behind. Executors that are still in use start new ones.
+   */
+  public static void endIdleThreads() {
+    THREADS.values().forEach(owner -> owner.executor.setKeepAliveTime(1, TimeUnit.NANOSECONDS));
   }
 
   /** The number of tasks waiting for a thread. */
@@ -51,6 +73,9 @@ public final class IdleThreadExecutor implements Executor {
    */
   @Override
   public void execute(Runnable task) {
+    if (executor.getKeepAliveTime(TimeUnit.SECONDS) == 0) {
+      executor.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+    }
     executor.execute(task);
   }
 }

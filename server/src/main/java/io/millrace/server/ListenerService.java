@@ -96,8 +96,12 @@ final class ListenerService implements NodeService {
   }
 
   void dispatchTo(RequestProcessor handlers) {
-    processor.set(
-        new PeerRequests(handlers, context.config().acls().authorizer(), context.reports()));
+    RequestProcessor outermost =
+        new PeerRequests(handlers, context.config().acls().authorizer(), context.reports());
+    for (NodeExtension extension : context.environment().extensions()) {
+      outermost = extension.intercept(outermost);
+    }
+    processor.set(outermost);
   }
 
   /** Closes the network before the logs, which responses in flight still use. */

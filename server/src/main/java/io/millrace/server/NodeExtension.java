@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.server.network.RequestProcessor;
 import java.util.ServiceLoader;
 
 /** Adds a service to a node. Implementations are found with {@link ServiceLoader}. */
@@ -8,4 +9,9 @@ public interface NodeExtension {
    * The service starts before the node joins its cluster, so that it can answer probes meanwhile.
    */
   NodeService create(NodeContext context);
+
+  /** Puts something between the network and the request handlers of a broker. */
+  default RequestProcessor intercept(RequestProcessor handlers) {
+    return handlers;
+  }
 }

@@ -19,4 +19,7 @@ public interface NodeProgress {
 
   /** Clients can use the node. */
   default void ready(Node node) {}
+
+  /** A start that failed or was cancelled has released its ports and files. */
+  default void undone() {}
 }

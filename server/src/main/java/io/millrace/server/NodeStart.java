@@ -73,10 +73,11 @@ final class NodeStart {
         e.addSuppressed(stopFailed);
       }
       context.started().completeExceptionally(e);
+      context.progress().undone();
       return;
     }
     if (!context.started().complete(node)) {
-      node.stop();
+      node.stop().whenComplete((stopped, failure) -> context.progress().undone());
       return;
     }
     LOG.info(

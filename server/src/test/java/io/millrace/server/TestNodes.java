@@ -1,9 +1,8 @@
 package io.millrace.server;
 
-import io.millrace.protocol.network.FreePorts;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
@@ -18,37 +17,16 @@ final class TestNodes {
   private TestNodes() {}
 
   static Properties single(Path directory) {
-    Properties properties = new Properties();
-    int controllerPort = FreePorts.find();
-    properties.setProperty("node.id", "1");
+    Properties properties = cluster(directory, 1).get(0);
+    // The system chooses the client port.
     properties.setProperty(
-        "listeners", "PLAINTEXT://localhost:0,CONTROLLER://localhost:" + controllerPort);
-    properties.setProperty("controller.quorum.voters", "1@localhost:" + controllerPort);
+        "listeners", properties.getProperty("listeners").replaceFirst(":\\d+", ":0"));
     properties.setProperty("log.dirs", directory.toString());
     return properties;
   }
 
   static List<Properties> cluster(Path directory, int nodes) {
-    List<Integer> ports = FreePorts.find(2 * nodes);
-    List<String> voters = new ArrayList<>();
-    for (int i = 0; i < nodes; i++) {
-      voters.add((i + 1) + "@localhost:" + ports.get(i));
-    }
-    List<Properties> all = new ArrayList<>();
-    for (int i = 0; i < nodes; i++) {
-      Properties properties = new Properties();
-      properties.setProperty("node.id", Integer.toString(i + 1));
-      properties.setProperty(
-          "listeners",
-          "PLAINTEXT://localhost:"
-              + ports.get(nodes + i)
-              + ",CONTROLLER://localhost:"
-              + ports.get(i));
-      properties.setProperty("controller.quorum.voters", String.join(",", voters));
-      properties.setProperty("log.dirs", directory.resolve("node-" + (i + 1)).toString());
-      all.add(properties);
-    }
-    return all;
+    return EmbeddedCluster.plan(directory, nodes);
   }
 
   static Node start(Properties properties) {

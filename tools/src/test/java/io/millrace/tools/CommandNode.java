@@ -1,16 +1,16 @@
 package io.millrace.tools;
 
 import io.millrace.client.Admin;
-import io.millrace.protocol.network.FreePorts;
 import io.millrace.server.Node;
-import io.millrace.server.config.NodeConfig;
+import io.millrace.server.NodeEnvironment;
+import io.millrace.server.embedded.EmbeddedCluster;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
@@ -26,16 +26,12 @@ public final class CommandNode implements AutoCloseable {
   private final Admin admin;
 
   public CommandNode(Path directory, Map<String, String> settings) throws Exception {
-    controllerPort = FreePorts.find();
-    Properties properties = new Properties();
-    properties.setProperty("node.id", "1");
-    properties.setProperty(
-        "listeners", "PLAINTEXT://localhost:0,CONTROLLER://localhost:" + controllerPort);
-    properties.setProperty("controller.quorum.voters", "1@localhost:" + controllerPort);
-    properties.setProperty("log.dirs", directory.resolve("data").toString());
-    properties.setProperty("offsets.topic.num.partitions", "2");
-    properties.putAll(settings);
-    node = get(Node.start(NodeConfig.from(properties)));
+    Map<String, String> all = new HashMap<>();
+    all.put("log.dirs", directory.resolve("data").toString());
+    all.put("offsets.topic.num.partitions", "2");
+    all.putAll(settings);
+    node = EmbeddedCluster.start(directory, 1, all, NodeEnvironment.ofProcess()).node(1);
+    controllerPort = node.config().quorum().controllerBind().orElseThrow().port();
     admin = Admin.builder().bootstrapServers(bootstrap()).build();
   }
 

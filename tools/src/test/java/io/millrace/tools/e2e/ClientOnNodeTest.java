@@ -21,9 +21,9 @@ import io.millrace.client.Serializers;
 import io.millrace.client.TopicPartition;
 import io.millrace.client.Transaction;
 import io.millrace.protocol.ErrorCode;
-import io.millrace.protocol.network.FreePorts;
 import io.millrace.server.Node;
-import io.millrace.server.config.NodeConfig;
+import io.millrace.server.NodeEnvironment;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.tools.Main;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -36,7 +36,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Properties;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -58,14 +58,7 @@ class ClientOnNodeTest {
 
   @BeforeAll
   static void startNode() throws Exception {
-    int controllerPort = FreePorts.find();
-    Properties properties = new Properties();
-    properties.setProperty("node.id", "1");
-    properties.setProperty(
-        "listeners", "PLAINTEXT://localhost:0,CONTROLLER://localhost:" + controllerPort);
-    properties.setProperty("controller.quorum.voters", "1@localhost:" + controllerPort);
-    properties.setProperty("log.dirs", directory.toString());
-    node = get(Node.start(NodeConfig.from(properties)));
+    node = EmbeddedCluster.start(directory, 1, Map.of(), NodeEnvironment.embedded()).node(1);
   }
 
   @AfterAll

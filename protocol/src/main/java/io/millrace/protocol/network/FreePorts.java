@@ -6,6 +6,7 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Ports for nodes whose peers must know them before they listen. They are below the ephemeral port
@@ -15,14 +16,17 @@ public final class FreePorts {
   private static final int FIRST = 10_000;
   private static final int COUNT = 22_000;
 
+  /** Shared, so that no caller in this process gets the port of another's stopped node. */
+  private static final AtomicInteger NEXT =
+      new AtomicInteger(ThreadLocalRandom.current().nextInt(COUNT));
+
   private FreePorts() {}
 
   /** Distinct ports that are free now. */
   public static List<Integer> find(int count) {
     List<Integer> ports = new ArrayList<>();
-    int from = ThreadLocalRandom.current().nextInt(COUNT);
     for (int i = 0; i < COUNT && ports.size() < count; i++) {
-      int port = FIRST + (from + i) % COUNT;
+      int port = FIRST + Math.floorMod(NEXT.getAndIncrement(), COUNT);
       if (isFree(port)) {
         ports.add(port);
       }

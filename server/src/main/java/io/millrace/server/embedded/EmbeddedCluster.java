@@ -1,0 +1,223 @@
+package io.millrace.server.embedded;
+
+import io.millrace.protocol.network.FreePorts;
+import io.millrace.server.Node;
+import io.millrace.server.NodeEnvironment;
+import io.millrace.server.NodeProgress;
+import io.millrace.server.NodeStartException;
+import io.millrace.server.config.NodeConfig;
+import java.net.BindException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Nodes in this process, with the ids 1 to n, on free loopback ports. All are brokers and voters.
+ * The test kit and Millrace's own tests use it. Thread-safe.
+ */
+public final class EmbeddedCluster implements AutoCloseable {
+  private static final int START_SECONDS = 120;
+  private static final int PORT_ATTEMPTS = 3;
+
+  private final List<NodeConfig> configs;
+  private final NodeEnvironment environment;
+  private final Map<Integer, Node> running = new ConcurrentHashMap<>();
+  private boolean closed;
+
+  private EmbeddedCluster(List<NodeConfig> configs, NodeEnvironment environment) {
+    this.configs = configs;
+    this.environment = environment;
+  }
+
+  /** The settings of a new cluster, for callers that change them and start each node themselves. */
+  public static List<Properties> plan(Path directory, int nodes) {
+    List<Integer> ports = FreePorts.find(2 * nodes);
+    String voters =
+        IntStream.range(0, nodes)
+            .mapToObj(i -> (i + 1) + "@localhost:" + ports.get(i))
+            .collect(Collectors.joining(","));
+    List<Properties> all = new ArrayList<>();
+    for (int i = 0; i < nodes; i++) {
+      Properties node = new Properties();
+      node.setProperty("node.id", Integer.toString(i + 1));
+      node.setProperty(
+          "listeners",
+          "PLAINTEXT://localhost:"
+              + ports.get(nodes + i)
+              + ",CONTROLLER://localhost:"
+              + ports.get(i));
+      node.setProperty("controller.quorum.voters", voters);
+      node.setProperty("log.dirs", directory.resolve("node-" + (i + 1)).toString());
+      all.add(node);
+    }
+    return all;
+  }
+
+  /**
+   * Starts a cluster and waits until its nodes are ready.
+   *
+   * @param settings of all nodes; they replace those of {@link #plan}
+   * @throws NodeStartException if a node cannot start; none is left running then
+   */
+  public static EmbeddedCluster start(
+      Path directory, int nodes, Map<String, String> settings, NodeEnvironment environment) {
+    for (int attempt = 1; ; attempt++) {
+      List<Properties> plan =
+          plan(attempt == 1 ? directory : directory.resolve("attempt-" + attempt), nodes);
+      plan.forEach(node -> node.putAll(settings));
+      var cluster = new EmbeddedCluster(plan.stream().map(NodeConfig::from).toList(), environment);
+      try {
+        cluster.restart(cluster.ids());
+        return cluster;
+      } catch (NodeStartException e) {
+        // Another process can take a port between the search and the start.
+        if (attempt == PORT_ATTEMPTS || !isPortTaken(e)) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private static boolean isPortTaken(@Nullable Throwable failure) {
+    return failure != null && (failure instanceof BindException || isPortTaken(failure.getCause()));
+  }
+
+  public List<Integer> ids() {
+    return IntStream.rangeClosed(1, configs.size()).boxed().toList();
+  }
+
+  public List<Node> running() {
+    return List.copyOf(running.values());
+  }
+
+  public boolean isRunning(int id) {
+    return running.containsKey(config(id).quorum().nodeId());
+  }
+
+  /** A node that is running. */
+  public Node node(int id) {
+    Node node = running.get(config(id).quorum().nodeId());
+    if (node == null) {
+      throw new IllegalStateException("node " + id + " is not running");
+    }
+    return node;
+  }
+
+  /** Where clients connect to a node, whether it is running or not. */
+  public String address(int id) {
+    return "localhost:" + config(id).listeners().client().get(0).port();
+  }
+
+  public synchronized void stop(int id) {
+    Node node = node(id);
+    running.remove(id);
+    node.stop().join();
+  }
+
+  public synchronized void kill(int id) {
+    Node node = node(id);
+    running.remove(id);
+    node.kill().join();
+  }
+
+  /** Stops those of these nodes that run, then starts them all with their ports and data. */
+  public synchronized void restart(List<Integer> ids) {
+    if (closed) {
+      throw new IllegalStateException("the cluster is closed");
+    }
+    List<NodeConfig> wanted = ids.stream().distinct().map(this::config).toList();
+    List<Integer> leftOut =
+        ids().stream().filter(id -> !isRunning(id) && !ids.contains(id)).toList();
+    if (2 * leftOut.size() >= configs.size()) {
+      throw new IllegalStateException(
+          "nodes "
+              + ids
+              + " cannot become ready without a majority: restart them in one call with nodes "
+              + leftOut);
+    }
+    ids.stream().filter(this::isRunning).forEach(this::stop);
+    List<Start> starts = wanted.stream().map(config -> new Start(config, environment)).toList();
+    try {
+      awaitReady(starts);
+    } catch (NodeStartException e) {
+      starts.forEach(Start::undo);
+      throw e;
+    }
+    starts.stream()
+        .map(start -> start.node.join())
+        .forEach(node -> running.put(node.config().quorum().nodeId(), node));
+  }
+
+  private static void awaitReady(List<Start> starts) {
+    var ready =
+        CompletableFuture.allOf(
+            starts.stream().map(start -> start.node).toArray(CompletableFuture<?>[]::new));
+    for (Start start : starts) {
+      // The others would wait for a node that has failed.
+      start.node.handle((node, failure) -> failure != null && ready.completeExceptionally(failure));
+    }
+    try {
+      ready.get(START_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof NodeStartException known
+          ? known
+          : new NodeStartException("a node failed to start", e.getCause());
+    } catch (TimeoutException e) {
+      throw new NodeStartException(
+          "the nodes were not ready within "
+              + START_SECONDS
+              + " s; their log says what they waited for",
+          e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new NodeStartException("the start was interrupted", e);
+    }
+  }
+
+  private NodeConfig config(int id) {
+    if (id < 1 || id > configs.size()) {
+      throw new IllegalArgumentException("there is no node " + id + ", the ids are " + ids());
+    }
+    return configs.get(id - 1);
+  }
+
+  /** Kills the nodes, because no other node is left to take over their partitions. */
+  @Override
+  public synchronized void close() {
+    closed = true;
+    var ends = running().stream().map(Node::kill).toArray(CompletableFuture<?>[]::new);
+    running.clear();
+    CompletableFuture.allOf(ends).join();
+  }
+
+  /** The start of one node. */
+  private static final class Start implements NodeProgress {
+    private final CompletableFuture<Void> undone = new CompletableFuture<>();
+    private final CompletableFuture<Node> node;
+
+    Start(NodeConfig config, NodeEnvironment environment) {
+      node = Node.start(config, this, environment);
+    }
+
+    @Override
+    public void undone() {
+      undone.complete(null);
+    }
+
+    /** Returns when the node has released its ports and files. */
+    void undo() {
+      node.cancel(false);
+      (node.isCompletedExceptionally() ? undone : node.join().kill()).join();
+    }
+  }
+}
