@@ -1,0 +1,59 @@
+package io.millrace.testkit;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.test.context.ContextConfigurationAttributes;
+import org.springframework.test.context.ContextCustomizer;
+import org.springframework.test.context.ContextCustomizerFactory;
+import org.springframework.test.context.MergedContextConfiguration;
+import org.springframework.test.context.TestContextAnnotationUtils;
+import org.springframework.test.context.junit.jupiter.SpringExtension;
+
+/**
+ * Ties a cluster to a Spring application context. Spring reuses a context for later test classes,
+ * so a cluster that ended with the first class would leave its listeners without a broker.
+ */
+final class SpringClusters implements ContextCustomizerFactory {
+  private static final String NAME = "millraceCluster";
+
+  static MillraceCluster of(ExtensionContext test) {
+    return SpringExtension.getApplicationContext(test).getBean(NAME, MillraceCluster.class);
+  }
+
+  /** Whether Spring autowires this parameter itself. */
+  static boolean resolves(ParameterContext parameter, ExtensionContext test) {
+    return new SpringExtension().supportsParameter(parameter, test);
+  }
+
+  @Override
+  public @Nullable ContextCustomizer createContextCustomizer(
+      Class<?> test, List<ContextConfigurationAttributes> attributes) {
+    var annotation = TestContextAnnotationUtils.findMergedAnnotation(test, EmbeddedMillrace.class);
+    return annotation == null ? null : new Customizer(annotation);
+  }
+
+  /** Tests can share a context if their customizers are equal. */
+  private record Customizer(EmbeddedMillrace annotation) implements ContextCustomizer {
+    @Override
+    public void customizeContext(
+        ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
+      MillraceCluster cluster = MillraceClusterBuilder.of(annotation).start();
+      var beans = (DefaultSingletonBeanRegistry) context.getBeanFactory();
+      beans.registerSingleton(NAME, cluster);
+      // The first bean is destroyed last, after the clients.
+      beans.registerDisposableBean(NAME, cluster::close);
+      Map<String, Object> properties =
+          Map.of("spring.kafka.bootstrap-servers", cluster.bootstrapServers());
+      context
+          .getEnvironment()
+          .getPropertySources()
+          .addFirst(new MapPropertySource(NAME, properties));
+    }
+  }
+}
