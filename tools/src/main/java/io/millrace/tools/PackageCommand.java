@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "package",
     description =
-        "Creates an archive that runs on any machine with a JDK. Works only in a source checkout.",
+        "Creates an archive that runs on any machine with a JDK, and a Debian package. Works only in a source checkout.",
     mixinStandardHelpOptions = true)
 final class PackageCommand implements Callable<Integer> {
 

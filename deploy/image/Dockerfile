@@ -1,0 +1,23 @@
+# In the root of a clone: docker build -f deploy/image/Dockerfile -t millrace .
+
+# Any Debian or Ubuntu image with Java 17 or newer.
+ARG BASE=docker.io/library/eclipse-temurin:17-jre
+
+FROM docker.io/library/maven:3.9-eclipse-temurin-17 AS build
+WORKDIR /source
+COPY . .
+RUN --mount=type=cache,target=/root/.m2 ./millrace --version && deploy/image/stage /millrace
+
+FROM ${BASE}
+COPY --from=build /millrace /opt/millrace
+ENV LANG=C.UTF-8
+RUN /opt/millrace/image/install
+LABEL org.opencontainers.image.title=Millrace org.opencontainers.image.licenses=Apache-2.0
+USER 1000:0
+WORKDIR /var/lib/kafka
+VOLUME /var/lib/kafka/data
+EXPOSE 9092 8092
+HEALTHCHECK --interval=10s --timeout=10s --start-period=5m CMD ["millrace", "node", "status", "--from-env"]
+# Testcontainers replaces the command with a shell script, so there must be no entry point.
+ENTRYPOINT []
+CMD ["millrace", "node", "start", "--from-env"]
