@@ -1,0 +1,6 @@
+apiVersion: v2
+name: millrace
+description: A distributed message log that speaks the Kafka protocol
+type: application
+version: 1.0.0
+appVersion: "1.0.0"

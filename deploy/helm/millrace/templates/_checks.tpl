@@ -1,0 +1,41 @@
+{{/* Rules that the schema cannot express. */}}
+{{- define "millrace.checkValues" }}
+{{- if lt (int .Values.replicas) (int .Values.voters) }}
+  {{- fail (printf "replicas=%v is less than voters=%v. For a new cluster with one node, also set voters=1." .Values.replicas .Values.voters) }}
+{{- end }}
+{{- if and .Values.auth.existingSecret (not .Values.tls.existingSecret) }}
+  {{- fail "auth.existingSecret needs tls.existingSecret, because nodes authenticate to one another with certificates." }}
+{{- end }}
+{{- if and .Values.external.enabled (eq .Values.external.type "LoadBalancer") (not .Values.external.domain) }}
+  {{- fail "external.type=LoadBalancer needs external.domain: clients connect to POD.DOMAIN." }}
+{{- end }}
+{{- range list "node.id" "broker.id" "process.roles" "listeners" "advertised.listeners" "listener.security.protocol.map" "controller.quorum.voters" "log.dir" "log.dirs" "http.listener" }}
+  {{- if hasKey $.Values.config . }}
+    {{- fail (printf "config has %s, which the chart sets itself. Remove it." .) }}
+  {{- end }}
+{{- end }}
+{{- range .Values.drainedBrokers }}
+  {{- if lt (int .) (int $.Values.replicas) }}
+    {{- fail (printf "drainedBrokers has %v, but replicas=%v keeps that broker. Lower replicas, or clear the list with --set drainedBrokers=null." . $.Values.replicas) }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Changes that would harm a running cluster. */}}
+{{- define "millrace.checkUpgrade" }}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "millrace.name" .) }}
+  {{- $voters := index .metadata.annotations "millrace.io/voters" }}
+  {{- if ne (int $voters) (int $.Values.voters) }}
+    {{- fail (printf "voters=%v, but this cluster was installed with voters=%s, which cannot be changed." $.Values.voters $voters) }}
+  {{- end }}
+  {{- $protocol := index .metadata.annotations "millrace.io/protocol" }}
+  {{- if and (ne (eq $protocol "PLAINTEXT") (empty $.Values.tls.existingSecret)) (not (hasKey $.Values.config "security.transition")) }}
+    {{- fail (printf "This cluster uses %s, so with this tls.existingSecret restarted pods could not reach the others. See docs/kubernetes.md." $protocol) }}
+  {{- end }}
+  {{- range untilStep (int $.Values.replicas) (int .spec.replicas) 1 }}
+    {{- if not (has (toString .) (toStrings $.Values.drainedBrokers)) }}
+      {{- fail (printf "replicas=%v would remove broker %d with its partitions. First run 'millrace broker drain %d', then add it to drainedBrokers." $.Values.replicas . .) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end }}

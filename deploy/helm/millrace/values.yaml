@@ -1,0 +1,70 @@
+# docs/kubernetes.md explains these values.
+
+image:
+  repository: millrace
+  tag: "" # the chart's appVersion
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# All pods are brokers, and their ordinals are their node ids.
+replicas: 3
+# The first pods also store the metadata. This cannot be changed after the installation.
+voters: 3
+# To lower replicas, first drain the last brokers, and list their ids here.
+drainedBrokers: []
+
+# Settings of all nodes, such as log.retention.hours: 72
+config: {}
+# More environment variables, in the format of a container's env.
+extraEnv: []
+
+persistence:
+  size: 20Gi
+  storageClass: "" # the cluster's default
+
+# The heap is sized from the memory limit.
+resources:
+  requests:
+    cpu: 500m
+    memory: 2Gi
+  limits:
+    memory: 2Gi
+
+rack:
+  # The label of a Kubernetes node that names its rack, such as topology.kubernetes.io/zone.
+  nodeLabel: ""
+
+tls:
+  # A Secret with tls.crt, tls.key and ca.crt, as cert-manager creates it.
+  existingSecret: ""
+
+auth:
+  # A Secret whose key "password" becomes the password of the super user admin. Turns on logins and ACLs, and needs TLS.
+  existingSecret: ""
+
+# A Service for each broker, for clients outside Kubernetes.
+external:
+  enabled: false
+  type: NodePort # or LoadBalancer
+  # Clients connect to POD.DOMAIN. With NodePort, the default is the address of the pod's machine.
+  domain: ""
+  firstNodePort: 31090
+  annotations: {}
+
+# How long a pod delays its stop while partitions or the quorum cannot do without it.
+safeStopSeconds: 300
+
+# With "required", two pods never share a machine.
+antiAffinity: preferred
+nodeSelector: {}
+tolerations: []
+podAnnotations: {}
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 1000
+  runAsGroup: 1000
+  fsGroup: 1000
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+clusterDomain: cluster.local
