@@ -2,11 +2,16 @@ package io.millrace.concurrent;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Counts the estimated heap of one kind of state. Any thread.
+ *
+ * <p>Budgets share a pool, so that a node can use much of its heap for one kind of state, but not
+ * for all kinds at once. As memory fills up, newcomers are refused first, then the growth of what
+ * exists, and last the loading of stored state.
  *
  * <p>Checking and counting are separate steps, because stored state must load even if it is over
  * the limit. Threads that check at the same time can exceed the limit by one addition each.
@@ -14,6 +19,13 @@ import org.slf4j.LoggerFactory;
 public final class HeapBudget {
   private static final Logger LOG = LoggerFactory.getLogger(HeapBudget.class);
 
+  /** Every budget may use this percentage of its pool, whatever the others use. */
+  private static final int GUARANTEED_PERCENT = 2;
+
+  private static final int POOL_PERCENT_TO_GROW = 110;
+  private static final int POOL_PERCENT_TO_LOAD = 120;
+
+  private final @Nullable HeapBudget pool;
   private final String name;
   private final long limit;
   private final AtomicLong used = new AtomicLong();
@@ -21,6 +33,12 @@ public final class HeapBudget {
   private final AtomicBoolean warned = new AtomicBoolean();
 
   public HeapBudget(String name, long limitBytes) {
+    this(name, limitBytes, null);
+  }
+
+  /** A budget whose bytes also count in a pool. */
+  public HeapBudget(String name, long limitBytes, @Nullable HeapBudget pool) {
+    this.pool = pool;
     this.name = name;
     this.limit = limitBytes;
   }
@@ -29,12 +47,76 @@ public final class HeapBudget {
     return new HeapBudget("unlimited", Long.MAX_VALUE);
   }
 
+  /** The bytes that are left for newcomers; negative beyond the limit. */
+  public long free() {
+    return Math.min(limit - used(), freeInPool(100));
+  }
+
+  private long freeInPool(int percent) {
+    return pool == null
+        ? Long.MAX_VALUE
+        : Math.max(
+            pool.limit * percent / 100 - pool.used(),
+            pool.limit * GUARANTEED_PERCENT / 100 - used());
+  }
+
   public boolean hasRoomFor(long bytes) {
-    return used.get() + bytes <= limit;
+    return bytes <= free();
+  }
+
+  /** Existing clients may use twice the limit, because a node takes over those of failed nodes. */
+  public boolean hasRoomToGrow(long bytes) {
+    return (used() + bytes) / 2 <= limit && bytes <= freeInPool(POOL_PERCENT_TO_GROW);
+  }
+
+  /** False if loading more stored state of this kind could exhaust the heap. */
+  public boolean hasRoomToLoad(long bytes) {
+    return used() + bytes <= limit || bytes <= freeInPool(POOL_PERCENT_TO_LOAD);
+  }
+
+  /** Whether it is time to drop what is idle. */
+  public boolean isNearlyFull() {
+    return free() < used() / 4;
+  }
+
+  /** Like {@link #hasRoomFor}, and counts a refusal. */
+  public boolean admitsNew(long bytes) {
+    return counted(hasRoomFor(bytes));
+  }
+
+  /** Like {@link #hasRoomToGrow}, and counts a refusal. What does not grow is always admitted. */
+  public boolean admitsGrowth(long bytes) {
+    return bytes <= 0 || counted(hasRoomToGrow(bytes));
+  }
+
+  private boolean counted(boolean admitted) {
+    if (!admitted) {
+      countRefusal();
+    }
+    return admitted;
+  }
+
+  /** The message for a client that was refused. */
+  public String refusal(String remedy) {
+    return "the node has no memory left for "
+        + name
+        + ": "
+        + used()
+        + " bytes are in use, and the limit is "
+        + (used() + free())
+        + "; "
+        + remedy
+        + " or raise MILLRACE_HEAP";
   }
 
   /** Counts bytes, also beyond the limit. A negative number releases them. */
   public void add(long bytes) {
+    if (bytes == 0) {
+      return;
+    }
+    if (pool != null) {
+      pool.add(bytes);
+    }
     long total = used.addAndGet(bytes);
     if (total <= limit / 2) {
       // Far below the warning level, so that use around that level does not fill the log.
@@ -48,7 +130,15 @@ public final class HeapBudget {
   }
 
   public void countRefusal() {
-    refused.incrementAndGet();
+    long count = refused.incrementAndGet();
+    // Many error codes carry no message, so the log has to name the cause, but ever more rarely.
+    if (Long.bitCount(count) == 1) {
+      LOG.warn(
+          "memory budget is full: budget={} usedBytes={} refused={}; raise MILLRACE_HEAP or see docs/limits.md",
+          name,
+          used(),
+          count);
+    }
   }
 
   public long used() {
