@@ -2,6 +2,7 @@ package io.millrace.config;
 
 import io.millrace.log.CompactionConfig;
 import io.millrace.log.LogConfig;
+import io.millrace.log.QueueHold;
 import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.Recompression;
 import java.util.List;
@@ -83,7 +84,23 @@ public record TopicValues(Map<String, String> own, Map<String, String> nodeDefau
             get(TopicConfigs.MIN_DIRTY_RATIO),
             get(TopicConfigs.DELETE_RETENTION_MS),
             get(TopicConfigs.MIN_COMPACTION_LAG_MS),
-            get(TopicConfigs.MAX_COMPACTION_LAG_MS)));
+            get(TopicConfigs.MAX_COMPACTION_LAG_MS)),
+        hold());
+  }
+
+  /**
+   * Only the topic's own configs count. A default for all topics neither makes each of them a
+   * queue, nor is it a decision to give up messages.
+   */
+  private QueueHold hold() {
+    boolean isQueue =
+        own.containsKey(TopicConfigs.SHARE_HEADERS.name()) && get(TopicConfigs.SHARE_HEADERS);
+    return isQueue
+        ? new QueueHold(
+            !own.containsKey(TopicConfigs.RETENTION_MS.name()),
+            !own.containsKey(TopicConfigs.RETENTION_BYTES.name()),
+            true)
+        : QueueHold.NONE;
   }
 
   /** Longer by the maximum delay, so that a delayed record has its full time after it is due. */

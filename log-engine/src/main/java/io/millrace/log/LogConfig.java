@@ -18,6 +18,7 @@ package io.millrace.log;
  * @param fileDeleteDelayMs {@code file.delete.delay.ms}: how long removed segments stay for readers
  *     in flight
  * @param compaction whether and how old values of a key are removed
+ * @param hold what must not remove the unfinished messages of a queue
  */
 public record LogConfig(
     int segmentBytes,
@@ -30,7 +31,8 @@ public record LogConfig(
     boolean flushBeforeAck,
     int indexIntervalBytes,
     long fileDeleteDelayMs,
-    CompactionConfig compaction) {
+    CompactionConfig compaction,
+    QueueHold hold) {
 
   /** No record batch fits in a smaller segment. */
   public static final int MIN_SEGMENT_BYTES = 14;
@@ -63,7 +65,36 @@ public record LogConfig(
         true,
         indexIntervalBytes,
         fileDeleteDelayMs,
-        compaction);
+        compaction,
+        hold);
+  }
+
+  /** For a topic that is not a queue. */
+  public LogConfig(
+      int segmentBytes,
+      long segmentMs,
+      long retentionMs,
+      long retentionBytes,
+      boolean delete,
+      int maxMessageBytes,
+      boolean logAppendTime,
+      boolean flushBeforeAck,
+      int indexIntervalBytes,
+      long fileDeleteDelayMs,
+      CompactionConfig compaction) {
+    this(
+        segmentBytes,
+        segmentMs,
+        retentionMs,
+        retentionBytes,
+        delete,
+        maxMessageBytes,
+        logAppendTime,
+        flushBeforeAck,
+        indexIntervalBytes,
+        fileDeleteDelayMs,
+        compaction,
+        QueueHold.NONE);
   }
 
   public LogConfig {

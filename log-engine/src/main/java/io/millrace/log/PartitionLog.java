@@ -292,4 +292,7 @@ public interface PartitionLog {
 
   /** The newest leader epoch in this log, or -1. */
   int latestEpoch();
+
+  /** Sets the first record to which the {@link QueueHold} applies; 0 until then. Any thread. */
+  default void keepUnfinishedFrom(long offset) {}
 }

@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import io.millrace.concurrent.HeapBudget;
 import java.util.function.LongSupplier;
 
 /**
@@ -9,8 +10,12 @@ import java.util.function.LongSupplier;
  *     is forgotten; read again before each check
  * @param checkIntervalMs {@code producer.id.expiration.check.interval.ms}: time between two checks
  *     for expired producers
+ * @param budget for the producers of all logs; new ones are refused while it is full
  */
-public record ProducerExpiration(LongSupplier expirationMs, long checkIntervalMs) {
+public record ProducerExpiration(
+    LongSupplier expirationMs, long checkIntervalMs, HeapBudget budget) {
+
+  private static final HeapBudget NO_LIMIT = HeapBudget.unlimited();
 
   public static final ProducerExpiration DEFAULT = new ProducerExpiration(86_400_000, 600_000);
 
@@ -18,6 +23,11 @@ public record ProducerExpiration(LongSupplier expirationMs, long checkIntervalMs
     if (checkIntervalMs < 1) {
       throw new IllegalArgumentException("checkIntervalMs=" + checkIntervalMs + " is not positive");
     }
+  }
+
+  /** Without a limit on memory. */
+  public ProducerExpiration(LongSupplier expirationMs, long checkIntervalMs) {
+    this(expirationMs, checkIntervalMs, NO_LIMIT);
   }
 
   /** With a fixed time. */

@@ -102,7 +102,16 @@ final class DirectoryRuntime implements LogHost {
     this.shrinker =
         new FileShrinker(storage, flushLoop, clock, () -> isOnline() && !stopped, disk::failed);
     this.catalog =
-        new LogCatalog(storage, clock, appendLoop, this, disk, shrinker, tails, checkpointer);
+        new LogCatalog(
+            storage,
+            clock,
+            appendLoop,
+            this,
+            disk,
+            shrinker,
+            tails,
+            checkpointer,
+            config.producers().budget());
     this.cleaner =
         new LogCleaner(
             directory.cleanerLoops(),

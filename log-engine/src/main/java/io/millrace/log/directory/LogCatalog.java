@@ -2,6 +2,7 @@ package io.millrace.log.directory;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.log.LogConfig;
 import io.millrace.log.LogStorageException;
 import io.millrace.log.TopicPartitionId;
@@ -67,6 +68,7 @@ final class LogCatalog {
   private final FileShrinker shrinker;
   private final TailCache tails;
   private final Checkpointer checkpointer;
+  private final HeapBudget producerBudget;
 
   LogCatalog(
       LogStorage storage,
@@ -76,7 +78,9 @@ final class LogCatalog {
       FlushLoopWork disk,
       FileShrinker shrinker,
       TailCache tails,
-      Checkpointer checkpointer) {
+      Checkpointer checkpointer,
+      HeapBudget producerBudget) {
+    this.producerBudget = producerBudget;
     this.storage = storage;
     this.clock = clock;
     this.appendLoop = appendLoop;
@@ -125,6 +129,7 @@ final class LogCatalog {
 
   private LogState stateOf(
       TopicPartitionId id, LogConfig logConfig, LogRecovery.RecoveredLog recovered) {
+    recovered.producers().memory().countIn(producerBudget);
     return new LogState(id, storage, clock, logConfig, recovered, new LogTail(tails));
   }
 

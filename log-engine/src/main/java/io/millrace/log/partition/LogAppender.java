@@ -151,6 +151,13 @@ final class LogAppender {
           repeated.baseOffset(), repeated.lastOffset(), -1, state.offsets.logStartAcquire());
     }
     if (verdict instanceof SequenceVerdict.Refused refused) {
+      if (refused.code() == ErrorCode.THROTTLING_QUOTA_EXCEEDED) {
+        // Its next batch must not overtake this one if there is room by then. The refusal also
+        // counts as unseen, because many new producers can displace its entry.
+        long now = state.clock.monotonicNanos();
+        state.refused.refusedUnseen(now);
+        state.refused.refused(batch.producerId(), batch.producerEpoch(), batch.baseSequence(), now);
+      }
       AppendResult older =
           refused.code() == ErrorCode.DUPLICATE_SEQUENCE_NUMBER ? findInMemory(batch) : null;
       if (older != null) {

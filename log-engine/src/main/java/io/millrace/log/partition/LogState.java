@@ -64,6 +64,9 @@ public final class LogState {
   /** Whether segments from before a rebuild are kept; see {@link FormerSegments}. */
   volatile boolean hasFormerSegments;
 
+  /** The first record that a queue may still need. Not stored, so a log opens with all held. */
+  volatile long unfinishedFrom;
+
   private final String directory;
 
   /**

@@ -234,7 +234,9 @@ final class LogTrimmer {
   }
 
   private boolean isExpired(Segment segment, LogConfig config, long nowMs) throws IOException {
-    if (!config.delete() || config.retentionMs() < 0) {
+    if (!config.delete()
+        || config.retentionMs() < 0
+        || (config.hold().againstTime() && isUnfinished(segment))) {
       return false;
     }
     try {
@@ -370,11 +372,18 @@ final class LogTrimmer {
   private boolean mayGo(Segment segment, long bytesAfter, long nowMs) throws IOException {
     LogConfig config = state.config;
     boolean tooMuch =
-        config.delete() && config.retentionBytes() >= 0 && bytesAfter >= config.retentionBytes();
+        config.delete()
+            && config.retentionBytes() >= 0
+            && bytesAfter >= config.retentionBytes()
+            && !(config.hold().againstSize() && isUnfinished(segment));
     return isCommitted(segment)
         && (segment.nextOffset() <= state.offsets.logStartAcquire()
             || tooMuch
             || isExpired(segment, config, nowMs));
+  }
+
+  private boolean isUnfinished(Segment segment) {
+    return segment.nextOffset() > state.unfinishedFrom;
   }
 
   private boolean isCommitted(Segment segment) {

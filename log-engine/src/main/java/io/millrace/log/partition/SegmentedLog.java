@@ -435,6 +435,9 @@ public final class SegmentedLog implements PartitionLog {
         Math.min(
             state.flushedEnd,
             Math.min(state.offsets.highWatermarkAcquire(), state.offsets.lastStableAcquire()));
+    if (state.config.hold().againstCompaction()) {
+      limit = Math.min(limit, state.unfinishedFrom);
+    }
     LogDamage damage = state.damage;
     if (damage != null) { // after a cleaning, missing records would look like a normal gap
       limit = Math.min(limit, damage.offset());
@@ -729,6 +732,7 @@ public final class SegmentedLog implements PartitionLog {
     if (!state.isOffline()) {
       state.offlineReason = reason;
       endWrites();
+      state.producers.memory().release();
       offlineListeners.forEach(listener -> listener.accept(reason));
     }
   }
@@ -756,6 +760,7 @@ public final class SegmentedLog implements PartitionLog {
       }
     }
     state.offlineReason = reason;
+    state.producers.memory().release();
   }
 
   public boolean isDeleted() {
@@ -825,7 +830,13 @@ public final class SegmentedLog implements PartitionLog {
     state.unit.epochs(state.epochs.encode());
   }
 
+  @Override
+  public void keepUnfinishedFrom(long offset) {
+    state.unfinishedFrom = offset;
+  }
+
   public void closeFiles() throws IOException {
+    state.producers.memory().release();
     for (Segment segment : state.segments.snapshot()) {
       segment.close();
     }

@@ -43,11 +43,20 @@ public final class ProducerStateTable {
   /** Markers below are replicated. */
   private long replicatedTo;
 
-  /** Checks a batch. Changes nothing. */
+  private final ProducerMemory memory = new ProducerMemory();
+
+  public ProducerMemory memory() {
+    return memory;
+  }
+
+  /** Checks a batch. Changes no producer. */
   public SequenceVerdict check(ProducerBatch batch) {
     ProducerEntry entry = entries.get(batch.producerId());
     if (entry == null) {
-      return SequenceVerdict.Next.BEGIN;
+      // Refusing a transaction would save nothing: its abort marker creates the entry too.
+      return batch.control() || batch.transactional()
+          ? SequenceVerdict.Next.BEGIN
+          : memory.admit(batch.producerId());
     }
     if (batch.producerEpoch() < entry.epoch) {
       return refuse(
@@ -192,6 +201,7 @@ public final class ProducerStateTable {
       entry = new ProducerEntry(batch.producerId(), batch.producerEpoch(), nowMs);
       entry.begin(batch.baseOffset());
       entries.put(batch.producerId(), entry);
+      memory.resize(entries.size());
     }
     entry.lastActiveMs = nowMs;
     entry.lastTimestamp = batch.maxTimestamp();
@@ -262,6 +272,7 @@ public final class ProducerStateTable {
         each.remove();
       }
     }
+    memory.resize(entries.size());
   }
 
   /**
@@ -288,6 +299,7 @@ public final class ProducerStateTable {
 
   public void clear() {
     entries.clear();
+    memory.resize(0);
     openTransactions.clear();
     decided.clear();
   }
@@ -347,5 +359,6 @@ public final class ProducerStateTable {
         openTransactions.add(entry.transactionStart);
       }
     }
+    memory.resize(entries.size());
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.log.producer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.protocol.record.ControlRecords.Marker;
 import io.millrace.protocol.record.ControlRecords.Type;
 import java.util.ArrayList;
@@ -18,6 +19,39 @@ final class ProducerStateTableTest {
     ProducerStateTable table = new ProducerStateTable();
     batches.forEach(batch -> table.update(batch, 0));
     return table;
+  }
+
+  private static ProducerBatch batch(long producer, int sequence) {
+    return new ProducerBatch(
+        producer, (short) 0, sequence, 1, producer, producer, false, false, null);
+  }
+
+  @Test
+  void stateOverBudget_loadsAndRefusesOnlyNewProducers_untilItExpires() {
+    ProducerStateTable table = new ProducerStateTable();
+    table.memory().countIn(new HeapBudget("test", ProducerMemory.PRODUCER_BYTES));
+
+    table.load(tableOf(List.of(batch(0, 0), batch(1, 0))).encode());
+
+    assertThat(table.check(batch(2, 0))).isInstanceOf(SequenceVerdict.Refused.class);
+    assertThat(table.check(batch(1, 0))).isEqualTo(new SequenceVerdict.Repeated(1, 1));
+    assertThat(table.check(batch(1, 1))).isEqualTo(SequenceVerdict.Next.APPEND);
+    table.expire(10, 1);
+    assertThat(table.check(batch(2, 0))).isEqualTo(SequenceVerdict.Next.BEGIN);
+  }
+
+  @Test
+  void releasedTable_isNotCounted_evenAfterALateAppend() {
+    HeapBudget budget = HeapBudget.unlimited();
+    ProducerStateTable table = tableOf(List.of(batch(0, 0)));
+    table.memory().countIn(budget);
+    assertThat(budget.used()).isEqualTo(ProducerMemory.PRODUCER_BYTES);
+
+    table.memory().release();
+    table.update(batch(1, 0), 0);
+    table.memory().release();
+
+    assertThat(budget.used()).isZero();
   }
 
   @Test
