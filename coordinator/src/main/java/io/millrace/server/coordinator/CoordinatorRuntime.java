@@ -169,9 +169,9 @@ public final class CoordinatorRuntime<S extends CoordinatorShard<R>, R> {
     return count(ShardHost.State.ACTIVE);
   }
 
-  /** The number of shards that are being loaded. */
+  /** The number of shards that are being loaded, or wait for the memory to be loaded. */
   public int loading() {
-    return count(ShardHost.State.LOADING);
+    return count(ShardHost.State.LOADING) + count(ShardHost.State.POSTPONED);
   }
 
   private int count(ShardHost.State state) {
@@ -180,6 +180,11 @@ public final class CoordinatorRuntime<S extends CoordinatorShard<R>, R> {
       count += host.state() == state ? 1 : 0;
     }
     return count;
+  }
+
+  /** The partitions whose shards are on this broker. */
+  public List<Integer> partitions() {
+    return List.copyOf(hosts.keySet());
   }
 
   /** Whether this broker is the leader of the partition, as far as the runtime knows. */

@@ -1,5 +1,8 @@
 package io.millrace.server.coordinator;
 
+import io.millrace.concurrent.HeapAccount;
+import java.util.Optional;
+
 /**
  * The state of one partition of an internal topic: a deterministic state machine, which never
  * waits, reads a clock, does I/O or starts a thread. All its input is in the {@link
@@ -30,4 +33,9 @@ public interface CoordinatorShard<R> {
 
   /** A timer is due; it is not set any more. */
   void onTimer(Object key, CoordinatorTurn<R> turn);
+
+  /** The memory of this shard, if it is counted. The runtime releases it with the shard. */
+  default Optional<HeapAccount> memory() {
+    return Optional.empty();
+  }
 }

@@ -58,6 +58,12 @@ public final class CoordinatorTimer {
     }
   }
 
+  /** When a timer is due; {@link Long#MAX_VALUE} if it is not set. */
+  public long dueMillis(Object key) {
+    Entry entry = entries.get(key);
+    return entry == null ? Long.MAX_VALUE : entry.dueMillis;
+  }
+
   public boolean isSet(Object key) {
     return entries.containsKey(key);
   }

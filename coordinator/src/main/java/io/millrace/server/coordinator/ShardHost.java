@@ -2,6 +2,8 @@ package io.millrace.server.coordinator;
 
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
+import io.millrace.concurrent.HeapAccount;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.server.coordinator.CoordinatorLog.Chunk;
 import io.millrace.server.coordinator.CoordinatorResult.Delivery;
@@ -26,7 +28,8 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   LOADING --log loaded--> ACTIVE --append failed, or a turn threw an exception--> LOADING
- *   LOADING | ACTIVE --leadership ends--> CLOSED
+ *   LOADING --the heap is nearly exhausted--> POSTPONED --memory is free--> LOADING
+ *   any state --leadership ends--> CLOSED
  * </pre>
  *
  * <p>A turn uses the newest state, committed or not. Its responses are sent when all records
@@ -42,8 +45,13 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
   private static final long READ_RETRY_MILLIS = 100;
   private static final long ANSWER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** Requests are rejected while more than this waits to be appended. */
-  private static final long MAX_WAITING_BYTES = 32L << 20;
+  private static final long MEMORY_CHECK_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /**
+   * Requests are rejected while more than this waits to be appended. A node has up to 150 shards.
+   */
+  private static final long MAX_WAITING_BYTES =
+      Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 256);
 
   /**
    * Limits the memory of a shard whose log stays unreadable. Missed events only delay a cleanup.
@@ -52,6 +60,7 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
 
   enum State {
     LOADING,
+    POSTPONED,
     ACTIVE,
     CLOSED
   }
@@ -160,7 +169,7 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
   /** Like {@link #tell}, but a loading shard gets the event when it is ready. */
   void tellWhenLoaded(BiConsumer<S, CoordinatorTurn<R>> event) {
     assert loop.owns("tellWhenLoaded");
-    if (state != State.LOADING) {
+    if (state == State.ACTIVE || state == State.CLOSED) {
       tell(event);
     } else if (deferred.size() < MAX_DEFERRED_EVENTS) {
       deferred.add(event);
@@ -434,6 +443,11 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
         loadedRecords++;
       }
     }
+    HeapAccount memory = shard.memory().orElse(null);
+    if (memory != null && memory.bytes() > 0 && !memory.budget().hasRoomToLoad(0)) {
+      postpone(memory.budget(), memory.bytes());
+      return;
+    }
     if (!chunk.end()) {
       readFrom(current, chunk.nextOffset());
       return;
@@ -455,6 +469,33 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
     while (state == State.ACTIVE && !deferred.isEmpty()) {
       tell(deferred.remove());
     }
+  }
+
+  /** Gives up the load, so that the node survives and the other shards can be cleaned up. */
+  private void postpone(HeapBudget budget, long loadedBytes) {
+    LOG.error(
+        "shard stays unavailable until memory is free topic={} partition={} because={}",
+        setup.topic(),
+        partition,
+        budget.refusal("delete what is unused"));
+    drop(State.POSTPONED);
+    shard = setup.factory().apply(partition);
+    loadWhenThereIsRoom(budget, loadedBytes + loadedBytes / 4);
+  }
+
+  private void loadWhenThereIsRoom(HeapBudget budget, long bytes) {
+    loop.schedule(
+        () -> {
+          if (state != State.POSTPONED) {
+            return;
+          }
+          if (budget.hasRoomToLoad(bytes)) {
+            loadAgain();
+          } else {
+            loadWhenThereIsRoom(budget, bytes);
+          }
+        },
+        MEMORY_CHECK_NANOS);
   }
 
   private void reloadIf(int current, String reason) {
@@ -495,6 +536,7 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
 
   private void drop(State next) {
     load++;
+    shard.memory().ifPresent(memory -> memory.set(0));
     state = next;
     inFlight = null;
     flushScheduled = false;

@@ -221,6 +221,8 @@ public final class GroupAdministration {
     Map<Expiring, CommittedOffset> over = new LinkedHashMap<>();
     Set<String> unread = new HashSet<>();
     Set<Group> asked = new LinkedHashSet<>();
+    // Abandoned groups must not keep new ones out for longer than their retention.
+    boolean keepUnread = config.offsets().keepUnread() && !groups.heap().isNearlyFull();
     for (Expiring candidate : due) {
       Group group = groups.get(candidate.group());
       CommittedOffset offset = offsets.of(candidate.group()).get(key(candidate));
@@ -228,7 +230,8 @@ public final class GroupAdministration {
         continue;
       }
       over.put(candidate, offset);
-      if (config.offsets().keepUnread()
+      if (keepUnread
+          && !OffsetRetention.isOnlyCompacted(turn.image(), candidate.topic())
           && OffsetRetention.mayBeUnread(
               exists(turn, candidate, offset), offset, ends.get(candidate))) {
         unread.add(candidate.group());

@@ -541,30 +541,36 @@ public final class GroupCoordinator {
    */
   public CompletableFuture<Integer> expireOffsets(
       Function<Collection<Expiring>, CompletableFuture<Map<Expiring, Retained>>> endLookup) {
-    Map<Integer, CompletableFuture<List<Expiring>>> due =
-        runtime.submitToAll(
-            (shard, turn, answer) -> turn.answer(answer, shard.administration().expiring(turn)));
-    List<CompletableFuture<Integer>> gone = new ArrayList<>();
-    due.forEach(
-        (partition, candidates) ->
-            gone.add(
-                CoordinatorRuntime.orElse(
-                    candidates.thenCompose(
-                        list ->
-                            endLookup
-                                .apply(list)
-                                .thenCompose(
-                                    ends ->
-                                        runtime.<Integer>submit(
-                                            partition,
-                                            (shard, turn, answer) ->
-                                                turn.answer(
-                                                    answer,
-                                                    shard
-                                                        .administration()
-                                                        .expire(turn, ends, list))))),
-                    error -> 0)));
-    return Futures.all(gone).thenApply(counts -> counts.stream().mapToInt(Integer::intValue).sum());
+    // One shard at a time, because a search needs more memory than the offsets that it finds.
+    CompletableFuture<Integer> gone = CompletableFuture.completedFuture(0);
+    for (int partition : runtime.partitions()) {
+      gone =
+          gone.thenCompose(
+              sum ->
+                  CoordinatorRuntime.orElse(expireOffsets(partition, endLookup), error -> 0)
+                      .thenApply(more -> sum + more));
+    }
+    return gone;
+  }
+
+  private CompletableFuture<Integer> expireOffsets(
+      int partition,
+      Function<Collection<Expiring>, CompletableFuture<Map<Expiring, Retained>>> endLookup) {
+    return runtime
+        .<List<Expiring>>submit(
+            partition,
+            (shard, turn, answer) -> turn.answer(answer, shard.administration().expiring(turn)))
+        .thenCompose(
+            due ->
+                endLookup
+                    .apply(due)
+                    .thenCompose(
+                        ends ->
+                            runtime.<Integer>submit(
+                                partition,
+                                (shard, turn, answer) ->
+                                    turn.answer(
+                                        answer, shard.administration().expire(turn, ends, due)))));
   }
 
   // ---- sending requests to shards

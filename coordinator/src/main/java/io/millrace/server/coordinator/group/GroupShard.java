@@ -1,6 +1,8 @@
 package io.millrace.server.coordinator.group;
 
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.concurrent.HeapAccount;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
@@ -38,6 +40,7 @@ import io.millrace.server.coordinator.group.membership.GroupTimer;
 import io.millrace.server.coordinator.group.membership.HeartbeatRelease;
 import io.millrace.server.coordinator.group.membership.Presence;
 import io.millrace.server.coordinator.group.membership.RequestBounds;
+import io.millrace.server.coordinator.group.membership.ShardBudget;
 import io.millrace.server.coordinator.group.membership.StreamsHeartbeat;
 import io.millrace.server.coordinator.group.offsets.CommittedOffsets;
 import io.millrace.server.coordinator.group.record.GroupRecord;
@@ -47,6 +50,7 @@ import io.millrace.server.coordinator.group.share.ShareGroups;
 import io.millrace.server.coordinator.group.streams.StreamsGroups;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.LongAdder;
@@ -62,6 +66,7 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
   private static final int FIRST_LEAVE_OF_MANY = 3;
 
   private final GroupConfig config;
+  private final ShardBudget budget;
   private final GroupTable groups;
   private final CommittedOffsets offsets;
   private final MemberOffsets memberOffsets;
@@ -85,17 +90,25 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
    * @param newestConnection the newest connection of this broker; see {@link DelayedCommits}
    */
   public GroupShard(GroupConfig config, long seed, LongAdder lost, long newestConnection) {
+    this(config, seed, lost, newestConnection, HeapBudget.unlimited());
+  }
+
+  /** A shard that shares {@code heap} with the other shards of its node. */
+  public GroupShard(
+      GroupConfig config, long seed, LongAdder lost, long newestConnection, HeapBudget heap) {
+    this.budget = new ShardBudget(heap);
     this.config = config;
     this.random = new SplittableRandom(seed);
     this.delayed = new DelayedCommits(newestConnection);
     this.presence = new Presence(config.removeLostMembers(), lost);
     this.offsets =
-        new CommittedOffsets(config.offsets().metadataMaxBytes(), config.startAddedPartitions());
+        new CommittedOffsets(
+            config.offsets().metadataMaxBytes(), config.startAddedPartitions(), budget);
     ClassicGroups classic = new ClassicGroups(config, presence, random.split());
     this.consumer = new ConsumerGroups(config, presence, random.split());
     this.streams = new StreamsGroups(config, presence);
     ShareGroups shareGroups = new ShareGroups(config, presence);
-    this.groups = new GroupTable(offsets, classic, consumer, streams, shareGroups);
+    this.groups = new GroupTable(offsets, classic, consumer, streams, shareGroups, budget);
     this.share = new ShareRequests(groups, shareGroups);
     this.memberOffsets = new MemberOffsets(groups, offsets, presence, delayed);
     this.transactional = new TransactionalOffsets(groups, offsets, newestConnection);
@@ -124,9 +137,20 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
   }
 
   @Override
+  public Optional<HeapAccount> memory() {
+    return Optional.of(budget.account());
+  }
+
+  @Override
   public void replay(GroupRecord record) {
+    // Offsets are too many and too frequent to encode twice. CommittedOffsets counts them.
+    if (!(record instanceof GroupRecord.OffsetRecord)) {
+      budget.count(record);
+    }
     if (record instanceof FenceRecord fence) {
       transactional.replay(fence);
+    } else if (record instanceof GroupRecord.AbsenceRecord absence) {
+      presence.sessions().replay(absence);
     } else {
       groups.replay(record);
     }
@@ -138,10 +162,15 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
     offsets.onLoaded(turn);
     transactional.onLoaded(turn);
     groups.all().forEach(group -> group.onLoaded(turn));
+    presence.onLoaded(turn);
   }
 
   @Override
   public void onTimer(Object key, CoordinatorTurn<GroupRecord> turn) {
+    if (key instanceof GroupTimer.Silence silence) {
+      presence.sessions().onSilence(turn, silence);
+      return;
+    }
     GroupTimer timer = (GroupTimer) key;
     Group group = groups.get(timer.group());
     if (group != null) {
@@ -200,6 +229,7 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
       groups.put(now);
     }
     groups.removeIfBlank(now);
+    groups.recount(now.id());
   }
 
   // ---- the classic protocol
@@ -230,6 +260,10 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
         || request.sessionTimeoutMs() > config.classic().maxSessionTimeoutMs()) {
       return ErrorCode.INVALID_SESSION_TIMEOUT;
     }
+    if (!groups.admits(
+        request.groupId(), group -> group.hasJoined(request.memberId(), request.protocols()))) {
+      return ErrorCode.GROUP_MAX_SIZE_REACHED;
+    }
     return groups.get(request.groupId()) == null && !request.memberId().isEmpty()
         ? ErrorCode.UNKNOWN_MEMBER_ID
         : ErrorCode.NONE;
@@ -245,6 +279,9 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
       turn.answer(answer, ClassicResponses.syncError(errorForNoGroup(request.groupId())));
     } else {
       group.sync(turn, client, request, answer);
+      if (!request.assignments().isEmpty()) {
+        groups.recount(group.id());
+      }
     }
   }
 
@@ -323,6 +360,16 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
             : raw;
     String id = request.groupId();
     Group group = groups.get(id);
+    if (request.memberEpoch() >= 0
+        && !groups.admits(
+            id,
+            known ->
+                known.hasSubscriber(
+                    request.memberId(),
+                    request.subscribedTopicNames(),
+                    request.subscribedTopicRegex()))) {
+      return ConsumerResponses.failed(ErrorCode.GROUP_MAX_SIZE_REACHED, groups.refusal());
+    }
     if (request.memberEpoch() == 0) {
       String problem = group == null ? null : migration.upgrade(turn, group);
       if (problem != null) {
@@ -351,6 +398,10 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
       return invalid;
     }
     String id = request.groupId();
+    if (request.memberEpoch() == 0
+        && !groups.admits(id, known -> known.hasSubscriber(request.memberId(), null, null))) {
+      return StreamsHeartbeat.failed(ErrorCode.GROUP_MAX_SIZE_REACHED, groups.refusal());
+    }
     Group group = request.memberEpoch() == 0 ? groupToJoin(turn, GroupType.STREAMS, id) : find(id);
     if (group == null) { // it was deleted; a member that is unknown joins again
       return StreamsHeartbeat.failed(ErrorCode.UNKNOWN_MEMBER_ID, "Group " + id + " not found.");
@@ -363,12 +414,22 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
   public StreamsGroupTopologyDescriptionUpdateResponse describeTopology(
       StreamsGroupTopologyDescriptionUpdateRequest request) {
     Group group = find(request.groupId());
-    return group != null
-        ? group.describeTopology(request)
-        : StreamsGroupTopologyDescriptionUpdateResponse.builder()
-            .errorCode(ErrorCode.GROUP_ID_NOT_FOUND.code())
-            .errorMessage("Group " + request.groupId() + " not found.")
-            .build();
+    var failed = StreamsGroupTopologyDescriptionUpdateResponse.builder();
+    if (group == null) {
+      return failed
+          .errorCode(ErrorCode.GROUP_ID_NOT_FOUND.code())
+          .errorMessage("Group " + request.groupId() + " not found.")
+          .build();
+    }
+    if (!budget.admits(false)) {
+      return failed
+          .errorCode(ErrorCode.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.code())
+          .errorMessage(budget.refusal())
+          .build();
+    }
+    var response = group.describeTopology(request);
+    groups.recount(group.id());
+    return response;
   }
 
   // ---- offsets

@@ -1,9 +1,11 @@
 package io.millrace.server.coordinator.group;
 
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.server.coordinator.group.classic.ClassicGroups;
 import io.millrace.server.coordinator.group.consumer.ConsumerGroups;
 import io.millrace.server.coordinator.group.membership.Group;
+import io.millrace.server.coordinator.group.membership.ShardBudget;
 import io.millrace.server.coordinator.group.offsets.CommittedOffsets;
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.OffsetRecord;
@@ -17,6 +19,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The groups of one shard by id, built from the records of the log. */
@@ -28,6 +31,7 @@ final class GroupTable {
   private final ConsumerGroups consumer;
   private final StreamsGroups streams;
   private final ShareGroups share;
+  private final ShardBudget budget;
   private boolean loading = true;
 
   GroupTable(
@@ -35,7 +39,9 @@ final class GroupTable {
       ClassicGroups classic,
       ConsumerGroups consumer,
       StreamsGroups streams,
-      ShareGroups share) {
+      ShareGroups share,
+      ShardBudget budget) {
+    this.budget = budget;
     this.offsets = offsets;
     this.classic = classic;
     this.consumer = consumer;
@@ -58,6 +64,41 @@ final class GroupTable {
 
   void put(Group group) {
     byId.put(group.id(), group);
+    budget.count(group);
+  }
+
+  private void remove(Group group) {
+    if (byId.remove(group.id(), group)) {
+      budget.release(group);
+    }
+  }
+
+  /** Must be called when {@link Group#unstoredBytes} may have changed. */
+  void recount(String id) {
+    Group group = byId.get(id);
+    if (group != null) {
+      budget.count(group);
+    }
+  }
+
+  /** Whether the group exists, or there is room to create it. */
+  boolean admits(String id) {
+    return byId.containsKey(id) || budget.admits(true);
+  }
+
+  /** Whether a member's request needs no memory, or there is room for it. */
+  boolean admits(String id, Predicate<Group> needsNoMemory) {
+    Group group = byId.get(id);
+    return (group != null && needsNoMemory.test(group)) || budget.admits(group == null);
+  }
+
+  /** The error message for what was not admitted. */
+  String refusal() {
+    return budget.refusal();
+  }
+
+  HeapBudget heap() {
+    return budget.node();
   }
 
   Group create(GroupType type, String id) {
@@ -98,7 +139,9 @@ final class GroupTable {
       group = create(record.type(), record.group());
     }
     if (!group.replay(record, loading)) {
-      byId.remove(group.id());
+      remove(group);
+    } else if (loading) {
+      budget.count(group);
     }
   }
 
@@ -117,7 +160,7 @@ final class GroupTable {
   /** Removes a group that has neither members nor records in the log. */
   void removeIfBlank(Group group) {
     if (group.isUnused() && !group.hasRecords() && !offsets.has(group.id())) {
-      byId.remove(group.id(), group);
+      remove(group);
     }
   }
 }

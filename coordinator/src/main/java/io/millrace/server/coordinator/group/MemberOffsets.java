@@ -42,6 +42,9 @@ final class MemberOffsets {
     if (error == ErrorCode.NONE && delayed.maybe(client, turn.nowMillis())) {
       error = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS; // clients retry
     }
+    if (error == ErrorCode.NONE && group == null && !groups.admits(request.groupId())) {
+      error = ErrorCode.INVALID_COMMIT_OFFSET_SIZE;
+    }
     if (error != ErrorCode.NONE) {
       ErrorCode reason = error;
       return CommittedOffsets.commitAnswer(request, (topic, partition) -> reason);

@@ -44,6 +44,13 @@ final class ShareRequests {
     if (problem != null) {
       return ShareResponses.failed(ErrorCode.INVALID_REQUEST, problem);
     }
+    if (request.memberEpoch() >= 0
+        && !groups.admits(
+            request.groupId(),
+            known ->
+                known.hasSubscriber(request.memberId(), request.subscribedTopicNames(), null))) {
+      return ShareResponses.failed(ErrorCode.GROUP_MAX_SIZE_REACHED, groups.refusal());
+    }
     // A member of a deleted group is told that it is unknown, and joins again.
     if (!(findOrCreate(request.groupId()) instanceof ShareGroup group)) {
       return ShareResponses.failed(
@@ -73,6 +80,9 @@ final class ShareRequests {
       CoordinatorTurn<GroupRecord> turn, String groupId, List<TopicImage> topics) {
     if (groupId.isBlank()) {
       return new Refusal(ErrorCode.INVALID_GROUP_ID, "GroupId can't be empty.");
+    }
+    if (!groups.admits(groupId, known -> topics(turn.image(), groupId).containsAll(topics))) {
+      return new Refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, groups.refusal());
     }
     if (!(findOrCreate(groupId) instanceof ShareGroup group)) {
       return notFound(groupId);

@@ -54,7 +54,6 @@ final class TransactionalOffsets {
   private static final short COMMIT_BY_NAME = 9;
   private static final short COMMIT_BY_ID = 10;
   private static final short FIRST_WITH_OWN_EPOCH = 5;
-  private static final int REMEMBERED_PRODUCERS = 10_000;
 
   private final GroupTable groups;
   private final CommittedOffsets offsets;
@@ -66,7 +65,7 @@ final class TransactionalOffsets {
       new LinkedHashMap<>(16, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<Long, Known> eldest) {
-          return size() > REMEMBERED_PRODUCERS;
+          return size() > rememberedProducers();
         }
       };
 
@@ -138,6 +137,11 @@ final class TransactionalOffsets {
     Known known = producers.get(producerId);
     return Math.max(
         known == null ? -1 : known.coordinatorEpoch, fences.getOrDefault(producerId, -1));
+  }
+
+  /** With 50 shards, these take about a tenth as much memory as the groups may. */
+  private long rememberedProducers() {
+    return Math.min(10_000, groups.heap().limit() / 100_000);
   }
 
   private Known producer(long id) {
@@ -219,6 +223,9 @@ final class TransactionalOffsets {
   private TxnOffsetCommitResponse store(
       CoordinatorTurn<GroupRecord> turn, short version, TxnOffsetCommitRequest request) {
     if (groups.get(request.groupId()) == null) {
+      if (!groups.admits(request.groupId())) {
+        return failed(request, ErrorCode.INVALID_COMMIT_OFFSET_SIZE);
+      }
       groups.create(GroupType.CLASSIC, request.groupId());
     }
     OffsetCommitResponse stored =
@@ -343,7 +350,7 @@ final class TransactionalOffsets {
     if (!marker.raisesEpoch()
         && marker.coordinatorEpoch() > fences.getOrDefault(marker.producerId(), 0)) {
       turn.append(new FenceRecord(marker.producerId(), marker.coordinatorEpoch()));
-      if (fences.size() > REMEMBERED_PRODUCERS) {
+      if (fences.size() > rememberedProducers()) {
         turn.append(new FenceRecord(fences.keySet().iterator().next(), null));
       }
     }

@@ -52,7 +52,12 @@ public final class ReplicatedCoordinatorLog implements CoordinatorLog {
    * @param maxMessageBytes the size of the largest batch that the internal topic takes now
    * @param chunkBytes how much is read at a time
    */
-  public record Setup(EventLoop reader, Clock clock, IntSupplier maxMessageBytes, int chunkBytes) {}
+  public record Setup(EventLoop reader, Clock clock, IntSupplier maxMessageBytes, int chunkBytes) {
+    public Setup {
+      // All shards of a node load at the same time, and records take more heap than disk.
+      chunkBytes = (int) Math.min(chunkBytes, Runtime.getRuntime().maxMemory() / 2048);
+    }
+  }
 
   private final ReplicatedPartition partition;
   private final int leaderEpoch;

@@ -1,6 +1,8 @@
 package io.millrace.server.coordinator.transaction;
 
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.concurrent.HeapAccount;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.DescribeTransactionsResponse;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -60,10 +63,32 @@ public final class TransactionShard implements CoordinatorShard<TransactionRecor
       MarkerWriter markers,
       TransactionStats stats,
       long newestConnection) {
+    this(
+        config,
+        producerIds,
+        markers,
+        stats,
+        newestConnection,
+        HeapBudget.unlimited(),
+        HeapBudget.unlimited());
+  }
+
+  /**
+   * @param heap shared with the other shards of the node
+   * @param producers the budget for what the node's logs remember of producers
+   */
+  public TransactionShard(
+      TransactionConfig config,
+      LongSupplier producerIds,
+      MarkerWriter markers,
+      TransactionStats stats,
+      long newestConnection,
+      HeapBudget heap,
+      HeapBudget producers) {
     this.config = config;
     this.stats = stats;
     this.producerIds = producerIds;
-    this.table = new TransactionTable(config.idExpirationMs(), newestConnection);
+    this.table = new TransactionTable(config.idExpirationMs(), newestConnection, heap, producers);
     this.completion = new Completion(table, markers);
   }
 
@@ -83,6 +108,11 @@ public final class TransactionShard implements CoordinatorShard<TransactionRecor
         table.setTimer(turn, transaction.id(), transaction.value());
       }
     }
+  }
+
+  @Override
+  public Optional<HeapAccount> memory() {
+    return Optional.of(table.memory());
   }
 
   @Override
@@ -189,6 +219,10 @@ public final class TransactionShard implements CoordinatorShard<TransactionRecor
             : new Producer(request.producerId(), request.producerEpoch());
     Transaction transaction = table.get(transactionalId);
     if (transaction == null) {
+      if (!table.admitsNewId()) {
+        refuse.accept(ErrorCode.POLICY_VIOLATION);
+        return;
+      }
       register(turn, transactionalId, null, null, request.transactionTimeoutMs(), answer);
       return;
     }
@@ -357,6 +391,9 @@ public final class TransactionShard implements CoordinatorShard<TransactionRecor
             bytes,
             config.maxPartitionBytes());
         return request.all(ErrorCode.INVALID_REQUEST);
+      }
+      if (!table.admits(transaction, next)) {
+        return request.all(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS); // clients retry
       }
       if (value.state() == TransactionState.ONGOING) {
         turn.append(new TransactionRecord(transaction.id(), next)); // the timeout stays

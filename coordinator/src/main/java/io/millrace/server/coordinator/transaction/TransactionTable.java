@@ -1,6 +1,8 @@
 package io.millrace.server.coordinator.transaction;
 
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.concurrent.HeapAccount;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.server.coordinator.CoordinatorTurn;
 import java.util.Collection;
 import java.util.List;
@@ -11,11 +13,22 @@ import org.jspecify.annotations.Nullable;
 /** The transactional ids of one shard, built from the records of the log. */
 @ConfinedTo("the shard's loop")
 final class TransactionTable {
+  private static final int ID_BYTES = 600;
+  private static final int PARTITION_BYTES = 120;
+
+  /** A transaction with so few partitions needs no room in the budget of transactions. */
+  private static final int GUARANTEED_PARTITIONS = 8;
+
   private final SortedMap<String, Transaction> byId = new TreeMap<>();
   private final long idExpirationMs;
   private final long newestConnection;
+  private final HeapAccount memory;
+  private final HeapBudget producers;
 
-  TransactionTable(long idExpirationMs, long newestConnection) {
+  TransactionTable(
+      long idExpirationMs, long newestConnection, HeapBudget budget, HeapBudget producers) {
+    this.memory = new HeapAccount(budget);
+    this.producers = producers;
     this.idExpirationMs = idExpirationMs;
     this.newestConnection = newestConnection;
   }
@@ -36,11 +49,14 @@ final class TransactionTable {
   /** Applies a record. */
   void replay(TransactionRecord record) {
     TransactionValue value = record.value();
+    Transaction known = byId.get(record.transactionalId());
+    memory.add(
+        bytes(record.transactionalId(), value)
+            - (known == null ? 0 : bytes(known.id(), known.value())));
     if (value == null) {
       byId.remove(record.transactionalId());
       return;
     }
-    Transaction known = byId.get(record.transactionalId());
     if (known == null) {
       byId.put(
           record.transactionalId(),
@@ -72,5 +88,38 @@ final class TransactionTable {
     // The clock of the former coordinator may have been ahead.
     long left = Math.max(0, Math.min(duration, duration - age));
     turn.timers().set(id, turn.nowMillis() + left);
+  }
+
+  /**
+   * Whether there is room for another id. None is evicted: its old producer could not be fenced.
+   */
+  boolean admitsNewId() {
+    return memory.budget().admitsNew(ID_BYTES) && producers.admitsNew(0);
+  }
+
+  /**
+   * Whether a transaction may get more partitions. Their logs cannot refuse its producer, because
+   * they must accept its marker.
+   */
+  boolean admits(Transaction transaction, TransactionValue next) {
+    long growth = bytes(transaction.id(), next) - bytes(transaction.id(), transaction.value());
+    return hasRoomForProducer(growth)
+        && (next.partitions().size() <= GUARANTEED_PARTITIONS
+            || memory.budget().admitsGrowth(growth));
+  }
+
+  /** Stops even known producers, so it applies only when the heap is nearly exhausted. */
+  private boolean hasRoomForProducer(long growth) {
+    return producers.hasRoomToLoad(growth) || producers.admitsGrowth(growth);
+  }
+
+  HeapAccount memory() {
+    return memory;
+  }
+
+  private static long bytes(String id, @Nullable TransactionValue value) {
+    return value == null
+        ? 0
+        : ID_BYTES + 4L * id.length() + (long) PARTITION_BYTES * value.partitions().size();
   }
 }

@@ -450,4 +450,16 @@ class ClassicGroupTest {
     assertThat(fixture.now(sync).errorCode()).isZero();
     assertThat(bytes("all").remaining()).isEqualTo(fixture.now(sync).assignment().remaining());
   }
+
+  @Test
+  void subscriptionsAndAssignments_shareOneLimit() {
+    var wide = List.of(new JoinGroupRequestProtocol("range", ByteBuffer.allocate(800_000)));
+    for (int size : List.of(50_000, 300_000)) {
+      GroupFixture own = new GroupFixture();
+      String id = own.now(own.join(3, joining("").protocols(wide).build())).memberId();
+      SyncGroupResponse synced = own.now(own.sync(id, 1, Map.of(id, "x".repeat(size))));
+      assertThat(ErrorCode.forCode(synced.errorCode()))
+          .isEqualTo(size == 50_000 ? ErrorCode.NONE : ErrorCode.UNKNOWN_SERVER_ERROR);
+    }
+  }
 }

@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.group;
 
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.concurrent.ManualLoop;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataImage;
@@ -56,6 +57,8 @@ final class GroupFixture {
   static final int SESSION = 10_000;
   static final int REBALANCE = 30_000;
 
+  final HeapBudget pool = new HeapBudget("total", 1L << 32);
+  final HeapBudget heap = new HeapBudget("groups", 1L << 30, pool);
   final ManualLoop loop = new ManualLoop();
   MetadataImage image =
       Images.with(Images.with(MetadataImage.EMPTY, ORDERS, "orders", 6), BILLS, "bills", 3);
@@ -82,7 +85,8 @@ final class GroupFixture {
         new CoordinatorRuntime<>(
             new CoordinatorRuntime.Setup<>(
                 GroupCoordinator.TOPIC,
-                partition -> shard = new GroupShard(config, ++seed, new LongAdder(), connection),
+                partition ->
+                    shard = new GroupShard(config, ++seed, new LongAdder(), connection, heap),
                 new GroupRecordCodec(),
                 loop,
                 () -> image,

@@ -4,6 +4,8 @@ import static io.millrace.server.coordinator.group.GroupFixture.GROUP;
 import static io.millrace.server.coordinator.group.GroupFixture.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.DeleteGroupsRequest;
@@ -327,5 +329,46 @@ class OffsetsTest {
     fixture.loop.advanceMillis(1);
     assertThat(expire(Map.of(0, 10L))).isEqualTo(1);
     assertThat(fixture.state()).isEqualTo("gone");
+  }
+
+  @Test
+  void unreadRecordsOfACompactedTopic_keepNeitherOffsetsNorMemory() {
+    commitAlone(0, 5);
+    fixture.loop.advanceMillis(RETENTION_MILLIS);
+    assertThat(expire(0, Map.of(0, 9L))).isZero();
+    MetadataImage image = fixture.image;
+    fixture.image =
+        new MetadataImage(
+            image.revision() + 1,
+            image.term(),
+            image.cluster(),
+            image.topics(),
+            image.configs().with(ConfigResource.topic("orders"), "cleanup.policy", "compact"),
+            image.nextProducerId());
+    assertThat(expire(0, Map.of(0, 9L))).isOne();
+    assertThat(fixture.heap.used()).isZero();
+  }
+
+  @Test
+  void fullBudget_refusesNewGroups() {
+    fixture.heap.add(fixture.heap.limit());
+    assertThat(commitAlone(0, 1)).isEqualTo(ErrorCode.INVALID_COMMIT_OFFSET_SIZE.code());
+    assertThat(fixture.now(fixture.join(3, GroupFixture.joining("").build())).errorCode())
+        .isEqualTo(ErrorCode.GROUP_MAX_SIZE_REACHED.code());
+    assertThat(fixture.beat(GroupFixture.first("a").build()).errorCode())
+        .isEqualTo(ErrorCode.GROUP_MAX_SIZE_REACHED.code());
+    assertThat(fixture.state()).isEqualTo("gone");
+  }
+
+  @Test
+  void stateOverTheBudget_loadsAndAcceptsCommitsThatNeedNoRoom() {
+    commitAlone(0, 1);
+    long used = fixture.heap.used();
+    assertThat(used).isPositive();
+    fixture.heap.add(2 * fixture.heap.limit());
+    fixture.failOver();
+    assertThat(commitAlone(0, 2)).isZero();
+    assertThat(commitAlone(1, 2)).isEqualTo(ErrorCode.INVALID_COMMIT_OFFSET_SIZE.code());
+    assertThat(fixture.heap.used()).isEqualTo(used + 2 * fixture.heap.limit());
   }
 }

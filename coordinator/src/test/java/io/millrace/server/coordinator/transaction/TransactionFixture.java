@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.transaction;
 
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.concurrent.ManualLoop;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.ErrorCode;
@@ -42,6 +43,7 @@ final class TransactionFixture {
     }
   }
 
+  final HeapBudget heap = new HeapBudget("transactions", 1L << 30);
   final ManualLoop loop = new ManualLoop();
   MetadataImage image = Images.with(MetadataImage.EMPTY, ORDERS, "orders", 6);
   MemoryLog log = new MemoryLog();
@@ -72,7 +74,9 @@ final class TransactionFixture {
                           () -> nextProducerId++,
                           this::write,
                           new TransactionStats(),
-                          newestConnection),
+                          newestConnection,
+                          heap,
+                          HeapBudget.unlimited()),
               new TransactionRecordCodec(),
               loop,
               () -> image,

@@ -23,6 +23,7 @@ import io.millrace.server.coordinator.group.membership.GroupClient;
 import io.millrace.server.coordinator.group.membership.GroupTimer;
 import io.millrace.server.coordinator.group.membership.HeartbeatRelease;
 import io.millrace.server.coordinator.group.membership.Presence;
+import io.millrace.server.coordinator.group.membership.ShardBudget;
 import io.millrace.server.coordinator.group.record.ConsumerProtocol;
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.ClassicGroupRecord;
@@ -103,6 +104,33 @@ public final class ClassicGroup implements Group {
   ClassicGroup(String id, ClassicGroups rules) {
     this.id = id;
     this.rules = rules;
+  }
+
+  @Override
+  public long unstoredBytes() {
+    long bytes = 0;
+    for (ClassicMember member : members.values()) {
+      bytes +=
+          ShardBudget.MEMBER_BYTES
+              + 4L * (id.length() + member.id().length() + member.clientId().length())
+              + ShardBudget.protocolBytes(member.protocols())
+              + member.assignment().remaining();
+    }
+    for (String pending : pendingMembers) {
+      bytes += ShardBudget.MEMBER_BYTES / 2 + 2L * pending.length();
+    }
+    return bytes;
+  }
+
+  @Override
+  public boolean hasJoined(String memberId, List<JoinGroupRequestProtocol> protocols) {
+    ClassicMember member = members.get(memberId);
+    // A cooperative member reports its assignment with each protocol.
+    return member != null
+        && ShardBudget.protocolBytes(protocols)
+            <= ShardBudget.protocolBytes(member.protocols())
+                + ShardBudget.MEMBER_BYTES
+                + 4L * member.assignment().remaining();
   }
 
   // ---- records

@@ -171,7 +171,7 @@ public final class ClassicGroups {
       byMember.put(assignment.memberId(), assignment.assignment());
       bytes += assignment.assignment().remaining();
     }
-    if (bytes > config.maxRecordBytes() / 2) { // the other half is for the subscriptions
+    if (bytes + group.metadataBytes() > config.maxRecordBytes()) { // one record holds both
       for (ClassicMember member : group.members()) {
         member.answerSync(turn, ClassicResponses.syncError(ErrorCode.UNKNOWN_SERVER_ERROR));
       }

@@ -78,8 +78,10 @@ final class ClassicJoin {
         (long) others
             + RequestBounds.bytes(
                 request.groupInstanceId(), client.clientId(), request.protocols());
-    // One half of the record is for the metadata, the other half for the assignment.
-    if (!hasRoom || metadataBytes > config.maxRecordBytes() / 2) {
+    // The record may be written with the current assignment, when a static member is replaced.
+    long assignmentBytes =
+        group.members().stream().mapToLong(member -> member.assignment().remaining()).sum();
+    if (!hasRoom || metadataBytes + assignmentBytes > config.maxRecordBytes()) {
       return ErrorCode.GROUP_MAX_SIZE_REACHED;
     }
     return group.supports(request.protocolType(), request.protocols())

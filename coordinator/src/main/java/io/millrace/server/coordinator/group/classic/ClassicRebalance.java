@@ -175,6 +175,6 @@ final class ClassicRebalance {
   void startSession(CoordinatorTurn<GroupRecord> turn, ClassicGroup group, ClassicMember member) {
     int timeout =
         member.isNew() ? config.classic().newMemberJoinTimeoutMs() : member.sessionTimeoutMs();
-    turn.timers().set(new GroupTimer.Session(group.id(), member.id()), turn.nowMillis() + timeout);
+    presence.sessions().start(turn, group.id(), member.id(), timeout);
   }
 }

@@ -21,11 +21,9 @@ import io.millrace.protocol.message.SyncGroupResponse;
 import io.millrace.server.coordinator.Answer;
 import io.millrace.server.coordinator.CoordinatorTurn;
 import io.millrace.server.coordinator.group.classic.ClassicResponses;
-import io.millrace.server.coordinator.group.membership.Group;
+import io.millrace.server.coordinator.group.membership.EpochGroup;
 import io.millrace.server.coordinator.group.membership.GroupClient;
 import io.millrace.server.coordinator.group.membership.GroupTimer;
-import io.millrace.server.coordinator.group.membership.MemberChecks;
-import io.millrace.server.coordinator.group.membership.RecentChanges;
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.CurrentRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.CurrentValue;
@@ -38,7 +36,6 @@ import io.millrace.server.coordinator.group.record.GroupRecord.RegexValue;
 import io.millrace.server.coordinator.group.record.GroupRecord.TargetEpochRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.TargetRecord;
 import io.millrace.server.coordinator.group.record.GroupType;
-import io.millrace.server.coordinator.group.record.MemberState;
 import io.millrace.server.coordinator.group.record.PartitionSet;
 import java.util.HashMap;
 import java.util.List;
@@ -59,26 +56,22 @@ import org.jspecify.annotations.Nullable;
  * assigned to, or that has not confirmed its revocation: {@link #holder}.
  */
 @ConfinedTo("the shard's loop")
-final class ConsumerGroup implements Group, MemberChecks.Members {
+final class ConsumerGroup extends EpochGroup<MemberValue> {
   private static final short FIRST_WITH_MEMBER_EPOCH = 9;
 
-  private final String id;
   private final ConsumerGroups rules;
   private int epoch;
   private long metadataHash;
   private int assignmentEpoch;
-  private final SortedMap<String, MemberValue> members = new TreeMap<>();
   private final Map<String, CurrentValue> current = new HashMap<>();
   private final Map<String, PartitionSet> targets = new HashMap<>();
   private final SortedMap<String, RegexValue> regexes = new TreeMap<>();
-  private final Map<String, String> staticMembers = new HashMap<>();
   private final Map<Uuid, Map<Integer, String>> holders = new HashMap<>();
 
-  private final RecentChanges changes = new RecentChanges();
   private final RegexViewers viewers = new RegexViewers();
 
   ConsumerGroup(String id, ConsumerGroups rules) {
-    this.id = id;
+    super(id, MemberValue::instanceId);
     this.rules = rules;
   }
 
@@ -102,7 +95,7 @@ final class ConsumerGroup implements Group, MemberChecks.Members {
       }
       epoch = value.epoch();
       metadataHash = value.metadataHash();
-      changes.emptySince(value.emptySince());
+      changes().emptySince(value.emptySince());
     } else if (record instanceof TargetEpochRecord target) {
       Integer value = target.value();
       assignmentEpoch = value == null ? assignmentEpoch : value;
@@ -122,22 +115,16 @@ final class ConsumerGroup implements Group, MemberChecks.Members {
   @Override
   public void delete(CoordinatorTurn<GroupRecord> turn) {
     for (String regex : List.copyOf(regexes.keySet())) {
-      turn.append(new RegexRecord(id, regex, null));
+      turn.append(new RegexRecord(id(), regex, null));
     }
-    turn.append(new TargetEpochRecord(id, null));
-    turn.append(new EpochRecord(id, null));
+    turn.append(new TargetEpochRecord(id(), null));
+    turn.append(new EpochRecord(id(), null));
   }
 
   private void replayMember(String memberId, @Nullable MemberValue value) {
-    MemberValue before = value == null ? members.remove(memberId) : members.put(memberId, value);
+    putMember(memberId, value);
     if (value == null || value.regex() == null) {
       viewers.forget(memberId);
-    }
-    if (before != null && before.instanceId() != null) {
-      staticMembers.remove(before.instanceId(), memberId);
-    }
-    if (value != null && value.instanceId() != null) {
-      staticMembers.put(value.instanceId(), memberId);
     }
   }
 
@@ -183,11 +170,6 @@ final class ConsumerGroup implements Group, MemberChecks.Members {
 
   // ---- state
 
-  @Override
-  public String id() {
-    return id;
-  }
-
   int epoch() {
     return epoch;
   }
@@ -198,10 +180,6 @@ final class ConsumerGroup implements Group, MemberChecks.Members {
 
   int assignmentEpoch() {
     return assignmentEpoch;
-  }
-
-  SortedMap<String, MemberValue> members() {
-    return members;
   }
 
   SortedMap<String, RegexValue> regexes() {
@@ -222,13 +200,13 @@ final class ConsumerGroup implements Group, MemberChecks.Members {
 
   /** Whether this is a member that uses the classic protocol. */
   boolean isClassic(String memberId) {
-    MemberValue member = members.get(memberId);
+    MemberValue member = members().get(memberId);
     return member != null && member.isClassic();
   }
 
   /** Whether there are members, and all of them use the classic protocol. */
   boolean isAllClassic() {
-    return !members.isEmpty() && members.values().stream().allMatch(MemberValue::isClassic);
+    return !members().isEmpty() && members().values().stream().allMatch(MemberValue::isClassic);
   }
 
   /** Whether all members with the classic protocol support one of these protocols. */
@@ -236,7 +214,7 @@ final class ConsumerGroup implements Group, MemberChecks.Members {
     return protocols.stream()
         .anyMatch(
             protocol ->
-                members.values().stream()
+                members().values().stream()
                     .map(MemberValue::classic)
                     .allMatch(classic -> classic == null || classic.supports(protocol.name())));
   }
@@ -248,24 +226,9 @@ final class ConsumerGroup implements Group, MemberChecks.Members {
   }
 
   @Override
-  public @Nullable String staticMember(String instanceId) {
-    return staticMembers.get(instanceId);
-  }
-
-  @Override
   public boolean mayBeReplaced(String memberId) {
     return isClassic(memberId) // it does not leave when it closes
         || epoch(memberId) == ConsumerGroups.LEAVE_STATIC;
-  }
-
-  @Override
-  public int size() {
-    return members.size();
-  }
-
-  @Override
-  public boolean contains(String memberId) {
-    return members.containsKey(memberId);
   }
 
   @Override
@@ -297,25 +260,27 @@ final class ConsumerGroup implements Group, MemberChecks.Members {
   /** The topics that any member subscribes to. */
   Set<String> subscribedTopics() {
     Set<String> all = new TreeSet<>();
-    members.values().forEach(member -> all.addAll(topicsOf(member)));
+    members().values().forEach(member -> all.addAll(topicsOf(member)));
     return all;
   }
 
   @Override
   public String stateName() {
-    if (members.isEmpty()) {
-      return "Empty";
-    }
-    if (epoch > assignmentEpoch) {
-      return "Assigning";
-    }
-    boolean settled =
-        members.keySet().stream()
-            .map(this::current)
-            .allMatch(
-                member ->
-                    member.state() == MemberState.STABLE && member.epoch() == assignmentEpoch);
-    return settled ? "Stable" : "Reconciling";
+    return stateName(epoch, assignmentEpoch, member -> current(member).state());
+  }
+
+  @Override
+  public boolean hasSubscriber(
+      String memberId, @Nullable List<String> topics, @Nullable String regex) {
+    MemberValue member = members().get(memberId);
+    return member != null
+        && (topics == null || Set.copyOf(member.topics()).containsAll(topics))
+        && (regex == null || regex.isEmpty() || regex.equals(member.regex()));
+  }
+
+  @Override
+  public boolean hasJoined(String memberId, List<JoinGroupRequestProtocol> protocols) {
+    return isClassic(memberId);
   }
 
   @Override
@@ -329,30 +294,11 @@ final class ConsumerGroup implements Group, MemberChecks.Members {
   }
 
   @Override
-  public boolean isEmpty() {
-    return members.isEmpty();
-  }
-
-  @Override
-  public boolean isUnused() {
-    return members.isEmpty();
-  }
-
-  @Override
-  public long emptySince() {
-    return members.isEmpty() ? changes.emptySince() : -1;
-  }
-
-  RecentChanges changes() {
-    return changes;
-  }
-
-  @Override
   public ErrorCode checkCommit(short version, OffsetCommitRequest request, MetadataImage image) {
-    if (request.generationIdOrMemberEpoch() < 0 && members.isEmpty()) {
+    if (request.generationIdOrMemberEpoch() < 0 && members().isEmpty()) {
       return ErrorCode.NONE;
     }
-    if (!members.containsKey(request.memberId())) {
+    if (!members().containsKey(request.memberId())) {
       return ErrorCode.UNKNOWN_MEMBER_ID;
     }
     if (version < FIRST_WITH_MEMBER_EPOCH && !isClassic(request.memberId())) {
@@ -386,25 +332,11 @@ final class ConsumerGroup implements Group, MemberChecks.Members {
   }
 
   @Override
-  public ErrorCode checkFetch(@Nullable String memberId, int memberEpoch) {
-    if (memberId == null || memberId.isEmpty() || memberEpoch < 0) {
-      return ErrorCode.NONE;
-    }
-    return members.containsKey(memberId)
-        ? checkEpoch(memberId, memberEpoch)
-        : ErrorCode.UNKNOWN_MEMBER_ID;
-  }
-
-  private ErrorCode checkEpoch(String memberId, int memberEpoch) {
+  protected ErrorCode checkEpoch(String memberId, int memberEpoch) {
     if (current(memberId).epoch() == memberEpoch) {
       return ErrorCode.NONE;
     }
     return isClassic(memberId) ? ErrorCode.ILLEGAL_GENERATION : ErrorCode.STALE_MEMBER_EPOCH;
-  }
-
-  @Override
-  public boolean mayKnowNewerPartitions() {
-    return false; // the coordinator assigns them
   }
 
   @Override

@@ -10,7 +10,6 @@ import io.millrace.server.coordinator.group.membership.GroupConfig;
 import io.millrace.server.coordinator.group.membership.GroupSettings;
 import io.millrace.server.coordinator.group.membership.GroupTimer;
 import io.millrace.server.coordinator.group.membership.HeartbeatInterval;
-import io.millrace.server.coordinator.group.membership.MemberChecks;
 import io.millrace.server.coordinator.group.membership.MemberChecks.Refusal;
 import io.millrace.server.coordinator.group.membership.Presence;
 import io.millrace.server.coordinator.group.record.GroupRecord;
@@ -97,17 +96,9 @@ public final class ConsumerGroups {
       GroupClient client,
       ConsumerGroupHeartbeatRequest request) {
     String memberId = request.memberId();
-    if (presence.isStale(client, group.id(), memberId)) {
-      return ConsumerResponses.failed(
-          ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
-          "A newer request of the member arrived on another connection.");
-    }
-    if (request.memberEpoch() < 0) {
-      return leave(turn, group, request);
-    }
     Refusal refusal =
-        MemberChecks.check(
-            group,
+        group.checkHeartbeat(
+            presence.isStale(client, group.id(), memberId),
             memberId,
             request.instanceId(),
             request.memberEpoch(),
@@ -115,6 +106,9 @@ public final class ConsumerGroups {
             () -> ownsAssigned(group, request));
     if (refusal != null) {
       return ConsumerResponses.failed(refusal.error(), refusal.message());
+    }
+    if (request.memberEpoch() < 0) {
+      return leave(turn, group, request);
     }
     String regex = request.subscribedTopicRegex();
     if (Subscriptions.matchesTooMuch(
@@ -290,10 +284,7 @@ public final class ConsumerGroups {
       ConsumerGroup group,
       ConsumerGroupHeartbeatRequest request) {
     String memberId = request.memberId();
-    Refusal refusal = MemberChecks.checkLeave(group, memberId, request.instanceId());
-    if (refusal != null) {
-      return ConsumerResponses.failed(refusal.error(), refusal.message());
-    }
+
     if (request.memberEpoch() == LEAVE_STATIC) {
       // It will return: its partitions stay assigned to it until its session ends.
       CurrentValue held = group.current(memberId);
@@ -380,10 +371,7 @@ public final class ConsumerGroups {
 
   /** Restarts the member's session timeout. */
   void startSession(CoordinatorTurn<GroupRecord> turn, ConsumerGroup group, String memberId) {
-    turn.timers()
-        .set(
-            new GroupTimer.Session(group.id(), memberId),
-            turn.nowMillis() + sessionTimeoutMs(turn, group, memberId));
+    presence.sessions().start(turn, group.id(), memberId, sessionTimeoutMs(turn, group, memberId));
   }
 
   private int sessionTimeoutMs(
@@ -405,7 +393,7 @@ public final class ConsumerGroups {
         group.id(), memberId, isStatic, sessionTimeoutMs(turn, group, memberId));
   }
 
-  /** Every member gets a full session timeout to find the new coordinator. */
+  /** Starts the timers of the members. */
   void onLoaded(CoordinatorTurn<GroupRecord> turn, ConsumerGroup group) {
     group.changes().onLoaded(turn.wallMillis());
     group

@@ -10,6 +10,7 @@ import io.millrace.protocol.message.DescribeGroupsResponse;
 import io.millrace.protocol.message.HeartbeatRequest;
 import io.millrace.protocol.message.HeartbeatResponse;
 import io.millrace.protocol.message.JoinGroupRequest;
+import io.millrace.protocol.message.JoinGroupRequest.JoinGroupRequestProtocol;
 import io.millrace.protocol.message.JoinGroupResponse;
 import io.millrace.protocol.message.LeaveGroupRequest.MemberIdentity;
 import io.millrace.protocol.message.OffsetCommitRequest;
@@ -23,6 +24,7 @@ import io.millrace.server.coordinator.Answer;
 import io.millrace.server.coordinator.CoordinatorTurn;
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import io.millrace.server.coordinator.group.record.GroupType;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +53,22 @@ public interface Group {
 
   /** When the last member left, in milliseconds since the epoch; -1 if unknown or not empty. */
   long emptySince();
+
+  /** The estimated heap of what the group keeps besides the values of its records. */
+  default long unstoredBytes() {
+    return 0;
+  }
+
+  /** Whether this is a member, and a heartbeat with these fields would store nothing new for it. */
+  default boolean hasSubscriber(
+      String memberId, @Nullable List<String> topics, @Nullable String regex) {
+    return false;
+  }
+
+  /** Whether this is a member, and a join with these protocols would not make it much larger. */
+  default boolean hasJoined(String memberId, List<JoinGroupRequestProtocol> protocols) {
+    return false;
+  }
 
   // ---- records
 

@@ -8,6 +8,9 @@ public sealed interface GroupTimer {
   /** The session timeout of a member, or of a client that has not joined with its new id yet. */
   record Session(String group, String memberId) implements GroupTimer {}
 
+  /** The time to store how much of its session a silent member has left. */
+  record Silence(String group, String memberId) implements GroupTimer {}
+
   /** The deadline for answering a held heartbeat. */
   record Heartbeat(String group, String memberId) implements GroupTimer {}
 

@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Kept in memory only, until the member leaves. After a failover, and after requests were
  * rejected, a member is unknown until its next request; only its session timeout applies meanwhile.
+ * Only a member that {@link Sessions} has stored as lost stays disconnected after a failover.
  */
 @ConfinedTo("the shard's loop")
 public final class Presence {
@@ -133,6 +134,7 @@ public final class Presence {
 
   private final boolean enabled;
   private final LongAdder lost;
+  private final Sessions sessions;
   private final LatestConnections latest = new LatestConnections();
   private final Map<String, Roster> rosters = new HashMap<>();
   private final Map<Long, Set<Member>> byConnection = new HashMap<>();
@@ -144,6 +146,27 @@ public final class Presence {
   public Presence(boolean enabled, LongAdder lost) {
     this.enabled = enabled;
     this.lost = lost;
+    this.sessions = new Sessions(enabled);
+  }
+
+  public Sessions sessions() {
+    return sessions;
+  }
+
+  /** The groups are loaded, and have started the sessions of their members. */
+  public void onLoaded(CoordinatorTurn<GroupRecord> turn) {
+    for (GroupTimer.Session session : sessions.onLoaded(turn)) {
+      Roster roster = rosters.computeIfAbsent(session.group(), group -> new Roster());
+      Member member =
+          new Member(
+              new Sender(session.group(), session.memberId(), false, Sessions.SEARCH_MILLIS),
+              roster);
+      member.millis = turn.nowMillis();
+      member.disconnected = true;
+      roster.disconnected++;
+      roster.members.put(member.memberId, member);
+      turn.timers().set(departure(member), turn.nowMillis() + Sessions.SEARCH_MILLIS);
+    }
   }
 
   /** Whether a request is stale, because the member has used a newer connection since. */
@@ -232,6 +255,7 @@ public final class Presence {
       member.kept = false;
       member.roster.disconnected--;
       turn.timers().cancel(departure(member));
+      sessions.endAbsence(turn, session(member));
       return;
     }
     Set<Member> others = byConnection.get(member.connection);
@@ -244,9 +268,14 @@ public final class Presence {
     return new GroupTimer.Departure(member.sender.group(), member.memberId);
   }
 
+  private static GroupTimer.Session session(Member member) {
+    return new GroupTimer.Session(member.sender.group(), member.memberId);
+  }
+
   /** The member has left the group. */
   public void forget(CoordinatorTurn<GroupRecord> turn, String group, String memberId) {
     latest.forget(group, memberId);
+    sessions.forget(turn, group, memberId);
     remove(turn, group, memberId);
   }
 
@@ -272,7 +301,11 @@ public final class Presence {
     for (Member member : last) {
       member.disconnected = true;
       member.roster.disconnected++;
-      if (!member.sender.mayReturn() && !member.isSlow(turn.nowMillis())) {
+      boolean seemsLost = !member.sender.mayReturn() && !member.isSlow(turn.nowMillis());
+      if (member.sender.sessionMs() > Sessions.SEARCH_MILLIS) {
+        sessions.storeAbsence(turn, session(member), seemsLost);
+      }
+      if (seemsLost) {
         turn.timers().set(departure(member), departureMillis(member, turn.nowMillis()));
       }
     }

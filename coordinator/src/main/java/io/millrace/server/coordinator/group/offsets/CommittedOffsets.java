@@ -1,6 +1,7 @@
 package io.millrace.server.coordinator.group.offsets;
 
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.protocol.ErrorCode;
@@ -16,6 +17,7 @@ import io.millrace.protocol.message.OffsetFetchRequest.OffsetFetchRequestTopics;
 import io.millrace.protocol.message.OffsetFetchResponse.OffsetFetchResponsePartitions;
 import io.millrace.protocol.message.OffsetFetchResponse.OffsetFetchResponseTopics;
 import io.millrace.server.coordinator.CoordinatorTurn;
+import io.millrace.server.coordinator.group.membership.ShardBudget;
 import io.millrace.server.coordinator.group.record.CommittedOffset;
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.OffsetRecord;
@@ -54,13 +56,24 @@ public final class CommittedOffsets {
 
   private static final short FIRST_COMMIT_BY_ID = 10;
 
+  /** Each record repeats the group id, so a small request can become a very large append. */
+  private static final long MAX_ID_CHARS_PER_COMMIT = 4 << 20;
+
   private final Map<String, SortedMap<Key, CommittedOffset>> byGroup = new HashMap<>();
+  private final ShardBudget budget;
   private final int maxMetadataChars;
 
   private final AddedPartitions added;
   private final PendingOffsets pending = new PendingOffsets();
+  private String lastTopic = "";
+  private Uuid lastTopicId = Uuid.ZERO;
 
   public CommittedOffsets(int maxMetadataChars, boolean startAddedPartitions) {
+    this(maxMetadataChars, startAddedPartitions, new ShardBudget(HeapBudget.unlimited()));
+  }
+
+  public CommittedOffsets(int maxMetadataChars, boolean startAddedPartitions, ShardBudget budget) {
+    this.budget = budget;
     this.maxMetadataChars = maxMetadataChars;
     this.added = new AddedPartitions(startAddedPartitions, this);
   }
@@ -83,10 +96,13 @@ public final class CommittedOffsets {
   }
 
   public void replay(OffsetRecord record) {
-    Key key = new Key(record.topic(), record.partition());
+    Key key = new Key(sharedName(record.topic()), record.partition());
     CommittedOffset value = record.value();
+    budget.account().add(growth(record.group(), key, value));
     if (value != null) {
-      byGroup.computeIfAbsent(record.group(), group -> new TreeMap<>()).put(key, value);
+      byGroup
+          .computeIfAbsent(record.group(), group -> new TreeMap<>())
+          .put(key, withSharedId(value));
       return;
     }
     SortedMap<Key, CommittedOffset> offsets = byGroup.get(record.group());
@@ -96,6 +112,28 @@ public final class CommittedOffsets {
         byGroup.remove(record.group());
       }
     }
+  }
+
+  /** Each record that is loaded has its own copy of the topic, which would double its memory. */
+  private String sharedName(String topic) {
+    lastTopic = topic.equals(lastTopic) ? lastTopic : topic.intern();
+    return lastTopic;
+  }
+
+  private CommittedOffset withSharedId(CommittedOffset offset) {
+    lastTopicId = offset.topicId().equals(lastTopicId) ? lastTopicId : offset.topicId();
+    return new CommittedOffset(
+        offset.offset(),
+        offset.leaderEpoch(),
+        offset.metadata().isEmpty() ? "" : offset.metadata(),
+        offset.commitTimestamp(),
+        offset.expireTimestamp(),
+        lastTopicId);
+  }
+
+  private long growth(String group, Key key, @Nullable CommittedOffset next) {
+    return ShardBudget.offsetBytes(group, next)
+        - ShardBudget.offsetBytes(group, of(group).get(key));
   }
 
   /** The offsets of a group; a view. */
@@ -160,6 +198,10 @@ public final class CommittedOffsets {
 
   private OffsetCommitResponse commit(
       CoordinatorTurn<GroupRecord> turn, short version, OffsetCommitRequest request, Store store) {
+    long partitions = request.topics().stream().mapToLong(topic -> topic.partitions().size()).sum();
+    if (partitions * request.groupId().length() > MAX_ID_CHARS_PER_COMMIT) {
+      return commitAnswer(request, (topic, partition) -> ErrorCode.INVALID_COMMIT_OFFSET_SIZE);
+    }
     boolean byId = version >= FIRST_COMMIT_BY_ID;
     long now = turn.wallMillis();
     long expires = request.retentionTimeMs() < 0 ? -1 : now + request.retentionTimeMs();
@@ -178,16 +220,24 @@ public final class CommittedOffsets {
           if (metadata.length() > maxMetadataChars) {
             return ErrorCode.OFFSET_METADATA_TOO_LARGE;
           }
-          store.put(
-              image,
-              partition.partitionIndex(),
+          CommittedOffset offset =
               new CommittedOffset(
                   partition.committedOffset(),
                   partition.committedLeaderEpoch(),
                   metadata,
                   now,
                   expires,
-                  image.id()));
+                  image.id());
+          Key key = new Key(image.name(), partition.partitionIndex());
+          // One pending offset for a partition is normal, but any number of producers can add one.
+          long growth =
+              pending.has(request.groupId(), key)
+                  ? ShardBudget.offsetBytes(request.groupId(), offset)
+                  : growth(request.groupId(), key, offset);
+          if (!budget.node().admitsGrowth(growth)) {
+            return ErrorCode.INVALID_COMMIT_OFFSET_SIZE;
+          }
+          store.put(image, key.partition(), offset);
           return ErrorCode.NONE;
         });
   }

@@ -1,5 +1,7 @@
 package io.millrace.server.coordinator.group.offsets;
 
+import io.millrace.config.TopicConfigs;
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.server.coordinator.group.membership.Group;
 import io.millrace.server.coordinator.group.record.CommittedOffset;
@@ -54,5 +56,15 @@ public final class OffsetRetention {
       boolean topicExists, CommittedOffset offset, @Nullable Retained records) {
     return topicExists
         && (records == null || (records.start <= offset.offset() && offset.offset() < records.end));
+  }
+
+  /**
+   * Whether the topic is only compacted. Its log start never overtakes an abandoned group, so its
+   * unread records must not keep offsets.
+   */
+  public static boolean isOnlyCompacted(MetadataImage image, String topic) {
+    String policy =
+        image.configs().get(ConfigResource.topic(topic), TopicConfigs.CLEANUP_POLICY.name());
+    return policy != null && policy.contains("compact") && !policy.contains("delete");
   }
 }

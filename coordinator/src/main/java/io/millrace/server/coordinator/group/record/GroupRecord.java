@@ -64,6 +64,17 @@ public sealed interface GroupRecord {
    */
   record FenceRecord(long producerId, @Nullable Integer coordinatorEpoch) implements GroupRecord {}
 
+  /** A member that has stopped sending requests. Kafka has no such record. */
+  record AbsenceRecord(String group, String memberId, @Nullable Absence value)
+      implements GroupRecord {}
+
+  /**
+   * @param leftMs the rest of the member's session
+   * @param lost whether its connection broke and it is not expected to return
+   * @param timestamp when this was written, in milliseconds since the epoch
+   */
+  record Absence(int leftMs, boolean lost, long timestamp) {}
+
   /** A classic group with all its members. */
   record ClassicGroupRecord(String group, @Nullable ClassicGroupValue value)
       implements StateRecord {

@@ -55,6 +55,7 @@ public final class GroupRecordCodec implements RecordCodec<GroupRecord> {
 
   private static final short PENDING = 30_002;
   private static final short FENCE = 30_003;
+  private static final short ABSENCE = 30_004;
 
   private static final short OFFSET_EXPIRY_VERSION = 1;
   private static final short OFFSET_PLAIN_VERSION = 3;
@@ -94,6 +95,17 @@ public final class GroupRecordCodec implements RecordCodec<GroupRecord> {
       return stored(
           key(FENCE).putLong(fence.producerId()),
           epoch == null ? null : value(FIRST).putInt(epoch).putVarint(0));
+    } else if (record instanceof GroupRecord.AbsenceRecord absent) {
+      GroupRecord.Absence absence = absent.value();
+      return stored(
+          key(ABSENCE, absent.group(), absent.memberId()),
+          absence == null
+              ? null
+              : value(FIRST)
+                  .putInt(absence.leftMs())
+                  .putByte(absence.lost() ? 1 : 0)
+                  .putLong(absence.timestamp())
+                  .putVarint(0));
     } else if (record instanceof ClassicGroupRecord group) {
       return stored(
           key(CLASSIC_GROUP, group.group()), group.value() == null ? null : classic(group.value()));
@@ -298,6 +310,13 @@ public final class GroupRecordCodec implements RecordCodec<GroupRecord> {
             key.readString(false), key.readUuid(), in == null ? null : in.readInt());
       case FENCE:
         return new FenceRecord(key.readLong(), in == null ? null : in.readInt());
+      case ABSENCE:
+        return new GroupRecord.AbsenceRecord(
+            key.readString(false),
+            key.readString(false),
+            in == null
+                ? null
+                : new GroupRecord.Absence(in.readInt(), in.readByte() != 0, in.readLong()));
       case PENDING:
         return readPending(key, in);
       case CLASSIC_GROUP:

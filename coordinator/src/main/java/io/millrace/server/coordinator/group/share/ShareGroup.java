@@ -9,10 +9,9 @@ import io.millrace.protocol.message.LeaveGroupRequest.MemberIdentity;
 import io.millrace.protocol.message.OffsetCommitRequest;
 import io.millrace.server.coordinator.CoordinatorTurn;
 import io.millrace.server.coordinator.group.classic.WithoutClassicMembers;
+import io.millrace.server.coordinator.group.membership.EpochGroup;
 import io.millrace.server.coordinator.group.membership.GroupTimer;
-import io.millrace.server.coordinator.group.membership.MemberChecks;
 import io.millrace.server.coordinator.group.membership.MemberChecks.Refusal;
-import io.millrace.server.coordinator.group.membership.RecentChanges;
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import io.millrace.server.coordinator.group.record.GroupType;
 import io.millrace.server.coordinator.group.record.ShareGroupRecord.ShareCurrentRecord;
@@ -40,24 +39,22 @@ import org.jspecify.annotations.Nullable;
  * can find and delete the group's share partitions.
  */
 @ConfinedTo("the shard's loop")
-public final class ShareGroup implements WithoutClassicMembers, MemberChecks.Members {
+public final class ShareGroup extends EpochGroup<ShareMemberValue>
+    implements WithoutClassicMembers {
   /** This many topics fit into one record, even with the longest names. */
   static final int MAX_TOPICS = 3_000;
 
-  private final String id;
   private final ShareGroups rules;
   private int epoch;
-  private final SortedMap<String, ShareMemberValue> members = new TreeMap<>();
   private final Map<String, ShareCurrentValue> current = new HashMap<>();
   private SortedMap<String, Uuid> topics = new TreeMap<>();
 
   // Not in the log.
-  private final RecentChanges changes = new RecentChanges();
   private ShareTarget target = ShareTarget.NONE;
   private boolean closed;
 
   ShareGroup(String id, ShareGroups rules) {
-    this.id = id;
+    super(id, member -> null);
     this.rules = rules;
   }
 
@@ -76,7 +73,7 @@ public final class ShareGroup implements WithoutClassicMembers, MemberChecks.Mem
       }
       epoch = group.value();
     } else if (record instanceof ShareMemberRecord member) {
-      members.compute(member.memberId(), (key, before) -> member.value());
+      putMember(member.memberId(), member.value());
     } else if (record instanceof ShareCurrentRecord member) {
       current.compute(member.memberId(), (key, before) -> member.value());
     } else if (record instanceof ShareTopicsRecord stored) {
@@ -87,14 +84,14 @@ public final class ShareGroup implements WithoutClassicMembers, MemberChecks.Mem
 
   @Override
   public void delete(CoordinatorTurn<GroupRecord> turn) {
-    turn.append(new ShareTopicsRecord(id, null));
-    turn.append(new ShareEpochRecord(id, null));
+    turn.append(new ShareTopicsRecord(id(), null));
+    turn.append(new ShareEpochRecord(id(), null));
   }
 
   /** Advances the group epoch. */
   public void nextEpoch(CoordinatorTurn<GroupRecord> turn) {
-    turn.append(new ShareEpochRecord(id, epoch + 1));
-    changes.onEpochChange(turn.nowMillis());
+    turn.append(new ShareEpochRecord(id(), epoch + 1));
+    changes().onEpochChange(turn.nowMillis());
   }
 
   // ---- topics
@@ -135,15 +132,22 @@ public final class ShareGroup implements WithoutClassicMembers, MemberChecks.Mem
 
   private void store(CoordinatorTurn<GroupRecord> turn, SortedMap<String, Uuid> next) {
     if (!next.equals(topics)) {
-      turn.append(new ShareTopicsRecord(id, next));
+      turn.append(new ShareTopicsRecord(id(), next));
     }
   }
 
   @Override
   public Set<String> subscribedTopics(MetadataImage image) {
     Set<String> all = new TreeSet<>();
-    members.values().forEach(member -> all.addAll(member.topics()));
+    members().values().forEach(member -> all.addAll(member.topics()));
     return all;
+  }
+
+  @Override
+  public boolean hasSubscriber(
+      String memberId, @Nullable List<String> names, @Nullable String regex) {
+    ShareMemberValue member = members().get(memberId);
+    return member != null && (names == null || Set.copyOf(member.topics()).containsAll(names));
   }
 
   // ---- state
@@ -155,10 +159,6 @@ public final class ShareGroup implements WithoutClassicMembers, MemberChecks.Mem
 
   public void setClosed(boolean closed) {
     this.closed = closed;
-  }
-
-  SortedMap<String, ShareMemberValue> members() {
-    return members;
   }
 
   ShareCurrentValue current(String memberId) {
@@ -173,10 +173,6 @@ public final class ShareGroup implements WithoutClassicMembers, MemberChecks.Mem
     this.target = target;
   }
 
-  RecentChanges changes() {
-    return changes;
-  }
-
   int epoch() {
     return epoch;
   }
@@ -189,26 +185,6 @@ public final class ShareGroup implements WithoutClassicMembers, MemberChecks.Mem
   @Override
   public int previousEpoch(String memberId) {
     return current(memberId).previousEpoch();
-  }
-
-  @Override
-  public String id() {
-    return id;
-  }
-
-  @Override
-  public int size() {
-    return members.size();
-  }
-
-  @Override
-  public boolean contains(String memberId) {
-    return members.containsKey(memberId);
-  }
-
-  @Override
-  public @Nullable String staticMember(String instanceId) {
-    return null;
   }
 
   @Override
@@ -228,7 +204,7 @@ public final class ShareGroup implements WithoutClassicMembers, MemberChecks.Mem
 
   @Override
   public String stateName() {
-    return members.isEmpty() ? "Empty" : "Stable";
+    return members().isEmpty() ? "Empty" : "Stable";
   }
 
   @Override
@@ -236,15 +212,10 @@ public final class ShareGroup implements WithoutClassicMembers, MemberChecks.Mem
     return "share";
   }
 
-  @Override
-  public boolean isEmpty() {
-    return members.isEmpty();
-  }
-
   /** A group with topics never expires, so its records can wait indefinitely. */
   @Override
   public boolean isUnused() {
-    return members.isEmpty() && topics.isEmpty() && !closed;
+    return members().isEmpty() && topics.isEmpty() && !closed;
   }
 
   // ---- committed offsets: a share group has none
@@ -262,11 +233,6 @@ public final class ShareGroup implements WithoutClassicMembers, MemberChecks.Mem
   @Override
   public ErrorCode checkFetch(@Nullable String memberId, int memberEpoch) {
     return ErrorCode.NONE;
-  }
-
-  @Override
-  public boolean mayKnowNewerPartitions() {
-    return false;
   }
 
   // ---- requests and events

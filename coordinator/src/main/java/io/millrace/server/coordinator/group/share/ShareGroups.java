@@ -2,7 +2,6 @@ package io.millrace.server.coordinator.group.share;
 
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
-import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.ShareGroupHeartbeatRequest;
 import io.millrace.protocol.message.ShareGroupHeartbeatResponse;
 import io.millrace.server.coordinator.CoordinatorTurn;
@@ -10,7 +9,6 @@ import io.millrace.server.coordinator.group.membership.GroupClient;
 import io.millrace.server.coordinator.group.membership.GroupConfig;
 import io.millrace.server.coordinator.group.membership.GroupTimer;
 import io.millrace.server.coordinator.group.membership.HeartbeatInterval;
-import io.millrace.server.coordinator.group.membership.MemberChecks;
 import io.millrace.server.coordinator.group.membership.MemberChecks.Refusal;
 import io.millrace.server.coordinator.group.membership.Presence;
 import io.millrace.server.coordinator.group.membership.RequestBounds;
@@ -146,19 +144,18 @@ public final class ShareGroups {
     if (group.isClosed()) {
       return ShareResponses.CLOSED;
     }
-    if (presence.isStale(client, group.id(), memberId)) {
-      return new Refusal(
-          ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
-          "A newer request of the member arrived on another connection.");
-    }
-    if (request.memberEpoch() == LEAVE) {
-      return MemberChecks.checkLeave(group, memberId, null);
-    }
     Refusal refusal =
-        MemberChecks.check(
-            group, memberId, null, request.memberEpoch(), config.share().maxSize(), () -> true);
+        group.checkHeartbeat(
+            presence.isStale(client, group.id(), memberId),
+            memberId,
+            null,
+            request.memberEpoch(),
+            config.share().maxSize(),
+            () -> true);
     List<String> topics = request.subscribedTopicNames();
-    return refusal != null || topics == null ? refusal : group.checkRoomFor(topics, turn.image());
+    return refusal != null || topics == null || request.memberEpoch() == LEAVE
+        ? refusal
+        : group.checkRoomFor(topics, turn.image());
   }
 
   /** A heartbeat contains only the fields that have changed. */
@@ -235,21 +232,18 @@ public final class ShareGroups {
     }
   }
 
-  /** Every member gets a full session timeout to find the new coordinator. */
+  /** Starts the timers of the members. */
   void onLoaded(CoordinatorTurn<GroupRecord> turn, ShareGroup group) {
     ShareSettings settings = settings(turn, group);
     group.members().keySet().forEach(memberId -> startSession(turn, group, memberId, settings));
   }
 
-  private static void startSession(
+  private void startSession(
       CoordinatorTurn<GroupRecord> turn,
       ShareGroup group,
       String memberId,
       ShareSettings settings) {
-    turn.timers()
-        .set(
-            new GroupTimer.Session(group.id(), memberId),
-            turn.nowMillis() + settings.sessionTimeoutMs());
+    presence.sessions().start(turn, group.id(), memberId, settings.sessionTimeoutMs());
   }
 
   private ShareSettings settings(CoordinatorTurn<GroupRecord> turn, ShareGroup group) {

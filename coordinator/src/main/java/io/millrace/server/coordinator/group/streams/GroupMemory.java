@@ -21,6 +21,7 @@ final class GroupMemory {
   private boolean delayed;
   private long assignableMillis;
   private @Nullable TopologyDescription description;
+  private long descriptionBytes;
   private boolean describable = true;
   private @Nullable String shutdownRequester;
   private int endpointEpoch;
@@ -29,6 +30,7 @@ final class GroupMemory {
   /** Called when the group's topology has changed. */
   void onNewTopology() {
     description = null;
+    descriptionBytes = 0;
     describable = true;
   }
 
@@ -60,9 +62,15 @@ final class GroupMemory {
   /**
    * @param described null if the description is too large
    */
-  void describe(@Nullable TopologyDescription described) {
+  void describe(@Nullable TopologyDescription described, long chars) {
+    descriptionBytes = 4 * chars;
     description = described;
     describable = described != null;
+  }
+
+  /** The estimated heap of the description. */
+  long descriptionBytes() {
+    return descriptionBytes;
   }
 
   /** Recomputes the plan. */

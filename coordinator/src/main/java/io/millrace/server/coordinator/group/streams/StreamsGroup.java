@@ -15,15 +15,13 @@ import io.millrace.protocol.message.StreamsGroupTopologyDescriptionUpdateRequest
 import io.millrace.protocol.message.StreamsGroupTopologyDescriptionUpdateResponse;
 import io.millrace.server.coordinator.CoordinatorTurn;
 import io.millrace.server.coordinator.group.classic.WithoutClassicMembers;
+import io.millrace.server.coordinator.group.membership.EpochGroup;
 import io.millrace.server.coordinator.group.membership.GroupClient;
 import io.millrace.server.coordinator.group.membership.GroupTimer;
-import io.millrace.server.coordinator.group.membership.MemberChecks;
-import io.millrace.server.coordinator.group.membership.RecentChanges;
 import io.millrace.server.coordinator.group.membership.StreamsHeartbeat;
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.EpochValue;
 import io.millrace.server.coordinator.group.record.GroupType;
-import io.millrace.server.coordinator.group.record.MemberState;
 import io.millrace.server.coordinator.group.record.StreamsGroupRecord.StreamsCurrentRecord;
 import io.millrace.server.coordinator.group.record.StreamsGroupRecord.StreamsCurrentValue;
 import io.millrace.server.coordinator.group.record.StreamsGroupRecord.StreamsEpochRecord;
@@ -35,10 +33,9 @@ import io.millrace.server.coordinator.group.record.StreamsGroupRecord.TopologyRe
 import io.millrace.server.coordinator.group.record.Task;
 import io.millrace.server.coordinator.group.record.Tasks;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -47,28 +44,24 @@ import org.jspecify.annotations.Nullable;
  * replayed; {@link StreamsGroups} writes them. The epochs are those of a consumer group.
  */
 @ConfinedTo("the shard's loop")
-final class StreamsGroup implements WithoutClassicMembers, MemberChecks.Members {
+final class StreamsGroup extends EpochGroup<StreamsMemberValue> implements WithoutClassicMembers {
   private static final short FIRST_WITH_MEMBER_EPOCH = 9;
 
-  private final String id;
   private final StreamsGroups rules;
   private int epoch;
   private long metadataHash;
   private int assignmentEpoch;
   private @Nullable Topology topology;
-  private final SortedMap<String, StreamsMemberValue> members = new TreeMap<>();
   private final Map<String, StreamsCurrentValue> current = new HashMap<>();
   private final Map<String, Tasks> targets = new HashMap<>();
-  private final Map<String, String> staticMembers = new HashMap<>();
 
   /** The member that has each task active, or has not yet confirmed its revocation. */
   private final Map<Task, String> activeIn = new HashMap<>();
 
-  private final RecentChanges changes = new RecentChanges();
   private final GroupMemory memory = new GroupMemory();
 
   StreamsGroup(String id, StreamsGroups rules) {
-    this.id = id;
+    super(id, StreamsMemberValue::instanceId);
     this.rules = rules;
   }
 
@@ -88,14 +81,14 @@ final class StreamsGroup implements WithoutClassicMembers, MemberChecks.Members 
       }
       epoch = value.epoch();
       metadataHash = value.metadataHash();
-      changes.emptySince(value.emptySince());
+      changes().emptySince(value.emptySince());
     } else if (record instanceof StreamsTargetEpochRecord target) {
       Integer value = target.value();
       assignmentEpoch = value == null ? assignmentEpoch : value;
     } else if (record instanceof TopologyRecord described) {
       topology = described.value();
     } else if (record instanceof StreamsMemberRecord member) {
-      replayMember(member.memberId(), member.value());
+      putMember(member.memberId(), member.value());
     } else if (record instanceof StreamsTargetRecord target) {
       if (target.value() == null) {
         targets.remove(target.memberId());
@@ -106,17 +99,6 @@ final class StreamsGroup implements WithoutClassicMembers, MemberChecks.Members 
       replayCurrent(member.memberId(), member.value());
     }
     return true;
-  }
-
-  private void replayMember(String memberId, @Nullable StreamsMemberValue value) {
-    StreamsMemberValue before =
-        value == null ? members.remove(memberId) : members.put(memberId, value);
-    if (before != null && before.instanceId() != null) {
-      staticMembers.remove(before.instanceId(), memberId);
-    }
-    if (value != null && value.instanceId() != null) {
-      staticMembers.put(value.instanceId(), memberId);
-    }
   }
 
   private void replayCurrent(String memberId, @Nullable StreamsCurrentValue value) {
@@ -135,17 +117,12 @@ final class StreamsGroup implements WithoutClassicMembers, MemberChecks.Members 
   /** Writes the records that delete a group without members. */
   @Override
   public void delete(CoordinatorTurn<GroupRecord> turn) {
-    turn.append(new TopologyRecord(id, null));
-    turn.append(new StreamsTargetEpochRecord(id, null));
-    turn.append(new StreamsEpochRecord(id, null));
+    turn.append(new TopologyRecord(id(), null));
+    turn.append(new StreamsTargetEpochRecord(id(), null));
+    turn.append(new StreamsEpochRecord(id(), null));
   }
 
   // ---- state
-
-  @Override
-  public String id() {
-    return id;
-  }
 
   int epoch() {
     return epoch;
@@ -163,10 +140,6 @@ final class StreamsGroup implements WithoutClassicMembers, MemberChecks.Members 
     return topology;
   }
 
-  SortedMap<String, StreamsMemberValue> members() {
-    return members;
-  }
-
   StreamsCurrentValue current(String memberId) {
     return current.getOrDefault(memberId, StreamsCurrentValue.NEW);
   }
@@ -179,28 +152,27 @@ final class StreamsGroup implements WithoutClassicMembers, MemberChecks.Members 
     return targets.containsKey(memberId);
   }
 
-  RecentChanges changes() {
-    return changes;
-  }
-
   GroupMemory memory() {
     return memory;
   }
 
   /** The other members' tasks that restrict this member's assignment. */
   TaskReconciliation.Others others(String memberId) {
-    StreamsMemberValue self = members.get(memberId);
+    StreamsMemberValue self = members().get(memberId);
     Set<Task> inProcess = new TreeSet<>();
-    members.forEach(
-        (id, member) -> {
-          if (self != null && !id.equals(memberId) && member.processId().equals(self.processId())) {
-            StreamsCurrentValue tasks = current(id);
-            inProcess.addAll(tasks.active().keySet());
-            inProcess.addAll(tasks.standby());
-            inProcess.addAll(tasks.revokingActive().keySet());
-            inProcess.addAll(tasks.revokingStandby());
-          }
-        });
+    members()
+        .forEach(
+            (id, member) -> {
+              if (self != null
+                  && !id.equals(memberId)
+                  && member.processId().equals(self.processId())) {
+                StreamsCurrentValue tasks = current(id);
+                inProcess.addAll(tasks.active().keySet());
+                inProcess.addAll(tasks.standby());
+                inProcess.addAll(tasks.revokingActive().keySet());
+                inProcess.addAll(tasks.revokingStandby());
+              }
+            });
     return new TaskReconciliation.Others() {
       @Override
       public boolean leaveActive(Task task) {
@@ -212,21 +184,6 @@ final class StreamsGroup implements WithoutClassicMembers, MemberChecks.Members 
         return !inProcess.contains(task);
       }
     };
-  }
-
-  @Override
-  public int size() {
-    return members.size();
-  }
-
-  @Override
-  public boolean contains(String memberId) {
-    return members.containsKey(memberId);
-  }
-
-  @Override
-  public @Nullable String staticMember(String instanceId) {
-    return staticMembers.get(instanceId);
   }
 
   @Override
@@ -246,22 +203,20 @@ final class StreamsGroup implements WithoutClassicMembers, MemberChecks.Members 
 
   @Override
   public String stateName() {
-    if (members.isEmpty()) {
-      return "Empty";
-    }
-    if (!memory.isReady()) {
-      return "NotReady";
-    }
-    if (epoch > assignmentEpoch) {
-      return "Assigning";
-    }
-    boolean settled =
-        members.keySet().stream()
-            .map(this::current)
-            .allMatch(
-                member ->
-                    member.state() == MemberState.STABLE && member.epoch() == assignmentEpoch);
-    return settled ? "Stable" : "Reconciling";
+    return isEmpty() || memory.isReady()
+        ? stateName(epoch, assignmentEpoch, member -> current(member).state())
+        : "NotReady";
+  }
+
+  @Override
+  public long unstoredBytes() {
+    return memory.descriptionBytes();
+  }
+
+  @Override
+  public boolean hasSubscriber(
+      String memberId, @Nullable List<String> topics, @Nullable String regex) {
+    return contains(memberId);
   }
 
   @Override
@@ -272,21 +227,6 @@ final class StreamsGroup implements WithoutClassicMembers, MemberChecks.Members 
   @Override
   public String protocolTypeName() {
     return "streams";
-  }
-
-  @Override
-  public boolean isEmpty() {
-    return members.isEmpty();
-  }
-
-  @Override
-  public boolean isUnused() {
-    return members.isEmpty();
-  }
-
-  @Override
-  public long emptySince() {
-    return members.isEmpty() ? changes.emptySince() : -1;
   }
 
   // ---- offsets
@@ -301,10 +241,10 @@ final class StreamsGroup implements WithoutClassicMembers, MemberChecks.Members 
   @Override
   public ErrorCode checkCommit(short version, OffsetCommitRequest request, MetadataImage image) {
     int memberEpoch = request.generationIdOrMemberEpoch();
-    if (memberEpoch < 0 && members.isEmpty()) {
+    if (memberEpoch < 0 && members().isEmpty()) {
       return ErrorCode.NONE;
     }
-    if (!members.containsKey(request.memberId())) {
+    if (!members().containsKey(request.memberId())) {
       return ErrorCode.UNKNOWN_MEMBER_ID;
     }
     if (version < FIRST_WITH_MEMBER_EPOCH) {
@@ -344,25 +284,9 @@ final class StreamsGroup implements WithoutClassicMembers, MemberChecks.Members 
   }
 
   @Override
-  public ErrorCode checkFetch(@Nullable String memberId, int memberEpoch) {
-    if (memberId == null || memberId.isEmpty() || memberEpoch < 0) {
-      return ErrorCode.NONE;
-    }
-    if (!members.containsKey(memberId)) {
-      return ErrorCode.UNKNOWN_MEMBER_ID;
-    }
-    return epoch(memberId) == memberEpoch ? ErrorCode.NONE : ErrorCode.STALE_MEMBER_EPOCH;
-  }
-
-  @Override
-  public boolean mayKnowNewerPartitions() {
-    return false; // the coordinator assigns them
-  }
-
-  @Override
   public Set<String> subscribedTopics(MetadataImage image) {
     Set<String> topics = new TreeSet<>();
-    if (topology != null && !members.isEmpty()) {
+    if (topology != null && !members().isEmpty()) {
       topology
           .subtopologies()
           .forEach(subtopology -> TopologyPlan.inputs(subtopology).forEach(topics::add));
@@ -388,7 +312,7 @@ final class StreamsGroup implements WithoutClassicMembers, MemberChecks.Members 
   public ErrorCode leave(CoordinatorTurn<GroupRecord> turn, MemberIdentity member) {
     String instanceId = member.groupInstanceId();
     String memberId = instanceId == null ? member.memberId() : staticMember(instanceId);
-    if (memberId == null || !members.containsKey(memberId)) {
+    if (memberId == null || !members().containsKey(memberId)) {
       return ErrorCode.UNKNOWN_MEMBER_ID;
     }
     rules.remove(turn, this, memberId, "removed by an administrator");

@@ -12,7 +12,6 @@ import io.millrace.server.coordinator.group.membership.GroupClient;
 import io.millrace.server.coordinator.group.membership.GroupConfig;
 import io.millrace.server.coordinator.group.membership.GroupTimer;
 import io.millrace.server.coordinator.group.membership.HeartbeatInterval;
-import io.millrace.server.coordinator.group.membership.MemberChecks;
 import io.millrace.server.coordinator.group.membership.MemberChecks.Refusal;
 import io.millrace.server.coordinator.group.membership.Presence;
 import io.millrace.server.coordinator.group.membership.StreamsHeartbeat;
@@ -93,17 +92,9 @@ public final class StreamsGroups {
       GroupClient client,
       StreamsGroupHeartbeatRequest request) {
     String memberId = request.memberId();
-    if (presence.isStale(client, group.id(), memberId)) {
-      return StreamsHeartbeat.failed(
-          ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
-          "A newer request of the member arrived on another connection.");
-    }
-    if (request.memberEpoch() < 0) {
-      return leave(turn, group, request);
-    }
     Refusal refusal =
-        MemberChecks.check(
-            group,
+        group.checkHeartbeat(
+            presence.isStale(client, group.id(), memberId),
             memberId,
             request.instanceId(),
             request.memberEpoch(),
@@ -111,6 +102,9 @@ public final class StreamsGroups {
             () -> ownsAssigned(group, request));
     if (refusal != null) {
       return StreamsHeartbeat.failed(refusal.error(), refusal.message());
+    }
+    if (request.memberEpoch() < 0) {
+      return leave(turn, group, request);
     }
     Tasks former = request.memberEpoch() == 0 ? replaceFormer(turn, group, client, request) : null;
     Topology known = group.topology();
@@ -285,9 +279,9 @@ public final class StreamsGroups {
     } else if (chars > config.maxRecordBytes()) {
       error = ErrorCode.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED;
       message = "The description has " + chars + " characters, limit " + config.maxRecordBytes();
-      group.memory().describe(null);
+      group.memory().describe(null, 0);
     } else {
-      group.memory().describe(TopologyDescriptions.of(request.topologyDescription()));
+      group.memory().describe(TopologyDescriptions.of(request.topologyDescription()), chars);
     }
     return StreamsGroupTopologyDescriptionUpdateResponse.builder()
         .errorCode(error.code())
@@ -486,10 +480,7 @@ public final class StreamsGroups {
   private StreamsHeartbeat leave(
       CoordinatorTurn<GroupRecord> turn, StreamsGroup group, StreamsGroupHeartbeatRequest request) {
     String memberId = request.memberId();
-    Refusal refusal = MemberChecks.checkLeave(group, memberId, request.instanceId());
-    if (refusal != null) {
-      return StreamsHeartbeat.failed(refusal.error(), refusal.message());
-    }
+
     if (request.shutdownApplication()) {
       group.memory().shutdownRequester(memberId);
     }
@@ -562,10 +553,7 @@ public final class StreamsGroups {
 
   private void startSession(
       CoordinatorTurn<GroupRecord> turn, StreamsGroup group, String memberId) {
-    turn.timers()
-        .set(
-            new GroupTimer.Session(group.id(), memberId),
-            turn.nowMillis() + settings(turn, group).sessionTimeoutMs());
+    presence.sessions().start(turn, group.id(), memberId, settings(turn, group).sessionTimeoutMs());
   }
 
   private StreamsSettings settings(CoordinatorTurn<GroupRecord> turn, StreamsGroup group) {
