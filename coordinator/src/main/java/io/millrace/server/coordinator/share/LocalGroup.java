@@ -48,6 +48,7 @@ final class LocalGroup {
     this.settings = ShareSettings.of(configs, id, context.config());
     this.sessions = new ShareSessions(this);
     this.writer = new StateWriter(this);
+    context.budget().add(bytes(id));
     schedule(this::check, CHECK_INTERVAL_MS);
   }
 
@@ -134,6 +135,9 @@ final class LocalGroup {
       if (log == null) {
         throw refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER);
       }
+      if (!context.budget().admitsGrowth(PartitionHost.BYTES)) {
+        throw refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER); // clients retry, and idle hosts make room
+      }
       host = new PartitionHost(this, key, log, topic.partitions().size(), image.revision());
       hosts.put(key, host);
     }
@@ -142,6 +146,17 @@ final class LocalGroup {
     }
     host.markUsed();
     return host;
+  }
+
+  /** A group that already delivers records comes before new groups. */
+  boolean hasRoomForNewPartition() {
+    return context.budget().hasRoomFor(0)
+        || hosts.values().stream().anyMatch(host -> host.running() != null);
+  }
+
+  /** The estimated heap of a group without sessions and partitions. */
+  static long bytes(String id) {
+    return 1_000 + 2L * id.length();
   }
 
   static CoordinatorException refusal(ErrorCode error) {
@@ -158,6 +173,7 @@ final class LocalGroup {
     List.copyOf(hosts.values()).forEach(PartitionHost::check);
     hosts.values().removeIf(PartitionHost::isClosed);
     if (hosts.isEmpty() && sessions.isEmpty()) {
+      context.budget().add(-bytes(id));
       onUnused.run();
     } else {
       schedule(this::check, CHECK_INTERVAL_MS);

@@ -1,6 +1,7 @@
 package io.millrace.server.coordinator.share;
 
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.server.coordinator.share.log.RecordReader;
 import io.millrace.server.coordinator.share.partition.Scan;
 import io.millrace.server.coordinator.share.partition.ShareMetric;
@@ -24,7 +25,7 @@ final class LookAhead {
    */
   private static final long MAX_HOLD_MS = 2_000;
 
-  /** Every share partition may use this much, whatever the others use. */
+  /** Every share partition may use this much, unless the heap is nearly exhausted. */
   private static final long GUARANTEED_BYTES = 64 << 10;
 
   /** A share partition may use this many times the memory that it leaves free. */
@@ -110,12 +111,15 @@ final class LookAhead {
     long free =
         group.context().backlogMemoryBytes()
             - use(running.isStopped() ? 0 : partition.backlogBytes());
-    return usedBytes < Math.max(GUARANTEED_BYTES, MAX_USED_TO_FREE * free);
+    HeapBudget budget = group.context().backlogBudget();
+    long guaranteed = budget.hasRoomToGrow(0) ? GUARANTEED_BYTES : GUARANTEED_BYTES / 8;
+    return usedBytes < Math.max(guaranteed, MAX_USED_TO_FREE * Math.min(free, budget.free()));
   }
 
   /** Records this partition's memory usage, and returns the total of all share partitions. */
   private long use(long bytes) {
     long all = group.context().metrics().add(ShareMetric.BACKLOG_MEMORY_BYTES, bytes - usedBytes);
+    group.context().backlogBudget().add(bytes - usedBytes);
     usedBytes = bytes;
     return all;
   }

@@ -6,6 +6,7 @@ import io.millrace.server.coordinator.share.log.SourceLog;
 import io.millrace.server.coordinator.share.partition.ShareMetric;
 import io.millrace.server.coordinator.share.settings.OffsetReset;
 import io.millrace.server.coordinator.share.state.Change;
+import io.millrace.server.coordinator.share.state.DeadLetterSource;
 import io.millrace.server.coordinator.share.state.Journal;
 import io.millrace.server.coordinator.share.state.ShareCoordinator;
 import io.millrace.server.coordinator.share.state.SharePartitionKey;
@@ -40,6 +41,10 @@ import org.slf4j.LoggerFactory;
 final class PartitionHost {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionHost.class);
   private static final long IDLE_MS = 600_000;
+  private static final long IDLE_MS_IF_MEMORY_IS_SHORT = 5_000;
+
+  /** The estimated heap of a running partition without records. */
+  static final int BYTES = 5_000;
 
   /**
    * After the state store has been unavailable for this long, all operations that wait for it fail.
@@ -71,6 +76,10 @@ final class PartitionHost {
   private @Nullable Journal journal;
   private @Nullable RunningPartition running;
   private boolean create;
+  private boolean createdByAdministrator;
+
+  /** Whether this host was closed because there was no memory for a new state. */
+  private boolean refused;
 
   /** The end of the log at the first fetch, or -1. The load can take a while. */
   private long latest = -1;
@@ -89,6 +98,7 @@ final class PartitionHost {
     this.log = log;
     this.partitions = partitions;
     this.revision = revision;
+    group.context().budget().add(BYTES);
     markUsed();
   }
 
@@ -129,6 +139,7 @@ final class PartitionHost {
   CompletableFuture<Void> awaitTurn(boolean create) {
     CompletableFuture<Void> turn = promise();
     turns.add(turn);
+    createdByAdministrator |= create;
     if (create) {
       start();
     } else {
@@ -155,13 +166,23 @@ final class PartitionHost {
 
   private void sendLoad() {
     if (verifyOpen()) {
+      boolean creates = create && group.hasRoomForNewPartition();
       group.store(
-          List.of(new StateRecord.Load(key, log.leaderEpoch(), create, partitions, revision)),
+          List.of(new StateRecord.Load(key, log.leaderEpoch(), creates, partitions, revision)),
           results -> onLoaded(results.get(0)));
     }
   }
 
+  private void refuse() {
+    refused = true;
+    close("there is no memory for its state");
+  }
+
   private void onLoaded(StateStore.Result result) {
+    if (result.error() == ErrorCode.POLICY_VIOLATION) {
+      refuse();
+      return;
+    }
     if (!succeeded(result)) {
       group.schedule(this::sendLoad, StateWriter.RETRY_MS);
       return;
@@ -174,6 +195,9 @@ final class PartitionHost {
     } else if (!create) {
       state = State.IDLE;
       giveTurns();
+    } else if (stored == null && !group.hasRoomForNewPartition()) {
+      group.context().budget().countRefusal();
+      refuse();
     } else if (stored == null) {
       sendLoad();
     } else {
@@ -215,6 +239,9 @@ final class PartitionHost {
                         group.schedule(() -> chooseStart(addedLater), StateWriter.RETRY_MS);
                       } else {
                         journal().record(new Change.Start(offset));
+                        if (!createdByAdministrator) {
+                          journal().record(new Change.Redriven(DeadLetterSource.UNREAD, offset));
+                        }
                         runAfterCommit();
                       }
                     }));
@@ -401,7 +428,8 @@ final class PartitionHost {
     if (hasWaiters() || (running != null && running.isBusy())) {
       markUsed();
     }
-    if (state == State.IDLE || group.nowMillis() - usedMillis > IDLE_MS) {
+    long idleMs = group.context().budget().isNearlyFull() ? IDLE_MS_IF_MEMORY_IS_SHORT : IDLE_MS;
+    if (state == State.IDLE || group.nowMillis() - usedMillis > idleMs) {
       close("it is idle");
     } else if (verifyOpen() && running != null) {
       running.check();
@@ -422,6 +450,9 @@ final class PartitionHost {
 
   /** The error for requests that this host could not finish. */
   ErrorCode closedWith() {
+    if (refused) {
+      return ErrorCode.POLICY_VIOLATION;
+    }
     return group.context().image().get().topics().topic(key.topicId()) == null
         ? ErrorCode.UNKNOWN_TOPIC_ID
         : ErrorCode.NOT_LEADER_OR_FOLLOWER;
@@ -440,6 +471,7 @@ final class PartitionHost {
           reason);
     }
     state = State.CLOSED;
+    group.context().budget().add(-BYTES);
     stopRunning();
     List.copyOf(promises).forEach(fail -> fail.accept(LocalGroup.refusal(closedWith())));
     group.execute(() -> waiters().forEach(PendingCall::wake));

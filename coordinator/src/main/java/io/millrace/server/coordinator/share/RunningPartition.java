@@ -2,6 +2,7 @@ package io.millrace.server.coordinator.share;
 
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
+import io.millrace.concurrent.HeapAccount;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.replication.delayed.DelayedFetch;
 import io.millrace.server.coordinator.CoordinatorException;
@@ -42,6 +43,7 @@ final class RunningPartition {
   private final LookAhead lookAhead;
   private final DeadLetterWriter deadLetters;
   private final List<CompletableFuture<SharePartition>> awaitingScan = new ArrayList<>();
+  private final HeapAccount memory;
   private RecordReader reader;
   private Map<ShareMetric, Long> published = Map.of();
   private EventLoop.@Nullable Timer alarm;
@@ -60,6 +62,8 @@ final class RunningPartition {
     this.host = host;
     this.partition = new SharePartition(host.journal(), currentRules(), group.context().metrics());
     this.reader = newReader();
+    this.reportedLost = partition.lostToRetention();
+    this.memory = new HeapAccount(group.context().budget());
     this.lookAhead = new LookAhead(group, this, partition, host.journal());
     this.deadLetters = new DeadLetterWriter(group, host, this, partition);
   }
@@ -208,6 +212,8 @@ final class RunningPartition {
     catchUp();
     serve();
     deadLetters.proceed();
+    memory.set(stopped ? 0 : partition.sizeInBytes());
+    partition.setShortOfMemory(!memory.budget().hasRoomFor(0));
     host.write();
     watchLog();
   }
@@ -365,6 +371,7 @@ final class RunningPartition {
 
   void stop() {
     stopped = true;
+    memory.set(0);
     publish(Map.of());
     lookAhead.stop();
     reader.close();

@@ -1,6 +1,7 @@
 package io.millrace.server.coordinator.share;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.server.coordinator.share.log.OpenBatches;
 import io.millrace.server.coordinator.share.log.SourceLog;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param refreshImage completes when the image has every change that was committed before the call
  * @param logs opens a partition; returns null unless this broker is its leader
  * @param backlogMemoryBytes for the delayed records and the keys of all share partitions
+ * @param backlogBudget counts the same, and can allow less
+ * @param budget for everything else in sessions and loaded partitions
  */
 public record ShareContext(
     ShareConfig config,
@@ -30,4 +33,34 @@ public record ShareContext(
     DeadLetterSink deadLetters,
     OpenBatches openBatches,
     long backlogMemoryBytes,
-    ShareMetric.Values metrics) {}
+    ShareMetric.Values metrics,
+    HeapBudget backlogBudget,
+    HeapBudget budget) {
+
+  /** Without budgets. */
+  public ShareContext(
+      ShareConfig config,
+      Clock clock,
+      Supplier<MetadataImage> image,
+      Supplier<CompletableFuture<?>> refreshImage,
+      Function<SharePartitionKey, @Nullable SourceLog> logs,
+      StateStore store,
+      DeadLetterSink deadLetters,
+      OpenBatches openBatches,
+      long backlogMemoryBytes,
+      ShareMetric.Values metrics) {
+    this(
+        config,
+        clock,
+        image,
+        refreshImage,
+        logs,
+        store,
+        deadLetters,
+        openBatches,
+        backlogMemoryBytes,
+        metrics,
+        HeapBudget.unlimited(),
+        HeapBudget.unlimited());
+  }
+}

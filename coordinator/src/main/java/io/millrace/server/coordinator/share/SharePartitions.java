@@ -65,6 +65,9 @@ public final class SharePartitions implements SharePartitionAdmin {
   }
 
   private boolean submit(String groupId, Consumer<LocalGroup> task) {
+    if (!groups.containsKey(groupId) && !context.budget().admitsGrowth(LocalGroup.bytes(groupId))) {
+      return false;
+    }
     EventLoop loop = loops.apply(CoordinatorRuntime.partitionFor(groupId, Integer.MAX_VALUE));
     return loop.tryExecute(
         () ->

@@ -1,6 +1,8 @@
 package io.millrace.server.coordinator.share;
 
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.concurrent.HeapAccount;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
 import io.millrace.protocol.ErrorCode;
@@ -23,6 +25,8 @@ final class ShareSessions {
   /** A session with more partitions that do not exist is dropped after its answer. */
   private static final int MAX_UNKNOWN_PARTITIONS = 100;
 
+  private static final long PARTITION_BYTES = 120;
+
   /** A member's partitions and session state. */
   static final class Session {
     /** In the order in which the next fetch tries them. */
@@ -30,11 +34,13 @@ final class ShareSessions {
 
     long lastAcquiredMillis;
     boolean ended;
+    private final HeapAccount memory;
     private int nextEpoch;
     private ShareCall.Caller caller;
     private @Nullable PendingCall pending;
 
-    private Session(ShareCall.Caller caller) {
+    private Session(ShareCall.Caller caller, HeapBudget budget) {
+      this.memory = new HeapAccount(budget);
       this.caller = caller;
     }
   }
@@ -53,6 +59,10 @@ final class ShareSessions {
   void handle(ShareCall call, CompletableFuture<ShareReply> reply) {
     boolean opens = call.epoch() == ShareCall.OPEN;
     boolean closes = call.epoch() == ShareCall.CLOSE;
+    if (!closes && !group.context().budget().admitsGrowth(growth(call))) {
+      reply.complete(ShareReply.failed(ErrorCode.SHARE_SESSION_LIMIT_REACHED));
+      return;
+    }
     Session session = opens ? open(call) : byMember.get(call.memberId());
     if (session == null) {
       reply.complete(
@@ -74,6 +84,7 @@ final class ShareSessions {
     session.caller = call.caller();
     session.partitions.addAll(call.added());
     call.forgotten().forEach(session.partitions::remove);
+    session.memory.set(PARTITION_BYTES * session.partitions.size());
 
     PendingCall pending = new PendingCall(group, session, call, reply);
     pending.acknowledge();
@@ -88,6 +99,15 @@ final class ShareSessions {
     }
   }
 
+  private long growth(ShareCall call) {
+    Session session = byMember.get(call.memberId());
+    long bytes = 0;
+    for (SharePartitionKey key : call.added()) {
+      bytes += session != null && session.partitions.contains(key) ? 0 : PARTITION_BYTES;
+    }
+    return bytes;
+  }
+
   private @Nullable Session open(ShareCall call) {
     Session session = byMember.get(call.memberId());
     if (session == null) {
@@ -95,7 +115,7 @@ final class ShareSessions {
         count(-1);
         return null;
       }
-      session = new Session(call.caller());
+      session = new Session(call.caller(), group.context().budget());
       byMember.put(call.memberId(), session);
     }
     return session;
@@ -132,6 +152,7 @@ final class ShareSessions {
     if (session != null) {
       count(-1);
       session.ended = true;
+      session.memory.set(0);
       if (session.pending != null) {
         session.pending.stopWaiting();
       }

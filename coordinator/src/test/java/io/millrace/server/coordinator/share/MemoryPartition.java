@@ -57,6 +57,7 @@ final class MemoryPartition {
   boolean headers;
   boolean onDisk;
   boolean broken;
+  boolean lacksCodec;
   Compression compression = Compression.NONE;
 
   MemoryPartition(Clock clock, Executor disk) {
@@ -200,6 +201,9 @@ final class MemoryPartition {
 
     @Override
     public LogRead read(long offset, int maxBytes, boolean committed) {
+      if (lacksCodec) {
+        throw new IllegalStateException("cannot load the library for zstd");
+      }
       if (broken) {
         return new LogRead.Failed(ErrorCode.KAFKA_STORAGE_ERROR, "bad sector");
       }

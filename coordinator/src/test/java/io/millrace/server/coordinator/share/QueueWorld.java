@@ -3,6 +3,7 @@ package io.millrace.server.coordinator.share;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.concurrent.EventLoop;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.concurrent.ManualLoop;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataImage;
@@ -58,6 +59,8 @@ final class QueueWorld {
   record Position(int partition, long offset) {}
 
   final ManualLoop loop = new ManualLoop();
+  final HeapBudget stored = new HeapBudget("queue-state", 1 << 30);
+  final HeapBudget loaded = new HeapBudget("queues", 1 << 30);
   final List<MemoryPartition> partitions = new ArrayList<>();
   final List<Position> deadLetters = new ArrayList<>();
   MetadataImage image = Images.with(MetadataImage.EMPTY, new Uuid(2, 2), ShareCoordinator.TOPIC, 1);
@@ -65,7 +68,7 @@ final class QueueWorld {
       new CoordinatorRuntime<>(
           new CoordinatorRuntime.Setup<>(
               ShareCoordinator.TOPIC,
-              index -> new ShareStateShard(MIN_LOG_BYTES),
+              index -> new ShareStateShard(MIN_LOG_BYTES, stored),
               new StateRecordCodec(),
               loop,
               () -> image,
@@ -208,7 +211,9 @@ final class QueueWorld {
                 (topic, partition, letters) -> writeDeadLetters(partition, letters),
                 new OpenBatches(),
                 backlogMemoryBytes,
-                metrics),
+                metrics,
+                HeapBudget.unlimited(),
+                loaded),
             index -> this);
     private boolean alive = true;
 

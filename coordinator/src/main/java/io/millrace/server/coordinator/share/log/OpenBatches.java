@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 public final class OpenBatches {
-  static final long MAX_BYTES = 16 << 20;
+  static final long MAX_BYTES = Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
 
   /** The oldest first. */
   private final Map<RecordReader, IndexedBatch> batches = new LinkedHashMap<>();

@@ -26,6 +26,9 @@ final class Backlog {
   /** While this many records wait for a retry or a dead letter, no others are delivered. */
   static final int MAX_FAILED_RECORDS = 100_000;
 
+  /** The same while memory is short. */
+  static final int GUARANTEED_FAILED_RECORDS = 100;
+
   /** Keeps the loop responsive when very many records are due at the same time. */
   private static final int MAX_DUE_AT_ONCE = 20_000;
 
@@ -156,8 +159,11 @@ final class Backlog {
    * @return null if there are none
    */
   @Nullable Reservation take(
-      int most, DeliveryRules rules, boolean suspectsToo, boolean holdsSuspect) {
-    boolean untriedToo = !hasTooManyFailures();
+      int most,
+      DeliveryRules rules,
+      boolean suspectsToo,
+      boolean holdsSuspect,
+      boolean untriedToo) {
     for (int priority = QueueHeaders.MAX_PRIORITY; priority >= 0; priority--) {
       Lane lane = lanes.get(priority);
       boolean retriesToo =
@@ -219,8 +225,12 @@ final class Backlog {
 
   // ---- queries
 
-  boolean hasTooManyFailures() {
-    return ledger.attempts().size() >= MAX_FAILED_RECORDS;
+  long readyBytes() {
+    long bytes = 0;
+    for (Lane lane : lanes) {
+      bytes += lane.untried.sizeInBytes() + lane.retries.sizeInBytes();
+    }
+    return bytes;
   }
 
   long ready() {

@@ -102,6 +102,10 @@ final class Locks {
     return highest;
   }
 
+  int ranges() {
+    return byOffset.size();
+  }
+
   int records() {
     return records;
   }

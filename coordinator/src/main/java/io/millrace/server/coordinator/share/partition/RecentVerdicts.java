@@ -9,13 +9,14 @@ import java.util.List;
  */
 final class RecentVerdicts {
   private static final int MAX_RANGES = 2_048;
+  private static final int GUARANTEED_RANGES = 16;
 
   private record Verdict(String member, long from, long to, Acknowledgement.Type type) {}
 
   private final ArrayDeque<Verdict> newestFirst = new ArrayDeque<>();
 
-  void add(String member, long from, long to, Acknowledgement.Type type) {
-    if (newestFirst.size() == MAX_RANGES) {
+  void add(String member, long from, long to, Acknowledgement.Type type, boolean shortOfMemory) {
+    while (newestFirst.size() >= (shortOfMemory ? GUARANTEED_RANGES : MAX_RANGES)) {
       newestFirst.removeLast();
     }
     newestFirst.addFirst(new Verdict(member, from, to, type));
@@ -35,5 +36,9 @@ final class RecentVerdicts {
       }
     }
     return covered.size() == repeated.to() - repeated.from();
+  }
+
+  int size() {
+    return newestFirst.size();
   }
 }

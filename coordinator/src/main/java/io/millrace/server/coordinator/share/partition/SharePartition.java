@@ -8,6 +8,7 @@ import io.millrace.server.coordinator.share.partition.SharePartitionStatus.Holdi
 import io.millrace.server.coordinator.share.state.Attempts;
 import io.millrace.server.coordinator.share.state.Attempts.Fate;
 import io.millrace.server.coordinator.share.state.Change;
+import io.millrace.server.coordinator.share.state.DeadLetterSource;
 import io.millrace.server.coordinator.share.state.Journal;
 import io.millrace.server.coordinator.share.state.Ledger;
 import io.millrace.server.coordinator.share.state.OffsetRange;
@@ -54,7 +55,7 @@ public final class SharePartition {
   private long wallMillis;
   private long logStart;
   private long logEnd;
-  private long lostToRetention;
+  private boolean shortOfMemory;
 
   /** No offset from here on has been handed out. */
   private long acquiredEnd;
@@ -107,7 +108,9 @@ public final class SharePartition {
       long before = ledger.depth(logStart);
       skip(new OffsetRange(0, logStart));
       long lost = before - ledger.depth(logStart);
-      lostToRetention += lost;
+      if (lost > 0) {
+        journal.record(new Change.Redriven(DeadLetterSource.LOST, ledger.lost() + lost));
+      }
       metrics.add(ShareMetric.RECORDS_LOST_TO_RETENTION, lost);
     }
     backlog.advanceTo(wallMillis, logStart);
@@ -200,7 +203,12 @@ public final class SharePartition {
     Reservation reserved =
         share <= 0
             ? null
-            : backlog.take((int) Math.min(maxRecords, share), rules, alone, holdsSuspect);
+            : backlog.take(
+                (int) Math.min(maxRecords, share),
+                rules,
+                alone,
+                holdsSuspect,
+                !hasTooManyFailures());
     if (reserved != null && reserved.lastAttempt()) {
       // Otherwise a record that brings down its broker would be delivered forever.
       Run only = reserved.runs().get(0);
@@ -311,7 +319,7 @@ public final class SharePartition {
       }
     }
     if (type != Acknowledgement.Type.RENEW) {
-      verdicts.add(lock.member(), lock.from(), lock.to(), type);
+      verdicts.add(lock.member(), lock.from(), lock.to(), type, shortOfMemory);
     }
   }
 
@@ -448,9 +456,27 @@ public final class SharePartition {
 
   // ---- describe
 
-  /** How many open records the start of the log has passed since the load. */
+  /** How many open records the start of the log has passed since the last reset. */
   public long lostToRetention() {
-    return lostToRetention;
+    return ledger.lost();
+  }
+
+  /** The estimated heap of the ledger, the locks and the ready records. */
+  public long sizeInBytes() {
+    return ledger.sizeInBytes() + 120L * (locks.ranges() + verdicts.size()) + backlog.readyBytes();
+  }
+
+  /** While memory is short, far fewer failed records pause the delivery of new ones. */
+  public void setShortOfMemory(boolean isShort) {
+    shortOfMemory = isShort;
+  }
+
+  private int maxFailedRecords() {
+    return shortOfMemory ? Backlog.GUARANTEED_FAILED_RECORDS : Backlog.MAX_FAILED_RECORDS;
+  }
+
+  private boolean hasTooManyFailures() {
+    return ledger.attempts().size() >= maxFailedRecords();
   }
 
   /** The memory for delayed records and key order. */
@@ -460,9 +486,9 @@ public final class SharePartition {
 
   /** Why no new records are delivered; empty if they are. */
   public String problem() {
-    return backlog.hasTooManyFailures()
+    return hasTooManyFailures()
         ? "delivery of new records is paused until fewer than "
-            + Backlog.MAX_FAILED_RECORDS
+            + maxFailedRecords()
             + " are waiting to be retried or dead-lettered"
         : "";
   }

@@ -3,4 +3,13 @@ package io.millrace.server.coordinator.share.state;
 import io.millrace.protocol.Uuid;
 
 /** A partition of a dead-letter topic. */
-public record DeadLetterSource(Uuid topicId, int partition) {}
+public record DeadLetterSource(Uuid topicId, int partition) {
+  // No real sources. Their cursors store other facts, in a form that earlier releases read and
+  // keep.
+
+  /** Counts the records that were deleted from the log while they were open. */
+  public static final DeadLetterSource LOST = new DeadLetterSource(Uuid.ZERO, 0);
+
+  /** The start offset, if a fetch has chosen it and not an administrator. */
+  public static final DeadLetterSource UNREAD = new DeadLetterSource(Uuid.ZERO, 1);
+}

@@ -3,6 +3,7 @@ package io.millrace.server.coordinator.share.state;
 import io.millrace.server.coordinator.RecordBytes;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -85,9 +86,26 @@ public final class Ledger {
     return Collections.unmodifiableNavigableMap(attempts);
   }
 
-  /** Where a redrive continues in each partition of dead letters. */
+  /**
+   * Where a redrive continues in each partition of dead letters. Has {@link
+   * DeadLetterSource#UNREAD} until the first record is settled or has failed.
+   */
   public Map<DeadLetterSource, Long> redriven() {
-    return Map.copyOf(redriven);
+    Map<DeadLetterSource, Long> cursors = new HashMap<>(redriven);
+    cursors.remove(DeadLetterSource.LOST);
+    cursors.computeIfPresent(
+        DeadLetterSource.UNREAD, (source, start) -> start == end ? start : null);
+    return Map.copyOf(cursors);
+  }
+
+  /** How many records were deleted from the log while they were open. */
+  public long lost() {
+    return redriven.getOrDefault(DeadLetterSource.LOST, 0L);
+  }
+
+  /** The estimated heap of the contents. */
+  public long sizeInBytes() {
+    return open.sizeInBytes() + 100L * (attempts.size() + redriven.size() + reopened.size());
   }
 
   /** Whether a redrive has already followed the record's last failure. Knows only recent ones. */
@@ -97,6 +115,8 @@ public final class Ledger {
 
   void startAt(long offset) {
     truncate(0);
+    redriven.remove(DeadLetterSource.LOST);
+    redriven.remove(DeadLetterSource.UNREAD);
     end = offset;
   }
 

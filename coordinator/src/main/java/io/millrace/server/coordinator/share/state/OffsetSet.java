@@ -24,6 +24,11 @@ public final class OffsetSet {
     return size;
   }
 
+  /** The estimated heap. */
+  public long sizeInBytes() {
+    return 240L * pages.size();
+  }
+
   public boolean isEmpty() {
     return size == 0;
   }

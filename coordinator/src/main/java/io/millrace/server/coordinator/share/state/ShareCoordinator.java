@@ -41,6 +41,9 @@ public final class ShareCoordinator implements StateStore {
 
   /** The partition of the internal topic for some records of one group. */
   public static int partitionFor(List<StateRecord> records, TopicImage topic) {
+    if (records.get(0) instanceof StateRecord.Survey survey) {
+      return survey.shard();
+    }
     return CoordinatorRuntime.partitionFor(
         records.get(0).key().groupId(), topic.partitions().size());
   }

@@ -1,8 +1,11 @@
 package io.millrace.server.coordinator.share.state;
 
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.concurrent.HeapAccount;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.Uuid;
 import io.millrace.server.coordinator.CoordinatorShard;
 import io.millrace.server.coordinator.CoordinatorTurn;
 import io.millrace.server.coordinator.share.state.StateRecord.Delete;
@@ -14,6 +17,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,7 +45,11 @@ public final class ShareStateShard implements CoordinatorShard<StateRecord> {
   private static final int RECORD_BYTES = 120;
   private static final int CHANGE_BYTES = 18;
 
+  /** The estimated heap of a state with an empty ledger. */
+  private static final int STATE_BYTES = 700;
+
   private final int minLogBytes;
+  private final HeapAccount memory;
 
   /** Sorted, so that the partitions of a topic are neighbours. */
   private final TreeMap<SharePartitionKey, StoredState> states =
@@ -61,7 +70,18 @@ public final class ShareStateShard implements CoordinatorShard<StateRecord> {
    * @param minLogBytes see {@link #MIN_LOG_BYTES}
    */
   public ShareStateShard(int minLogBytes) {
+    this(minLogBytes, HeapBudget.unlimited());
+  }
+
+  /** A shard that shares {@code heap} with the other shards of its node. */
+  public ShareStateShard(int minLogBytes, HeapBudget heap) {
     this.minLogBytes = minLogBytes;
+    this.memory = new HeapAccount(heap);
+  }
+
+  @Override
+  public Optional<HeapAccount> memory() {
+    return Optional.of(memory);
   }
 
   List<Result> handle(List<StateRecord> records, CoordinatorTurn<StateRecord> turn) {
@@ -71,6 +91,8 @@ public final class ShareStateShard implements CoordinatorShard<StateRecord> {
         results.add(Result.of(update(update, turn)));
       } else if (record instanceof Load load) {
         results.add(load(load, turn));
+      } else if (record instanceof StateRecord.Survey survey) {
+        results.add(survey(Set.copyOf(survey.topics())));
       } else if (record instanceof Delete delete) {
         results.add(Result.of(delete(delete, turn)));
       } else {
@@ -86,13 +108,30 @@ public final class ShareStateShard implements CoordinatorShard<StateRecord> {
     return results;
   }
 
+  private Result survey(Set<Uuid> topics) {
+    List<Progress> found = new ArrayList<>();
+    states.forEach(
+        (key, state) -> {
+          if (topics.contains(key.topicId()) || !state.ledger().attempts().isEmpty()) {
+            found.add(Progress.of(key, state.ledger()));
+          }
+        });
+    return new Result(ErrorCode.NONE, Progress.encode(found));
+  }
+
   private Result load(Load load, CoordinatorTurn<StateRecord> turn) {
     StoredState state = states.get(load.key());
     if (state == null) {
       if (!load.create()) {
         return Result.of(ErrorCode.NONE);
       }
-      state = new StoredState(0, -1, 0, -1, firstPartitions(load), load.revision(), new Ledger());
+      StoredState sibling = siblingOf(load.key());
+      HeapBudget budget = memory.budget();
+      if (!(sibling == null ? budget.admitsNew(STATE_BYTES) : budget.admitsGrowth(STATE_BYTES))) {
+        return Result.of(ErrorCode.POLICY_VIOLATION);
+      }
+      int firstPartitions = sibling == null ? load.partitions() : sibling.firstPartitions();
+      state = new StoredState(0, -1, 0, -1, firstPartitions, load.revision(), new Ledger());
     }
     if (load.leaderEpoch() < state.leaderEpoch()) {
       return Result.of(ErrorCode.FENCED_LEADER_EPOCH);
@@ -105,8 +144,8 @@ public final class ShareStateShard implements CoordinatorShard<StateRecord> {
     return new Result(ErrorCode.NONE, snapshot);
   }
 
-  private int firstPartitions(Load load) {
-    SharePartitionKey key = load.key();
+  /** The group's state in any partition of the same topic. */
+  private @Nullable StoredState siblingOf(SharePartitionKey key) {
     var sibling =
         states
             .subMap(
@@ -115,7 +154,7 @@ public final class ShareStateShard implements CoordinatorShard<StateRecord> {
                 new SharePartitionKey(key.groupId(), key.topicId(), Integer.MAX_VALUE),
                 true)
             .firstEntry();
-    return sibling == null ? load.partitions() : sibling.getValue().firstPartitions();
+    return sibling == null ? null : sibling.getValue();
   }
 
   private ErrorCode update(Update update, CoordinatorTurn<StateRecord> turn) {
@@ -180,6 +219,7 @@ public final class ShareStateShard implements CoordinatorShard<StateRecord> {
   // The log may begin with updates and parts whose snapshot was deleted. A newer one follows them.
   @Override
   public void replay(StateRecord record) {
+    long before = bytesOf(record.key());
     logBytes += RECORD_BYTES + record.key().groupId().length();
     if (record instanceof Update update) {
       logBytes += (long) CHANGE_BYTES * update.changes().size();
@@ -194,6 +234,14 @@ public final class ShareStateShard implements CoordinatorShard<StateRecord> {
     } else if (record instanceof Delete) {
       states.remove(record.key());
     }
+    memory.add(bytesOf(record.key()) - before);
+  }
+
+  private long bytesOf(SharePartitionKey key) {
+    StoredState state = states.get(key);
+    return state == null
+        ? 0
+        : STATE_BYTES + 2L * key.groupId().length() + state.ledger().sizeInBytes();
   }
 
   private void replayPart(SnapshotPart part) {

@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.share.state;
 
+import io.millrace.protocol.Uuid;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -27,6 +28,17 @@ public sealed interface StateRecord {
    */
   record Update(SharePartitionKey key, long stateEpoch, long sequence, List<Change> changes)
       implements StateRecord {}
+
+  /**
+   * Asks a shard for the {@link Progress} in some topics, and wherever records have failed. Never
+   * stored. Earlier releases answer {@code INVALID_REQUEST}.
+   */
+  record Survey(int shard, List<Uuid> topics) implements StateRecord {
+    @Override
+    public SharePartitionKey key() {
+      return new SharePartitionKey("", Uuid.ZERO, shard);
+    }
+  }
 
   /** Deletes the state. */
   record Delete(SharePartitionKey key, long stateEpoch) implements StateRecord {}

@@ -19,6 +19,7 @@ public final class StateRecordCodec implements RecordCodec<StateRecord> {
   private static final short UPDATE = 10_001;
   private static final short DELETE = 10_002;
   private static final short LOAD = 10_003;
+  private static final short SURVEY = 10_004;
 
   @Override
   public StoredRecord encode(StateRecord record) {
@@ -50,6 +51,10 @@ public final class StateRecordCodec implements RecordCodec<StateRecord> {
       out.putInt(load.partitions()).putLong(load.revision());
       return LOAD;
     }
+    if (record instanceof StateRecord.Survey survey) {
+      out.putCompactList(survey.topics(), RecordBytes::putUuid);
+      return SURVEY;
+    }
     out.putLong(((Delete) record).stateEpoch());
     return DELETE;
   }
@@ -70,6 +75,9 @@ public final class StateRecordCodec implements RecordCodec<StateRecord> {
       case DELETE -> new Delete(readKey(key), in.readLong());
       case LOAD ->
           new Load(readKey(key), in.readInt(), in.readByte() != 0, in.readInt(), in.readLong());
+      case SURVEY ->
+          new StateRecord.Survey(
+              readKey(key).partition(), in.readList(true, RecordBytes::readUuid));
       default -> null;
     };
   }
