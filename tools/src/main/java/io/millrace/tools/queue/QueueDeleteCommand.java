@@ -84,13 +84,18 @@ final class QueueDeleteCommand implements Callable<Integer> {
       throw refusal(
           "it is not named after group '" + queue.group() + "' and may have other readers");
     }
-    GroupListings listings = cluster.await(admin.listGroups(Set.of(), Set.of(GroupType.SHARE)));
+    GroupListings listings = cluster.await(admin.listGroups(Set.of(), Set.of()));
     if (!listings.isComplete()) {
       throw refusal("some brokers did not list their groups");
     }
     for (var listing : listings.groups()) {
       String other = listing.groupId();
-      if (!other.equals(queue.group()) && topicsOf(admin, other).contains(queue.topic())) {
+      if (listing.type() != GroupType.SHARE) {
+        if (cluster.await(admin.committedOffsets(other)).keySet().stream()
+            .anyMatch(partition -> partition.topic().equals(queue.topic()))) {
+          throw refusal("consumer group '" + other + "' has offsets in it");
+        }
+      } else if (!other.equals(queue.group()) && topicsOf(admin, other).contains(queue.topic())) {
         throw refusal("group '" + other + "' also has a queue on it");
       }
     }

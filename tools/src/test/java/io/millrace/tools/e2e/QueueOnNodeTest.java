@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.Deserializers;
 import io.millrace.client.NewTopic;
+import io.millrace.client.OffsetAndMetadata;
 import io.millrace.client.Outcome;
 import io.millrace.client.Producer;
 import io.millrace.client.ProducerRecord;
 import io.millrace.client.Queue;
 import io.millrace.client.QueueBuilder;
 import io.millrace.client.Serializers;
+import io.millrace.client.TopicPartition;
 import io.millrace.tools.CommandNode;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -148,6 +150,15 @@ class QueueOnNodeTest {
     assertThat(node.run("queue delete doomed").err()).contains("'audit' also has a queue");
     assertThat(node.run("queue delete doomed --group audit").err()).contains("--keep-topic");
     run("queue delete doomed --group audit --keep-topic");
+    get(
+        node.admin()
+            .alterGroupOffsets(
+                "tail", Map.of(new TopicPartition("doomed", 0), new OffsetAndMetadata(0)))
+            .values()
+            .iterator()
+            .next());
+    assertThat(node.run("queue delete doomed").err()).contains("consumer group 'tail'");
+    get(node.admin().deleteGroups(List.of("tail")).values().iterator().next());
     run("queue delete doomed");
 
     assertThat(node.run("topics describe doomed").code()).isNotZero();
