@@ -36,10 +36,12 @@ import io.millrace.server.config.NodeConfig;
 import io.millrace.server.coordinator.group.GroupCoordinator;
 import io.millrace.server.coordinator.transaction.ProducerIds;
 import io.millrace.server.coordinator.transaction.TransactionCoordinator;
+import io.millrace.server.handler.BudgetedMetadata;
 import io.millrace.server.handler.RequestDispatcher;
 import io.millrace.server.handler.record.HangingTransactions;
 import io.millrace.server.handler.view.QueueViews;
 import io.millrace.server.handler.view.ViewContext;
+import io.millrace.server.metrics.HeapBudgets;
 import io.millrace.server.metrics.HeapShare;
 import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.server.network.RequestProcessor;
@@ -66,7 +68,6 @@ import java.util.function.Predicate;
  */
 final class BrokerRuntime {
 
-  private final HeapBudget fetchSessions = HeapShare.FETCH_SESSIONS.newBudget();
   private final NodeConfig config;
   private final MetadataClient metadata;
   private final AccessControl access;
@@ -87,6 +88,7 @@ final class BrokerRuntime {
   private BrokerRuntime(
       NodeContext node,
       NetworkLoops network,
+      HeapBudgets budgets,
       BrokerDialer.Security security,
       MetadataClient metadata,
       TopicSettings settings,
@@ -131,7 +133,8 @@ final class BrokerRuntime {
             timers,
             clock,
             () -> settings.logConfig(GroupCoordinator.TOPIC).maxBatchBytes(),
-            random.nextLong());
+            random.nextLong(),
+            budgets.of(HeapShare.GROUPS));
     ProducerIds producerIds = new ProducerIds(metadata);
     this.transactions =
         new TransactionService(
@@ -141,9 +144,11 @@ final class BrokerRuntime {
             new MarkerRequests(brokers),
             coordinatorLoops,
             clock,
-            () -> settings.logConfig(TransactionCoordinator.TOPIC).maxBatchBytes());
+            () -> settings.logConfig(TransactionCoordinator.TOPIC).maxBatchBytes(),
+            budgets);
     this.shares =
-        new ShareService(config, metadata, registry, settings, brokers, coordinatorLoops, clock);
+        new ShareService(
+            config, metadata, registry, settings, brokers, coordinatorLoops, clock, budgets);
     registry.onLeadership(
         LeadershipListener.all(groups.roles(), transactions.roles(), shares.roles()));
     this.hanging =
@@ -162,7 +167,7 @@ final class BrokerRuntime {
     RequestDispatcher handlers =
         Handlers.create(
             config,
-            metadata,
+            BudgetedMetadata.start(metadata, budgets.of(HeapShare.METADATA), timers),
             registry,
             access,
             logs,
@@ -172,7 +177,7 @@ final class BrokerRuntime {
             producerIds,
             transactions.coordinator(),
             new TransactionQuestions(brokers),
-            fetchSessions,
+            budgets.of(HeapShare.FETCH_SESSIONS),
             clock,
             random);
     this.dispatcher =
@@ -201,6 +206,7 @@ final class BrokerRuntime {
   static BrokerRuntime open(
       NodeContext node,
       NetworkLoops network,
+      HeapBudgets budgets,
       BrokerDialer.Security security,
       DataDirectories directories,
       MetadataClient metadata,
@@ -209,8 +215,15 @@ final class BrokerRuntime {
     TopicSettings settings =
         new TopicSettings(config.quorum().nodeId(), metadata::image, config.topicConfigDefaults());
     LogManager logs =
-        openLogs(config, directories, settings, changeable, node.loops(), node.clock());
-    return new BrokerRuntime(node, network, security, metadata, settings, logs);
+        openLogs(
+            config,
+            directories,
+            settings,
+            changeable,
+            budgets.of(HeapShare.PRODUCERS),
+            node.loops(),
+            node.clock());
+    return new BrokerRuntime(node, network, budgets, security, metadata, settings, logs);
   }
 
   /** Fails if this broker's file lacks important settings that the others have. */
@@ -223,6 +236,7 @@ final class BrokerRuntime {
       DataDirectories dataDirectories,
       TopicSettings settings,
       BrokerSettings changeable,
+      HeapBudget producers,
       Loops loops,
       Clock clock) {
     List<Path> directories = dataDirectories.paths();
@@ -234,7 +248,8 @@ final class BrokerRuntime {
             defaults.tailCacheBytes(),
             new ProducerExpiration(
                 () -> changeable.get(DynamicBrokerConfigs.PRODUCER_EXPIRATION_MS),
-                config.storage().producers().checkIntervalMs()),
+                config.storage().producers().checkIntervalMs(),
+                producers),
             config.storage().retentionCheckIntervalMs(),
             defaults.checkpointIntervalMs(),
             config
@@ -330,6 +345,7 @@ final class BrokerRuntime {
     metadata.addListener(groups);
     metadata.addListener(shares);
     groups.start();
+    shares.start();
     storage.start();
     hanging.start();
     sizes.start();
@@ -372,7 +388,7 @@ final class BrokerRuntime {
     metrics.gauge(
         "partitions-damaged-here",
         () -> count(partition -> partition.log().damage() != null, damaged -> damaged));
-    HeapShare.FETCH_SESSIONS.publish(fetchSessions, metrics);
+
     metrics.gauge("acls", () -> metadata.image().acls().size());
     metrics.gauge("failed-authorization-total", access::refusals);
     metrics.gauge("metadata-revision", () -> metadata.image().revision());

@@ -39,7 +39,13 @@ final class BrokerService implements NodeService {
     BrokerDialer.Security peers = security.ofBrokerConnections(listeners.bound());
     runtime =
         BrokerRuntime.open(
-            context, listeners.server().loops(), peers, directories, metadata, settings);
+            context,
+            listeners.server().loops(),
+            listeners.server().budgets(),
+            peers,
+            directories,
+            metadata,
+            settings);
     runtime.publishMetrics(context.metrics());
     NettyServer server = listeners.server();
     context.broker(

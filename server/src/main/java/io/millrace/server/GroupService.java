@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.log.ProducerState;
 import io.millrace.log.TransactionMarker;
 import io.millrace.metadata.image.ImageListener;
@@ -71,7 +72,8 @@ final class GroupService implements ImageListener {
       EventLoop timers,
       Clock clock,
       IntSupplier maxMessageBytes,
-      long randomSeed) {
+      long randomSeed,
+      HeapBudget budget) {
     this.config = config;
     this.image = image;
     this.ends = ends;
@@ -84,7 +86,11 @@ final class GroupService implements ImageListener {
                 GroupCoordinator.TOPIC,
                 partition ->
                     new GroupShard(
-                        config.rules(), seeds.incrementAndGet(), lostMembers, Peer.newestId()),
+                        config.rules(),
+                        seeds.incrementAndGet(),
+                        lostMembers,
+                        Peer.newestId(),
+                        budget),
                 new GroupRecordCodec(),
                 clock,
                 image,

@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.image.MetadataDelta;
 import io.millrace.metadata.image.MetadataImage;
@@ -26,6 +27,8 @@ import io.millrace.server.coordinator.storage.CoordinatorRoles;
 import io.millrace.server.coordinator.storage.ReplicatedCoordinatorLog;
 import io.millrace.server.handler.shareadmin.PartitionLeaders;
 import io.millrace.server.handler.topic.TopicAutoCreator;
+import io.millrace.server.metrics.HeapBudgets;
+import io.millrace.server.metrics.HeapShare;
 import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.server.peer.BrokerCalls;
 import io.millrace.server.peer.BrokerDialer;
@@ -39,14 +42,12 @@ final class ShareService implements ImageListener {
   private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(10);
   private static final int ADMIN_CONNECTIONS = 4;
 
-  /** The fraction of the heap that delayed records and key ordering may use. */
-  private static final double BACKLOG_HEAP_RATIO = 0.4;
-
   private final CoordinatorRuntime<ShareStateShard, StateRecord> runtime;
   private final ShareCoordinator coordinator;
   private final CoordinatorRoles roles;
   private final SharePartitions partitions;
   private final PartitionLeaders leaders;
+  private final QueueUpkeep upkeep;
   private final ShareMetric.Values values = new ShareMetric.Values();
 
   ShareService(
@@ -56,12 +57,15 @@ final class ShareService implements ImageListener {
       TopicSettings settings,
       BrokerDialer brokers,
       CoordinatorLoops loops,
-      Clock clock) {
+      Clock clock,
+      HeapBudgets budgets) {
     this.runtime =
         new CoordinatorRuntime<>(
             new CoordinatorRuntime.Setup<>(
                 ShareCoordinator.TOPIC,
-                partition -> new ShareStateShard(ShareStateShard.MIN_LOG_BYTES),
+                partition ->
+                    new ShareStateShard(
+                        ShareStateShard.MIN_LOG_BYTES, budgets.of(HeapShare.QUEUE_STATE)),
                 new StateRecordCodec(),
                 clock,
                 metadata::image,
@@ -89,20 +93,34 @@ final class ShareService implements ImageListener {
                     ADMIN_CONNECTIONS,
                     new BrokerCalls.WholeRequests())
                 ::ask);
-    this.partitions =
-        new SharePartitions(
-            new ShareContext(
-                config.groups().rules().share(),
-                clock,
-                metadata::image,
-                metadata::describeQuorum, // any call to the controller waits for its revision
-                key -> ledLog(registry.partition(key.topicId(), key.partition()), settings),
-                new ShareStateRequests(config, metadata::image, brokers, coordinator, creator),
-                new DeadLetterRequests(config, metadata::image, brokers, settings, creator),
-                new OpenBatches(),
-                (long) (BACKLOG_HEAP_RATIO * Runtime.getRuntime().maxMemory()),
-                values),
-            loops::ofPartition);
+    HeapBudget backlog = budgets.of(HeapShare.QUEUE_BACKLOG);
+    ShareContext context =
+        new ShareContext(
+            config.groups().rules().share(),
+            clock,
+            metadata::image,
+            metadata::describeQuorum, // any call to the controller waits for its revision
+            key -> ledLog(registry.partition(key.topicId(), key.partition()), settings),
+            new ShareStateRequests(config, metadata::image, brokers, coordinator, creator),
+            new DeadLetterRequests(config, metadata::image, brokers, settings, creator),
+            new OpenBatches(),
+            backlog.limit(),
+            values,
+            backlog,
+            budgets.of(HeapShare.QUEUES));
+    this.partitions = new SharePartitions(context, loops::ofPartition);
+    this.upkeep =
+        new QueueUpkeep(
+            context,
+            partitions,
+            registry,
+            settings,
+            loops.ofPartition(0),
+            config.storage().retentionCheckIntervalMs());
+  }
+
+  void start() {
+    upkeep.start();
   }
 
   private static @Nullable SourceLog ledLog(
@@ -136,6 +154,9 @@ final class ShareService implements ImageListener {
 
   @Override
   public void onImage(MetadataDelta delta, MetadataImage image) {
+    if (!delta.partitions().isEmpty()) {
+      upkeep.hurry();
+    }
     if (!delta.deletedTopics().isEmpty()) {
       runtime.tellAll(ShareStateShard::forgetDeletedTopics);
     }
@@ -151,6 +172,7 @@ final class ShareService implements ImageListener {
 
   /** Stops all shards. Share partitions close when leadership of their partitions ends. */
   void stop() {
+    upkeep.stop();
     runtime.stopAll("shutdown");
   }
 }

@@ -15,6 +15,8 @@ import io.millrace.server.coordinator.transaction.TransactionRecord;
 import io.millrace.server.coordinator.transaction.TransactionRecordCodec;
 import io.millrace.server.coordinator.transaction.TransactionShard;
 import io.millrace.server.coordinator.transaction.TransactionStats;
+import io.millrace.server.metrics.HeapBudgets;
+import io.millrace.server.metrics.HeapShare;
 import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.server.network.Peer;
 import java.util.function.IntSupplier;
@@ -38,7 +40,8 @@ final class TransactionService {
       MarkerWriter markers,
       CoordinatorLoops loops,
       Clock clock,
-      IntSupplier maxMessageBytes) {
+      IntSupplier maxMessageBytes,
+      HeapBudgets budgets) {
     this.image = image;
     this.runtime =
         new CoordinatorRuntime<>(
@@ -46,7 +49,13 @@ final class TransactionService {
                 TransactionCoordinator.TOPIC,
                 partition ->
                     new TransactionShard(
-                        config.rules(), producerIds::poll, markers, stats, Peer.newestId()),
+                        config.rules(),
+                        producerIds::poll,
+                        markers,
+                        stats,
+                        Peer.newestId(),
+                        budgets.of(HeapShare.TRANSACTIONS),
+                        budgets.of(HeapShare.PRODUCERS)),
                 new TransactionRecordCodec(),
                 clock,
                 image,

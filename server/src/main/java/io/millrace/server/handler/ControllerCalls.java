@@ -56,6 +56,9 @@ public final class ControllerCalls {
         failure instanceof CompletionException && failure.getCause() != null
             ? failure.getCause()
             : failure;
+    if (cause instanceof BudgetedMetadata.OverBudgetException) {
+      return Result.of(ErrorCode.POLICY_VIOLATION, String.valueOf(cause.getMessage()));
+    }
     return cause instanceof TimeoutException
         ? Result.of(ErrorCode.REQUEST_TIMED_OUT, "no active controller answered in time")
         : Result.of(ErrorCode.UNKNOWN_SERVER_ERROR, String.valueOf(cause.getMessage()));

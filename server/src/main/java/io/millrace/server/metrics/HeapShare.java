@@ -1,10 +1,24 @@
 package io.millrace.server.metrics;
 
 import io.millrace.concurrent.HeapBudget;
+import org.jspecify.annotations.Nullable;
 
 /** The shares of the heap for state that clients make a node keep. See docs/limits.md. */
 public enum HeapShare {
-  FETCH_SESSIONS("fetch-sessions", 6);
+  /** The pool of all shares except {@link #RESPONSES}. */
+  TOTAL("total", 55),
+  CONNECTIONS("connections", 15),
+  WAITING_REQUESTS("waiting-requests", 5),
+  /** Direct memory, whose limit is at least the size of the heap. */
+  RESPONSES("responses", 20),
+  FETCH_SESSIONS("fetch-sessions", 6),
+  METADATA("metadata", 45),
+  PRODUCERS("producers", 20),
+  GROUPS("groups", 20),
+  TRANSACTIONS("transactions", 8),
+  QUEUES("queues", 15),
+  QUEUE_STATE("queue-state", 8),
+  QUEUE_BACKLOG("queue-backlog", 40);
 
   private final String label;
   private final int percent;
@@ -14,15 +28,13 @@ public enum HeapShare {
     this.percent = percent;
   }
 
-  /** Creates the budget and its metrics. Call it once for each node. */
-  public HeapBudget register(ServerMetrics metrics) {
-    HeapBudget budget = newBudget();
-    publish(budget, metrics);
-    return budget;
+  /** A budget outside of any pool. */
+  public HeapBudget newBudget() {
+    return newBudget(null);
   }
 
-  public HeapBudget newBudget() {
-    return new HeapBudget(label, Runtime.getRuntime().maxMemory() / 100 * percent);
+  HeapBudget newBudget(@Nullable HeapBudget pool) {
+    return new HeapBudget(label, Runtime.getRuntime().maxMemory() / 100 * percent, pool);
   }
 
   /** Adds the metrics of a budget that was created earlier. */

@@ -54,6 +54,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   private static final int SMALL_REQUEST_BYTES = 64 << 10;
   private static final int LARGE_FETCH_BYTES = 1 << 20;
   private static final int PROGRESS_SECONDS = 5;
+  private static final int MEMORY_RETRY_MILLIS = 10;
 
   /** Requests that take effect asynchronously and could be overtaken. */
   private static final Set<ApiKey> BARRIERS =
@@ -88,6 +89,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
   private final Peer peer;
   private final ReadPause pause;
+  private final PendingResponses responses;
 
   /** Whether the last request is one of the {@link #BARRIERS}, and has no answer yet. */
   private boolean atBarrier;
@@ -98,6 +100,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   private boolean flushScheduled;
   private boolean waitsForMemory;
   private boolean usesMemory;
+  private boolean retryScheduled;
+  private boolean watchesUnsent;
   private boolean fetches;
 
   /** When the last answer to a fetch was sent. */
@@ -120,6 +124,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     this.peer = peer;
     this.decoder = decoder;
     this.frames = frames;
+    this.responses = new PendingResponses(shared.responses());
     this.pause = new ReadPause(shared.quotas(), shared.clock());
     this.lastArrivalNanos = shared.clock().monotonicNanos();
   }
@@ -136,15 +141,32 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     ByteBuf frame = (ByteBuf) message;
     if (closed) {
       frame.release();
-    } else if (held.isEmpty() && mayHandle(ctx)) {
+    } else if (held.isEmpty() && mayHandle(ctx, frame)) {
       handle(ctx, frame);
     } else {
       held.add(frame);
     }
   }
 
-  private boolean mayHandle(ChannelHandlerContext ctx) {
-    return !atBarrier && hasRoom(ctx);
+  private boolean mayHandle(ChannelHandlerContext ctx, ByteBuf frame) {
+    if (atBarrier || !hasRoom(ctx)) {
+      return false;
+    }
+    if (responses.mayBegin(ApiKey.forId(apiOf(frame)), sequencer.size())) {
+      return true;
+    }
+    if (!retryScheduled) {
+      retryScheduled = true;
+      ctx.executor()
+          .schedule(
+              () -> {
+                retryScheduled = false;
+                applyBackPressure(ctx);
+              },
+              MEMORY_RETRY_MILLIS,
+              TimeUnit.MILLISECONDS);
+    }
+    return false;
   }
 
   /** Whether there is room for another answer. */
@@ -163,7 +185,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   private void handleHeld(ChannelHandlerContext ctx) {
     handlingHeld = true;
     try {
-      while (!held.isEmpty() && (closed || mayHandle(ctx))) {
+      while (!held.isEmpty() && (closed || mayHandle(ctx, held.getFirst()))) {
         short api = apiOf(held.getFirst());
         SaslSession login = peer.sasl();
         String objection = login == null ? null : login.objectionToLogin(ApiKey.forId(api));
@@ -215,7 +237,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     peer.allow(slot.allowance);
     CompletableFuture<Reply> answer;
     try {
-      answer = shared.processor().process(context, decoded.request());
+      answer = shared.processor().process(context, responses.begin(slot, decoded.request()));
     } catch (RuntimeException e) {
       answer = CompletableFuture.failedFuture(e);
     }
@@ -274,6 +296,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
   private void deliver(
       ChannelHandlerContext ctx, Slot slot, @Nullable Reply reply, @Nullable Throwable failure) {
+    responses.end(slot);
     if (reply == null) {
       Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
       if (cause instanceof MalformedMessageException) {
@@ -305,7 +328,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
       return;
     }
     atBarrier = atBarrier && !BARRIERS.contains(slot.context.apiKey());
-    sequencer.complete(slot, reply);
+    if (!prepare(ctx, slot, reply)) {
+      return;
+    }
+    sequencer.complete(slot, reply.closes() ? Reply.CLOSE : Reply.NONE);
     sequencer.drain((ready, answer) -> send(ctx, ready, answer));
     // During a read, all responses are flushed when the read completes.
     if (!reading && !flushScheduled) {
@@ -321,16 +347,15 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private void send(ChannelHandlerContext ctx, Slot slot, Reply reply) {
-    shared.budget().giveBack(slot.requestBytes);
+  /**
+   * Encodes a response even if it must wait for earlier ones, so that its size is known. Returns
+   * false if the connection was closed instead.
+   */
+  private boolean prepare(ChannelHandlerContext ctx, Slot slot, Reply reply) {
     ResponseMessage message = reply.message();
     if (message == null) {
       throttle(ctx, slot.allowance.answered(0, 0));
-      answered(slot, 0);
-      if (reply.closes()) {
-        close(ctx);
-      }
-      return;
+      return true;
     }
     OutboundFrame frame;
     try {
@@ -346,17 +371,73 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
           peer.remote(),
           e);
       close(ctx);
-      return;
+      return false;
     } finally {
       reply.release();
     }
-    long bytes = frame.sizeInBytes();
-    ctx.write(frame, ctx.voidPromise());
-    unflushed = true;
-    answered(slot, bytes);
+    slot.frame = frame;
+    long bytes = PendingResponses.memoryOf(frame);
+    if (!responses.mayKeep(slot.context.apiKey(), bytes)) {
+      refuse(ctx, "no memory for a response of " + bytes + " bytes, remote=" + peer.remote());
+      return false;
+    }
+    if (bytes > PendingResponses.SMALL_BYTES || !sequencer.isNext(slot)) {
+      slot.frameBytes = bytes;
+      responses.keep(bytes);
+      watchUnsent(ctx);
+    }
+    return true;
+  }
+
+  private void send(ChannelHandlerContext ctx, Slot slot, Reply reply) {
+    shared.budget().giveBack(slot.requestBytes);
+    OutboundFrame frame = slot.frame;
+    if (frame != null) {
+      if (slot.frameBytes == 0) {
+        ctx.write(frame, ctx.voidPromise());
+      } else {
+        ctx.write(frame, ctx.voidPromise().unvoid())
+            .addListener(written -> responses.release(slot.frameBytes));
+      }
+      unflushed = true;
+    }
+    answered(slot, frame == null ? 0 : frame.sizeInBytes());
     if (reply.closes()) {
       close(ctx);
     }
+  }
+
+  private void drop(Slot slot) {
+    shared.budget().giveBack(slot.requestBytes);
+    if (slot.frame != null) {
+      slot.frame.release();
+      responses.release(slot.frameBytes);
+    }
+  }
+
+  /** Closes the connection if its responses stay unsent while others wait for the memory. */
+  private void watchUnsent(ChannelHandlerContext ctx) {
+    if (watchesUnsent || closed || responses.unsentBytes() == 0) {
+      return;
+    }
+    watchesUnsent = true;
+    long sentBefore = responses.sentResponses();
+    ctx.executor()
+        .schedule(
+            () -> {
+              watchesUnsent = false;
+              if (responses.isStalled(sentBefore)) {
+                refuse(
+                    ctx,
+                    "the client does not read "
+                        + responses.unsentBytes()
+                        + " bytes of responses, and others are waiting for memory, remote="
+                        + peer.remote());
+              }
+              watchUnsent(ctx);
+            },
+            PROGRESS_SECONDS,
+            TimeUnit.SECONDS);
   }
 
   /** The throttle time depends on the size, so a throttled response is encoded twice. */
@@ -551,7 +632,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     peer.gone();
     pause.cancel();
     giveReservationBack();
-    sequencer.clear(slot -> shared.budget().giveBack(slot.requestBytes));
+    sequencer.clear(this::drop);
     LOG.debug("connection closed, remote={}", peer.remote());
     ctx.fireChannelInactive();
   }
@@ -580,7 +661,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     if (!closed) {
       closed = true;
       shared.strangers().warn("closed connection: " + reason);
-      sequencer.clear(slot -> shared.budget().giveBack(slot.requestBytes));
+      sequencer.clear(this::drop);
       close(ctx);
     }
   }

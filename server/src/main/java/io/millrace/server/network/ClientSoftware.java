@@ -59,6 +59,14 @@ public enum ClientSoftware {
     };
   }
 
+  /**
+   * Kafka reports no start offset for a share partition until a record has been acknowledged.
+   * Millrace's commands need it to reset or delete such a partition.
+   */
+  public boolean expectsOffsetsOfUnreadQueues() {
+    return this == MILLRACE;
+  }
+
   /** kafkajs abandons its producer if the coordinator of its transaction is not ready. */
   public boolean retriesTransactionRequests() {
     return this != UNNAMED;

@@ -13,4 +13,5 @@ record ListenerContext(
     int maxQueuedRequests,
     RateLimitedLog strangers,
     ServerMetrics metrics,
-    Clock clock) {}
+    Clock clock,
+    ResponseMemory responses) {}

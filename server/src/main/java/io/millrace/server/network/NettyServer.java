@@ -2,6 +2,7 @@ package io.millrace.server.network;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.DeferredWakeUps;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.concurrent.RateLimitedLog;
 import io.millrace.protocol.codec.FrameLimits;
 import io.millrace.protocol.network.FrameDecoder;
@@ -10,6 +11,8 @@ import io.millrace.protocol.network.OutboundFrameWriter;
 import io.millrace.server.authority.JoinService;
 import io.millrace.server.config.Endpoint;
 import io.millrace.server.config.NetworkConfig;
+import io.millrace.server.metrics.HeapBudgets;
+import io.millrace.server.metrics.HeapShare;
 import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.server.quota.Quotas;
 import io.millrace.server.sasl.Logins;
@@ -40,10 +43,13 @@ public final class NettyServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NettyServer.class);
   private static final long STOP_MILLIS = 2000;
   private static final int MAX_EARLY_CONNECTIONS = 1_000;
+  private static final int CONNECTION_BYTES = 4_000;
+  private static final int TLS_BYTES = 12_000;
 
   private final NetworkConfig config;
   private final ListenerContext shared;
   private final NetworkLoops loops;
+  private final HeapBudgets budgets;
   private final Logins logins;
   private final PendingLogins pendingLogins;
   private final List<Channel> listeners = new ArrayList<>();
@@ -64,6 +70,7 @@ public final class NettyServer implements AutoCloseable {
       ServerMetrics metrics,
       Clock clock) {
     this.config = config;
+    this.budgets = new HeapBudgets(metrics);
     this.shared =
         new ListenerContext(
             processor,
@@ -72,7 +79,9 @@ public final class NettyServer implements AutoCloseable {
             config.maxQueuedRequestsPerConnection(),
             new RateLimitedLog(LOG, clock),
             metrics,
-            clock);
+            clock,
+            new ResponseMemory(
+                budgets.of(HeapShare.WAITING_REQUESTS), budgets.of(HeapShare.RESPONSES)));
     this.loops = new NetworkLoops("network@" + nodeId, config.networkThreads());
     loops.group().forEach(DeferredWakeUps::enableOn);
     this.logins = logins;
@@ -85,6 +94,11 @@ public final class NettyServer implements AutoCloseable {
   /** The network threads, which also serve the connections to other brokers. */
   public NetworkLoops loops() {
     return loops;
+  }
+
+  /** The memory for what the clients of this server make the node keep. */
+  public HeapBudgets budgets() {
+    return budgets;
   }
 
   /** The quotas that apply to this server's connections. */
@@ -221,6 +235,12 @@ public final class NettyServer implements AutoCloseable {
       if (!admitByQuota(channel)) {
         return;
       }
+      if (!budgets.of(HeapShare.CONNECTIONS).admitsNew(CONNECTION_BYTES)) {
+        shared.metrics().connectionRefused();
+        channel.close();
+        return;
+      }
+      countWhileOpen(channel, CONNECTION_BYTES);
       int limit = maxConnections.getAsInt();
       if (connectionCount.incrementAndGet() > limit) {
         connectionCount.decrementAndGet();
@@ -241,8 +261,17 @@ public final class NettyServer implements AutoCloseable {
       security.accept(channel, transport -> serve(channel, transport));
     }
 
+    private void countWhileOpen(Channel channel, int bytes) {
+      HeapBudget budget = budgets.of(HeapShare.CONNECTIONS);
+      budget.add(bytes);
+      channel.closeFuture().addListener(closed -> budget.add(-bytes));
+    }
+
     /** Adds the handlers for requests. */
     private void serve(Channel channel, Transport transport) {
+      if (transport.protocol().usesTls()) {
+        countWhileOpen(channel, TLS_BYTES);
+      }
       Peer peer =
           new Peer(
               String.valueOf(channel.remoteAddress()),

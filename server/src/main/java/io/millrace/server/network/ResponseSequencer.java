@@ -1,6 +1,7 @@
 package io.millrace.server.network;
 
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.protocol.codec.OutboundFrame;
 import io.millrace.server.quota.Allowance;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
@@ -19,6 +20,11 @@ final class ResponseSequencer {
     final int requestBytes;
     final long arrivedNanos;
     Allowance allowance = Allowance.UNLIMITED;
+
+    /** The encoded response, and the bytes that are counted for it. */
+    @Nullable OutboundFrame frame;
+
+    long frameBytes;
     private @Nullable Reply reply;
 
     private Slot(RequestContext context, int requestBytes, long arrivedNanos) {
@@ -43,6 +49,10 @@ final class ResponseSequencer {
 
   void complete(Slot slot, Reply reply) {
     slot.reply = reply;
+  }
+
+  boolean isNext(Slot slot) {
+    return waiting.peek() == slot;
   }
 
   /** Requests whose answers were not sent yet. */

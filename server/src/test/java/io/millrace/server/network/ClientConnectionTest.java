@@ -3,6 +3,7 @@ package io.millrace.server.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.concurrent.ManualLoop;
 import io.millrace.concurrent.RateLimitedLog;
 import io.millrace.metadata.image.ConfigResource;
@@ -13,10 +14,14 @@ import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.acl.AclOperation;
 import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.codec.FrameLimits;
+import io.millrace.protocol.codec.OutboundFrame;
 import io.millrace.protocol.codec.WireWriter;
 import io.millrace.protocol.message.AddPartitionsToTxnRequest;
 import io.millrace.protocol.message.CreateTopicsRequest;
 import io.millrace.protocol.message.FetchRequest;
+import io.millrace.protocol.message.ListGroupsRequest;
+import io.millrace.protocol.message.MetadataRequest;
+import io.millrace.protocol.message.MetadataResponse;
 import io.millrace.protocol.message.ProduceRequest;
 import io.millrace.protocol.message.RequestHeader;
 import io.millrace.protocol.message.RequestMessage;
@@ -46,6 +51,8 @@ class ClientConnectionTest {
   private final List<String> heard = new ArrayList<>();
   private MemoryBudget budget = new MemoryBudget(10);
   private final Quotas quotas = new Quotas(Clock.system());
+  private final ResponseMemory memory =
+      new ResponseMemory(new HeapBudget("waiting", 100 << 20), new HeapBudget("responses", 15_000));
   private Permissions permissions = Permissions.all();
   private final RequestProcessor never =
       new RequestProcessor() {
@@ -329,6 +336,68 @@ class ClientConnectionTest {
         .isBetween(beforeSecond - afterFirst, afterSecond - beforeFirst);
   }
 
+  private static ByteBuf metadata() {
+    return frame(MetadataRequest.builder().build(), (short) 4);
+  }
+
+  @Test
+  void unsentResponses_delayOnlyLargeOnes_untilTheirConnectionIsClosed() {
+    EmbeddedChannel stalled = connect();
+    stalled.writeInbound(fetch(), metadata());
+    answers
+        .get(1)
+        .complete(Reply.of(MetadataResponse.builder().clusterId("x".repeat(20_000)).build()));
+    EmbeddedChannel other = connect();
+
+    other.writeInbound(produce(), metadata());
+    assertThat(answers).hasSize(3);
+
+    for (EmbeddedChannel channel : List.of(stalled, other)) {
+      channel.advanceTimeBy(6, TimeUnit.SECONDS);
+      channel.runPendingTasks();
+    }
+    assertThat(stalled.isOpen()).isFalse();
+    assertThat(memory.unsent().used()).isZero();
+    assertThat(answers).hasSize(4);
+  }
+
+  @Test
+  void sentResponse_releasesItsMemory() {
+    EmbeddedChannel client = connect();
+    client.writeInbound(metadata());
+    answers
+        .get(0)
+        .complete(Reply.of(MetadataResponse.builder().clusterId("x".repeat(20_000)).build()));
+    client.runPendingTasks();
+    assertThat(client.<OutboundFrame>readOutbound().sizeInBytes()).isGreaterThan(20_000);
+    assertThat(memory.unsent().used()).isZero();
+    assertThat(memory.waiting().used()).isZero();
+  }
+
+  @Test
+  void follower_fetchesWhileResponsesUseAllMemory() {
+    EmbeddedChannel follower = connect();
+    follower.writeInbound(fetch());
+    memory.unsent().add(1 << 20);
+    follower.writeInbound(fetch());
+    assertThat(answers).hasSize(2);
+  }
+
+  @Test
+  void fullBudgetOfWaitingRequests_leavesFiveForEachConnection() {
+    memory.waiting().add(memory.waiting().limit());
+    connect().writeInbound(Stream.generate(ClientConnectionTest::produce).limit(20).toArray());
+    assertThat(answers).hasSize(5);
+  }
+
+  @Test
+  void listings_areBuiltAFewAtATime() {
+    for (int i = 0; i < 10; i++) {
+      connect().writeInbound(frame(ListGroupsRequest.builder().build(), (short) 0));
+    }
+    assertThat(answers).hasSize(4);
+  }
+
   private static ByteBuf beginOf(int length, int arrived) {
     return Unpooled.buffer().writeInt(length).writeBytes(new byte[arrived]);
   }
@@ -342,7 +411,8 @@ class ClientConnectionTest {
             100,
             new RateLimitedLog(LoggerFactory.getLogger(ClientConnectionTest.class), Clock.system()),
             new ServerMetrics(),
-            Clock.system());
+            Clock.system(),
+            memory);
     FrameDecoder frames = new FrameDecoder(FrameLimits.DEFAULT);
     return new EmbeddedChannel(
         frames,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.concurrent.ManualClock;
 import io.millrace.concurrent.ManualLoop;
 import io.millrace.concurrent.RateLimitedLog;
@@ -330,7 +331,14 @@ class SaslGateTest {
                       })));
       ListenerContext shared =
           new ListenerContext(
-              handlers, new MemoryBudget(1 << 20), new Quotas(clock), 100, log, metrics, clock);
+              handlers,
+              new MemoryBudget(1 << 20),
+              new Quotas(clock),
+              100,
+              log,
+              metrics,
+              clock,
+              new ResponseMemory(HeapBudget.unlimited(), HeapBudget.unlimited()));
       Peer peer = new Peer("a test", new ManualLoop());
       FrameDecoder frames = new FrameDecoder(FrameLimits.DEFAULT);
       channel.freezeTime();

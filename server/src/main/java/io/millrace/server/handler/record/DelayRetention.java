@@ -10,7 +10,11 @@ final class DelayRetention {
   /** Why a record would not be kept until it is due; null if it would, or if it is due already. */
   static @Nullable String problem(long timestamp, long dueMillis, long nowMillis, LogConfig log) {
     boolean expires =
-        log.delete() && log.retentionMs() >= 0 && !log.logAppendTime() && timestamp >= 0;
+        log.delete()
+            && !log.hold().againstTime()
+            && log.retentionMs() >= 0
+            && !log.logAppendTime()
+            && timestamp >= 0;
     if (!expires || dueMillis <= nowMillis || dueMillis - timestamp <= log.retentionMs()) {
       return null;
     }

@@ -39,9 +39,12 @@ record DescribeShareOffsetsHandler(
             .flatMap(group -> topicsOf(group).stream())
             .mapToInt(topic -> topic.partitions().size())
             .sum();
+    boolean unreadToo = context.peer().software().expectsOffsetsOfUnreadQueues();
     int maxPeeked = MAX_PEEKED / Math.max(1, partitions);
     return Futures.all(
-            asked, group -> group.atLeader() ? asLeader(group, maxPeeked) : asCoordinator(group))
+            asked,
+            group ->
+                group.atLeader() ? asLeader(group, maxPeeked) : asCoordinator(group, unreadToo))
         .thenApply(described -> Reply.of(new DescribeShareGroupOffsetsResponse(0, described)));
   }
 
@@ -52,7 +55,7 @@ record DescribeShareOffsetsHandler(
   }
 
   private CompletableFuture<DescribeShareGroupOffsetsResponseGroup> asCoordinator(
-      DescribeShareGroupOffsetsRequestGroup group) {
+      DescribeShareGroupOffsetsRequestGroup group, boolean unreadToo) {
     String id = group.groupId();
     return groups
         .shareTopics(id)
@@ -62,16 +65,21 @@ record DescribeShareOffsetsHandler(
                   group.topics() == null || known.error() != ErrorCode.NONE
                       ? Futures.all(
                           known.topics(),
-                          topic -> describe(id, topic.name(), PartitionLeaders.partitionsOf(topic)))
+                          topic ->
+                              describe(
+                                  id,
+                                  topic.name(),
+                                  PartitionLeaders.partitionsOf(topic),
+                                  unreadToo))
                       : Futures.all(
                           topicsOf(group),
-                          topic -> describe(id, topic.topicName(), topic.partitions()));
+                          topic -> describe(id, topic.topicName(), topic.partitions(), unreadToo));
               return described.thenApply(topics -> answer(group, topics, known.error()));
             });
   }
 
   private CompletableFuture<DescribeShareGroupOffsetsResponseTopic> describe(
-      String groupId, String name, List<Integer> partitions) {
+      String groupId, String name, List<Integer> partitions, boolean unreadToo) {
     TopicImage topic = image.get().topics().topic(name);
     CompletableFuture<List<DescribeShareGroupOffsetsResponsePartition>> described =
         topic != null
@@ -85,7 +93,7 @@ record DescribeShareOffsetsHandler(
             new DescribeShareGroupOffsetsResponseTopic(
                 name,
                 OffsetAnswers.idOf(topic),
-                all.stream().map(OffsetAnswers::withoutDetails).toList()));
+                all.stream().map(one -> OffsetAnswers.withoutDetails(one, unreadToo)).toList()));
   }
 
   private static List<DescribeShareGroupOffsetsRequestTopic> topicsOf(

@@ -13,6 +13,7 @@ import io.millrace.server.coordinator.group.membership.MemberChecks.Refusal;
 import io.millrace.server.coordinator.share.SharePartitionAdmin;
 import io.millrace.server.coordinator.share.partition.OpenRecord;
 import io.millrace.server.coordinator.share.partition.SharePartitionStatus;
+import io.millrace.server.coordinator.share.state.DeadLetterSource;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -69,8 +70,17 @@ final class OffsetAnswers {
 
   /** A leader's answer as Kafka would give it: an unknown partition just has no offset. */
   static DescribeShareGroupOffsetsResponsePartition withoutDetails(
-      DescribeShareGroupOffsetsResponsePartition full) {
+      DescribeShareGroupOffsetsResponsePartition full, boolean unreadToo) {
     ErrorCode error = ErrorCode.forCode(full.errorCode());
+    if (!unreadToo
+        && full.redriveCursors()
+            .contains(
+                new RedriveCursor(
+                    DeadLetterSource.UNREAD.topicId(),
+                    DeadLetterSource.UNREAD.partition(),
+                    full.startOffset()))) {
+      return withoutOffset(full.partitionIndex(), error);
+    }
     return withoutOffset(
             full.partitionIndex(),
             error == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION ? ErrorCode.NONE : error)

@@ -10,6 +10,7 @@ import io.millrace.protocol.ErrorCode;
 import io.millrace.server.config.InternalTopicConfig;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.TopicDefaults;
+import io.millrace.server.handler.BudgetedMetadata;
 import io.millrace.server.handler.ControllerCalls;
 import io.millrace.server.network.RequestContext;
 import io.millrace.server.quota.Allowance;
@@ -117,6 +118,10 @@ public final class TopicAutoCreator {
         .whenComplete(
             (response, failure) -> {
               underWay.remove(name);
+              if (failure instanceof BudgetedMetadata.OverBudgetException) {
+                mine.complete(ErrorCode.POLICY_VIOLATION);
+                return;
+              }
               // The client retries after this error.
               mine.complete(
                   failure != null || response.topics().isEmpty()

@@ -1,0 +1,193 @@
+package io.millrace.server.handler;
+
+import io.millrace.concurrent.EventLoop;
+import io.millrace.concurrent.HeapAccount;
+import io.millrace.concurrent.HeapBudget;
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.ImageListener;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.kv.QuorumStatus;
+import io.millrace.metadata.publish.MetadataClient;
+import io.millrace.metadata.request.AllocateProducerIds;
+import io.millrace.metadata.request.AlterConfigs;
+import io.millrace.metadata.request.AlterPartition;
+import io.millrace.metadata.request.ControlledShutdown;
+import io.millrace.metadata.request.ControllerRequest;
+import io.millrace.metadata.request.ControllerResponse;
+import io.millrace.metadata.request.RegisterBroker;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses the changes of clients for which the memory budget of the metadata has no room. Any
+ * thread.
+ */
+public final class BudgetedMetadata implements MetadataClient {
+  private static final long MEASURE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The failure of a request that was not sent. */
+  public static final class OverBudgetException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    OverBudgetException(String message) {
+      super(message, null, false, false);
+    }
+  }
+
+  private final MetadataClient metadata;
+  private final HeapBudget budget;
+  private final EventLoop loop;
+
+  /** Reserved for requests whose effects the next measurement will include. */
+  private final AtomicLong finishedBytes = new AtomicLong();
+
+  // Confined to the loop.
+  private final HeapAccount measured;
+  private long measuredRevision = -1;
+
+  private BudgetedMetadata(MetadataClient metadata, HeapBudget budget, EventLoop loop) {
+    this.metadata = metadata;
+    this.budget = budget;
+    this.loop = loop;
+    this.measured = new HeapAccount(budget);
+  }
+
+  /** Measures the metadata periodically, until the loop stops. */
+  public static MetadataClient start(MetadataClient metadata, HeapBudget budget, EventLoop loop) {
+    BudgetedMetadata budgeted = new BudgetedMetadata(metadata, budget, loop);
+    loop.execute(budgeted::measure);
+    return budgeted;
+  }
+
+  private void measure() {
+    long finished = finishedBytes.getAndSet(0);
+    MetadataImage image = image();
+    long bytes = image.revision() == measuredRevision ? measured.bytes() : MetadataSize.of(image);
+    measuredRevision = image.revision();
+    synchronized (this) {
+      budget.add(-finished);
+      measured.set(bytes);
+    }
+    try {
+      loop.schedule(this::measure, MEASURE_NANOS);
+    } catch (RejectedExecutionException stopping) {
+      // The node takes no more requests.
+    }
+  }
+
+  private synchronized boolean reserve(ControllerRequest<?> request, long bytes) {
+    boolean changesWhatExists =
+        request instanceof AlterConfigs alter
+            && alter.resources().stream()
+                .map(change -> change.resource().type())
+                .allMatch(
+                    type ->
+                        type == ConfigResource.Type.TOPIC || type == ConfigResource.Type.BROKER);
+    boolean admitted =
+        bytes == 0 || changesWhatExists ? budget.admitsGrowth(bytes) : budget.admitsNew(bytes);
+    budget.add(admitted ? bytes : 0);
+    return admitted;
+  }
+
+  @Override
+  public <R extends ControllerResponse> CompletableFuture<R> send(
+      ControllerRequest<R> request, String actor, BooleanSupplier waiting, long timeoutNanos) {
+    MetadataImage before = image();
+    long bytes = MetadataSize.growth(request, before);
+    if (!reserve(request, bytes)) {
+      return CompletableFuture.failedFuture(
+          new OverBudgetException(
+              "the request needs "
+                  + bytes
+                  + " bytes, but "
+                  + budget.refusal("delete unused topics, configs and ACLs, add brokers")));
+    }
+    CompletableFuture<R> answer = metadata.send(request, actor, waiting, timeoutNanos);
+    answer.whenComplete(
+        (response, failure) -> {
+          if (image().revision() == before.revision()) {
+            budget.add(-bytes);
+          } else {
+            finishedBytes.addAndGet(bytes);
+          }
+        });
+    return answer;
+  }
+
+  @Override
+  public <R extends ControllerResponse> CompletableFuture<R> send(
+      ControllerRequest<R> request, long timeoutNanos) {
+    return metadata.send(request, timeoutNanos);
+  }
+
+  @Override
+  public MetadataImage image() {
+    return metadata.image();
+  }
+
+  @Override
+  public void addListener(ImageListener listener) {
+    metadata.addListener(listener);
+  }
+
+  @Override
+  public void removeListener(ImageListener listener) {
+    metadata.removeListener(listener);
+  }
+
+  @Override
+  public CompletableFuture<Long> register(RegisterBroker registration) {
+    return metadata.register(registration);
+  }
+
+  @Override
+  public long brokerEpoch() {
+    return metadata.brokerEpoch();
+  }
+
+  @Override
+  public boolean leaseValid() {
+    return metadata.leaseValid();
+  }
+
+  @Override
+  public boolean isFenced() {
+    return metadata.isFenced();
+  }
+
+  @Override
+  public CompletableFuture<AlterPartition.Response> alterPartition(
+      List<AlterPartition.IsrChange> changes) {
+    return metadata.alterPartition(changes);
+  }
+
+  @Override
+  public CompletableFuture<AllocateProducerIds.Response> allocateProducerIds() {
+    return metadata.allocateProducerIds();
+  }
+
+  @Override
+  public CompletableFuture<ControlledShutdown.Response> controlledShutdown() {
+    return metadata.controlledShutdown();
+  }
+
+  @Override
+  public CompletableFuture<QuorumStatus> describeQuorum() {
+    return metadata.describeQuorum();
+  }
+
+  @Override
+  public @Nullable Integer controllerId() {
+    return metadata.controllerId();
+  }
+
+  @Override
+  public void close() {
+    metadata.close();
+  }
+}

@@ -1,0 +1,166 @@
+package io.millrace.server.handler;
+
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.DelegationToken;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.request.AlterConfigs;
+import io.millrace.metadata.request.AlterUsers;
+import io.millrace.metadata.request.ControllerRequest;
+import io.millrace.metadata.request.CreateAcls;
+import io.millrace.metadata.request.CreatePartitions;
+import io.millrace.metadata.request.CreateToken;
+import io.millrace.metadata.request.CreateTopics;
+import io.millrace.protocol.acl.Acl;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Estimates the heap that a broker needs for the metadata and for its replicas. Pure. */
+final class MetadataSize {
+  private static final int REPLICA_BYTES = 6_000;
+
+  /** A topic, partition, config or ACL, in the store and in the image. */
+  private static final int ENTRY_BYTES = 600;
+
+  private static final int CREDENTIAL_BYTES = 1_500;
+  private static final int CHAR_BYTES = 4;
+
+  /** The controller refuses more for a topic, with a better message. */
+  private static final int MAX_PARTITIONS = 10_000;
+
+  private MetadataSize() {}
+
+  /** For the broker with the most replicas, because any broker can create topics for it. */
+  static long of(MetadataImage image) {
+    long bytes = 0;
+    Map<Integer, Integer> replicas = new HashMap<>();
+    for (TopicImage topic : image.topics().byName()) {
+      bytes += entry(topic.name().length()) + (long) ENTRY_BYTES * topic.partitions().size();
+      for (PartitionImage partition : topic.partitions()) {
+        partition.replicas().forEach(broker -> replicas.merge(broker, 1, Integer::sum));
+      }
+    }
+    bytes += (long) REPLICA_BYTES * replicas.values().stream().max(Integer::compare).orElse(0);
+    for (var resource : image.configs().byResource()) {
+      for (var config : resource.getValue()) {
+        bytes += config(resource.getKey(), config.getKey(), config.getValue());
+      }
+    }
+    for (var byPrincipal : image.acls().byPattern().values()) {
+      for (List<Acl> acls : byPrincipal.values()) {
+        bytes += acls(acls);
+      }
+    }
+    for (var user : image.credentials().users()) {
+      bytes += user(user.getKey());
+    }
+    for (DelegationToken token : image.credentials().tokens().values()) {
+      bytes += token(token);
+    }
+    return bytes;
+  }
+
+  /** What a request would add. Internal topics and the defaults of brokers are always allowed. */
+  static long growth(ControllerRequest<?> request, MetadataImage image) {
+    if (request instanceof CreateTopics create) {
+      return create.topics().stream().mapToLong(topic -> newTopic(topic, image)).sum();
+    }
+    if (request instanceof CreatePartitions create) {
+      return create.topics().stream().mapToLong(topic -> newPartitions(topic, image)).sum();
+    }
+    if (request instanceof AlterConfigs alter) {
+      return alter.resources().stream().mapToLong(change -> newConfigs(change, image)).sum();
+    }
+    if (request instanceof CreateAcls create) {
+      return acls(create.acls().stream().filter(acl -> !image.acls().contains(acl)).toList());
+    }
+    if (request instanceof AlterUsers alter) {
+      return alter.users().keySet().stream()
+          .filter(name -> image.credentials().of(name).isEmpty())
+          .mapToLong(MetadataSize::user)
+          .sum();
+    }
+    return request instanceof CreateToken create ? token(create.token()) : 0;
+  }
+
+  private static long newTopic(CreateTopics.NewTopic topic, MetadataImage image) {
+    if (InternalTopics.isInternal(topic.name()) || image.topics().topic(topic.name()) != null) {
+      return 0;
+    }
+    long bytes = entry(topic.name().length());
+    for (var config : topic.configs().entrySet()) {
+      bytes += config(ConfigResource.topic(topic.name()), config.getKey(), config.getValue());
+    }
+    return bytes
+        + (topic.assignments().isEmpty()
+            ? partitions(topic.partitions(), topic.replicationFactor(), image)
+            : partitions(topic.assignments().size(), Integer.MAX_VALUE, image));
+  }
+
+  private static long newPartitions(CreatePartitions.Growth growth, MetadataImage image) {
+    TopicImage topic = image.topics().topic(growth.topic());
+    return topic == null
+        ? 0
+        : partitions(
+            growth.count() - topic.partitions().size(),
+            topic.partitions().get(0).replicationFactor(),
+            image);
+  }
+
+  private static long partitions(int count, int replicationFactor, MetadataImage image) {
+    int brokers = Math.max(1, image.cluster().brokers().size());
+    long each =
+        ENTRY_BYTES
+            + (long) REPLICA_BYTES * Math.max(1, Math.min(replicationFactor, brokers)) / brokers;
+    return count < 0 || count > MAX_PARTITIONS ? 0 : count * each;
+  }
+
+  private static long newConfigs(AlterConfigs.ResourceChange changes, MetadataImage image) {
+    ConfigResource resource = changes.resource();
+    long bytes = 0;
+    for (AlterConfigs.Change change : changes.changes()) {
+      long size = config(resource, change.key(), change.value());
+      bytes +=
+          switch (change.operation()) {
+            case SET ->
+                Math.max(
+                    0,
+                    size
+                        - config(
+                            resource, change.key(), image.configs().get(resource, change.key())));
+            case APPEND -> size;
+            case DELETE, SUBTRACT -> 0;
+          };
+    }
+    return resource.equals(ConfigResource.BROKER_DEFAULT) ? 0 : bytes;
+  }
+
+  private static long config(ConfigResource resource, String key, @Nullable String value) {
+    // All short values count the same, so that a number can always be changed.
+    return value == null
+        ? 0
+        : entry(resource.name().length() + key.length() + Math.max(20, value.length()));
+  }
+
+  private static long acls(List<Acl> acls) {
+    return acls.stream()
+        .mapToLong(acl -> entry(acl.pattern().name().length() + acl.principal().name().length()))
+        .sum();
+  }
+
+  private static long user(String name) {
+    return CREDENTIAL_BYTES + entry(name.length());
+  }
+
+  private static long token(DelegationToken token) {
+    return CREDENTIAL_BYTES
+        + token.managers().mapToLong(manager -> entry(manager.name().length())).sum();
+  }
+
+  private static long entry(int chars) {
+    return ENTRY_BYTES + (long) CHAR_BYTES * chars;
+  }
+}

@@ -1,0 +1,18 @@
+package io.millrace.server.network;
+
+import io.millrace.concurrent.HeapBudget;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The memory of a node for requests in progress and for their responses. {@link PendingResponses}
+ * has the rules. Any thread.
+ *
+ * @param waiting decoded requests without an answer
+ * @param unsent encoded responses that the sockets have not taken yet
+ * @param listings the weight of the listings that other threads are building
+ */
+record ResponseMemory(HeapBudget waiting, HeapBudget unsent, AtomicInteger listings) {
+  ResponseMemory(HeapBudget waiting, HeapBudget unsent) {
+    this(waiting, unsent, new AtomicInteger());
+  }
+}
