@@ -89,7 +89,7 @@ public final class BudgetedMetadata implements MetadataClient {
                     type ->
                         type == ConfigResource.Type.TOPIC || type == ConfigResource.Type.BROKER);
     boolean admitted =
-        bytes == 0 || changesWhatExists ? budget.admitsGrowth(bytes) : budget.admitsNew(bytes);
+        (bytes == 0 || changesWhatExists) ? budget.admitsGrowth(bytes) : budget.admitsNew(bytes);
     budget.add(admitted ? bytes : 0);
     return admitted;
   }
