@@ -274,6 +274,16 @@ public interface Admin extends AutoCloseable {
   Map<TopicPartition, CompletableFuture<Long>> recordTimestamps(Map<TopicPartition, Long> offsets);
 
   /**
+   * Reads a few records at or after an offset in each partition, without a consumer. A result has
+   * up to {@code maxRecords} records and about 1 MiB, and is empty only at the end of the log. It
+   * includes records of open and aborted transactions.
+   */
+  default Map<TopicPartition, CompletableFuture<List<ConsumerRecord<byte[], byte[]>>>> readRecords(
+      Map<TopicPartition, Long> offsets, int maxRecords) {
+    throw new UnsupportedOperationException(getClass().getName() + " cannot read records");
+  }
+
+  /**
    * Deletes the records before an offset in each partition, and returns its new start offset
    * (KIP-107). Fails with {@code OFFSET_OUT_OF_RANGE} beyond the high watermark, and with {@code
    * POLICY_VIOLATION} if the topic is only compacted.

@@ -430,6 +430,15 @@ public final class ClusterAdmin implements Admin {
   }
 
   @Override
+  public Map<TopicPartition, CompletableFuture<List<ConsumerRecord<byte[], byte[]>>>> readRecords(
+      Map<TopicPartition, Long> offsets, int maxRecords) {
+    if (maxRecords < 1) {
+      throw new IllegalArgumentException("maxRecords is " + maxRecords + ", expected 1 or more");
+    }
+    return counted(RecordLookup.find(cluster, offsets, maxRecords, timeoutNanos));
+  }
+
+  @Override
   public CompletableFuture<GroupListings> listGroups(Set<GroupState> states, Set<GroupType> types) {
     return counted(groupLister.list(describeCluster(), states, types));
   }

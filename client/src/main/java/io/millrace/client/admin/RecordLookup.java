@@ -39,6 +39,13 @@ final class RecordLookup {
   private static final int FIRST_PARTITION_BYTES = 64 << 10;
   private static final int MAX_PARTITION_BYTES = 4 << 20;
   private static final int MAX_ANSWER_BYTES = 16 << 20;
+
+  /** Limits a result, because a small compressed batch can hold very many bytes. */
+  private static final int ENOUGH_DECODED_BYTES = 1 << 20;
+
+  /** The memory of an empty header. */
+  private static final int HEADER_BYTES = 64;
+
   private static final long NONE = -1;
   private static final RecordDecoder<byte[], byte[]> BYTES =
       new RecordDecoder<>(Deserializers.bytes(), Deserializers.bytes());
@@ -195,14 +202,17 @@ final class RecordLookup {
       MemoryRecords records,
       long offset) {
     long next = offset;
+    long bytes = 0;
     List<ConsumerRecord<byte[], byte[]>> found = new ArrayList<>();
     for (RecordBatch batch : records.batches()) {
       if (!batch.isControl() && batch.lastOffset() >= offset) {
         for (Record record : batch.records()) {
           if (record.offset() >= offset) {
-            found.add(BYTES.decode(partition, batch, record));
+            ConsumerRecord<byte[], byte[]> decoded = BYTES.decode(partition, batch, record);
+            found.add(decoded);
+            bytes += sizeOf(decoded);
           }
-          if (found.size() == maxRecords) {
+          if (found.size() == maxRecords || bytes >= ENOUGH_DECODED_BYTES) {
             rounds.complete(partition, found);
             return;
           }
@@ -216,5 +226,14 @@ final class RecordLookup {
     }
     // Only control records, or the rest of a compacted batch. Continue after them.
     offsets.put(partition, next);
+  }
+
+  private static long sizeOf(ConsumerRecord<byte[], byte[]> record) {
+    long size = (long) record.serializedKeySize() + record.serializedValueSize();
+    for (var header : record.headers()) {
+      byte[] value = header.value();
+      size += HEADER_BYTES + header.key().length() + (value == null ? 0 : value.length);
+    }
+    return size;
   }
 }
