@@ -1,0 +1,68 @@
+package io.millrace.console.records;
+
+import io.millrace.client.ConsumerRecord;
+import io.millrace.client.RecordHeader;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A record as the API returns it.
+ *
+ * @param truncated whether a part of the key, the value or the headers is left out
+ */
+public record RecordView(
+    int partition,
+    long offset,
+    long timestamp,
+    @Nullable Content key,
+    @Nullable Content value,
+    List<Header> headers,
+    boolean truncated) {
+  /** About the size of the JSON around a record or a header. */
+  private static final int OVERHEAD = 64;
+
+  /** A name can occur more than once. */
+  public record Header(String name, @Nullable Content value) {
+    int length() {
+      return OVERHEAD + name.length() + Content.length(value);
+    }
+  }
+
+  /** Keeps up to {@code maxBytes} of the key, of the value, and of all headers together. */
+  public static RecordView of(ConsumerRecord<byte[], byte[]> record, int maxBytes) {
+    Content key = Content.of(record.key(), maxBytes);
+    Content value = Content.of(record.value(), maxBytes);
+    List<Header> headers = headers(record.headers(), maxBytes);
+    boolean truncated =
+        Content.isTruncated(key)
+            || Content.isTruncated(value)
+            || headers.size() < record.headers().size()
+            || headers.stream().map(Header::value).anyMatch(Content::isTruncated);
+    return new RecordView(
+        record.partition(), record.offset(), record.timestamp(), key, value, headers, truncated);
+  }
+
+  private static List<Header> headers(List<RecordHeader> all, int maxBytes) {
+    List<Header> kept = new ArrayList<>();
+    int room = maxBytes;
+    for (RecordHeader header : all) {
+      if (header.key().length() > room) {
+        break;
+      }
+      Header view =
+          new Header(header.key(), Content.of(header.value(), room - header.key().length()));
+      kept.add(view);
+      room -= view.length();
+    }
+    return kept;
+  }
+
+  /** About the characters that it adds to an answer. */
+  int length() {
+    return OVERHEAD
+        + Content.length(key)
+        + Content.length(value)
+        + headers.stream().mapToInt(Header::length).sum();
+  }
+}
