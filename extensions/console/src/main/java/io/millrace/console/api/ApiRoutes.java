@@ -6,5 +6,21 @@ import io.millrace.console.http.Router;
 public final class ApiRoutes {
   private ApiRoutes() {}
 
-  public static void addTo(Router router) {}
+  public static void addTo(Router router) {
+    WebFiles.addTo(router);
+    ClusterRoutes.addTo(router);
+    TopicRoutes.addTo(router);
+    TopicConfigRoutes.addTo(router);
+    RecordRoutes.addTo(router);
+    SearchRoutes.addTo(router);
+    GroupRoutes.addTo(router);
+    OffsetRoutes.addTo(router);
+    QueueRoutes.addTo(router);
+    TransactionRoutes.addTo(router);
+    MoveRoutes.addTo(router);
+    UserRoutes.addTo(router);
+    AclRoutes.addTo(router);
+    QuotaRoutes.addTo(router);
+    MetadataRoutes.addTo(router);
+  }
 }

@@ -1,0 +1,105 @@
+package io.millrace.console.api;
+
+import io.millrace.client.MillraceException;
+import io.millrace.console.http.Request;
+import io.millrace.console.http.Router;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.acl.Acl;
+import io.millrace.protocol.acl.AclFilter;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.AclPermission;
+import io.millrace.protocol.acl.PatternType;
+import io.millrace.protocol.acl.Principal;
+import io.millrace.protocol.acl.ResourcePattern;
+import io.millrace.protocol.acl.ResourceType;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Permissions. */
+final class AclRoutes {
+  record Rule(
+      @Nullable String principal,
+      @Nullable String permission,
+      @Nullable String operation,
+      @Nullable String resourceType,
+      @Nullable String patternType,
+      @Nullable String name,
+      @Nullable String host) {
+    static Rule of(Acl acl) {
+      ResourcePattern pattern = acl.pattern();
+      return new Rule(
+          acl.principal().toString(),
+          Inputs.name(acl.permission()),
+          Inputs.name(acl.operation()),
+          Inputs.name(pattern.type()),
+          Inputs.name(pattern.patternType()),
+          pattern.name(),
+          acl.host());
+    }
+
+    Acl toAcl() {
+      ResourcePattern pattern =
+          new ResourcePattern(
+              Inputs.choice("resourceType", resourceType, ResourceType.class),
+              Inputs.choiceOr("patternType", patternType, PatternType.LITERAL),
+              Inputs.required("name", name));
+      return new Acl(
+          pattern,
+          Principal.parse(Inputs.required("principal", principal)),
+          Objects.requireNonNullElse(host, "*"),
+          Inputs.choice("operation", operation, AclOperation.class),
+          Inputs.choiceOr("permission", permission, AclPermission.ALLOW));
+    }
+  }
+
+  record Rules(boolean enforced, Page<Rule> rules) {}
+
+  private AclRoutes() {}
+
+  static void addTo(Router router) {
+    router.get("/api/v1/acls", AclRoutes::list);
+    router.post(
+        "/api/v1/acls",
+        request -> request.caller().admin().createAcls(List.of(request.body(Rule.class).toAcl())));
+    router.delete("/api/v1/acls", AclRoutes::remove);
+  }
+
+  private static Rules list(Request request) {
+    try {
+      Stream<Acl> all =
+          request.caller().admin().describeAcls(AclFilter.ALL).join().stream()
+              .sorted(
+                  Comparator.comparing(Acl::principal)
+                      .thenComparing(Acl::pattern)
+                      .thenComparing(Acl::operation));
+      return new Rules(true, Page.search(request, all, Acl::toString).map(Rule::of));
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof MillraceException refusal
+          && refusal.error() == ErrorCode.SECURITY_DISABLED) {
+        return new Rules(false, Page.of(request, List.of()));
+      }
+      throw e;
+    }
+  }
+
+  /** Removes exactly one rule: a parameter that is left out is never a wildcard. */
+  private static Map<String, Integer> remove(Request request) {
+    Rule rule =
+        new Rule(
+            request.query("principal").orElse(null),
+            request.query("permission").orElse(null),
+            request.query("operation").orElse(null),
+            request.query("resourceType").orElse(null),
+            request.query("patternType").orElse(null),
+            request.query("name").orElse(null),
+            request.query("host").orElse(null));
+    return Map.of(
+        "removed",
+        request.caller().admin().deleteAcls(List.of(AclFilter.of(rule.toAcl()))).join().size());
+  }
+}

@@ -1,0 +1,110 @@
+package io.millrace.console.api;
+
+import io.millrace.client.Admin;
+import io.millrace.client.LogDirectory;
+import io.millrace.client.TopicPartition;
+import io.millrace.client.report.ByteText;
+import io.millrace.client.report.DiskReport;
+import io.millrace.client.report.MoveProgress;
+import io.millrace.console.http.HttpException;
+import io.millrace.console.http.Request;
+import io.millrace.console.http.Router;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Resource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Moves of partitions between brokers. */
+final class MoveRoutes {
+  record Move(
+      String topic,
+      int partition,
+      List<Integer> adding,
+      List<Integer> removing,
+      long bytesCopied,
+      long bytesToCopy,
+      List<String> waitsFor,
+      String reason) {}
+
+  record Target(@Nullable List<Integer> replicas) {}
+
+  private MoveRoutes() {}
+
+  static void addTo(Router router) {
+    router.get("/api/v1/moves", MoveRoutes::list);
+    router.put("/api/v1/moves/{topic}/{partition}", MoveRoutes::start);
+    router.delete(
+        "/api/v1/moves/{topic}/{partition}", request -> reassign(request, Optional.empty()));
+  }
+
+  private static Page<Move> list(Request request) {
+    return Page.search(
+            request,
+            MoveProgress.read(request.caller().admin()).join().stream(),
+            one -> one.partition().topic())
+        .map(
+            one ->
+                new Move(
+                    one.partition().topic(),
+                    one.partition().partition(),
+                    one.move().addingReplicas(),
+                    one.move().removingReplicas(),
+                    one.bytesCopied(),
+                    one.bytesToCopy(),
+                    one.waitsFor(),
+                    one.reason()));
+  }
+
+  private static Void start(Request request) {
+    request.caller().require(AclOperation.ALTER, Resource.CLUSTER);
+    List<Integer> replicas = Inputs.nonEmpty("replicas", request.body(Target.class).replicas());
+    TopicPartition partition = named(request);
+    PartitionImage state =
+        VisibleTopics.partition(VisibleTopics.named(request), partition.partition());
+    if (replicas.size() < state.replicationFactor()) {
+      throw new IllegalArgumentException(
+          "%s has %d replicas, but the move names %d; to keep fewer copies, use 'millrace reassign apply'"
+              .formatted(partition, state.replicationFactor(), replicas.size()));
+    }
+    checkRoom(
+        request.caller().admin(),
+        partition,
+        replicas.stream().filter(id -> !state.replicas().contains(id)).toList());
+    return reassign(request, Optional.of(replicas));
+  }
+
+  /** A full disk would take all replicas in its log directory out of service. */
+  private static void checkRoom(Admin admin, TopicPartition partition, List<Integer> receivers) {
+    DiskReport disks = DiskReport.read(admin, admin.describeCluster().join().brokers()).join();
+    long needed =
+        disks.sizes().values().stream()
+            .mapToLong(sizes -> sizes.getOrDefault(partition, 0L))
+            .max()
+            .orElse(0);
+    for (int broker : receivers) {
+      long free =
+          disks.byBroker().getOrDefault(broker, List.of()).stream()
+              .mapToLong(LogDirectory::usableBytes)
+              .max()
+              .orElse(-1);
+      if (free >= 0 && free < needed) {
+        throw new HttpException(
+            409,
+            "node %d has %s of free disk space, but %s needs %s"
+                .formatted(broker, ByteText.of(free), partition, ByteText.of(needed)));
+      }
+    }
+  }
+
+  private static Void reassign(Request request, Optional<List<Integer>> replicas) {
+    return Calls.only(
+        request.caller().admin().alterPartitionReassignments(Map.of(named(request), replicas)));
+  }
+
+  private static TopicPartition named(Request request) {
+    return new TopicPartition(request.path("topic"), Inputs.pathNumber(request, "partition"));
+  }
+}

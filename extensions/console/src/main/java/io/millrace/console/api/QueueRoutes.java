@@ -1,0 +1,210 @@
+package io.millrace.console.api;
+
+import io.millrace.client.Admin;
+import io.millrace.client.ConsumerRecord;
+import io.millrace.client.GroupDescription;
+import io.millrace.client.GroupListing;
+import io.millrace.client.GroupListings;
+import io.millrace.client.GroupType;
+import io.millrace.client.Producer;
+import io.millrace.client.QueuePartition;
+import io.millrace.client.RedriveResult;
+import io.millrace.client.TopicPartition;
+import io.millrace.client.report.DeadLetters;
+import io.millrace.client.report.PartialAnswers;
+import io.millrace.client.report.QueueReport;
+import io.millrace.concurrent.Clock;
+import io.millrace.console.http.HttpException;
+import io.millrace.console.http.Request;
+import io.millrace.console.http.Router;
+import io.millrace.console.records.RecordView;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Resource;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Queues: a topic as one share group sees it. */
+final class QueueRoutes {
+  private static final String QUEUE = "/api/v1/queues/{group}/{topic}";
+  private static final int PEEKED_MESSAGES = 20;
+  private static final int PEEKED_BYTES = 1024;
+
+  record Queue(
+      String group,
+      String topic,
+      long depth,
+      long inFlight,
+      long delayed,
+      long blocked,
+      @Nullable Long oldestAgeMs,
+      @Nullable Long receivers,
+      List<String> problems) {}
+
+  record Details(Queue queue, List<Depth> partitions, @Nullable String deadLetterTopic) {}
+
+  record Depth(int partition, long depth) {}
+
+  record Message(RecordView record, String state, int deliveries, @Nullable Instant due) {}
+
+  record Redrive(@Nullable String deleted) {}
+
+  /** What to do with a dead letter whose message is no longer in the topic. */
+  private enum Deleted {
+    STOP,
+    SKIP,
+    COPY
+  }
+
+  private QueueRoutes() {}
+
+  static void addTo(Router router) {
+    router.get("/api/v1/queues", QueueRoutes::list);
+    router.get(QUEUE, QueueRoutes::describe);
+    router.get(QUEUE + "/messages", QueueRoutes::peek);
+    router.delete(
+        QUEUE + "/messages",
+        request ->
+            request.caller().admin().purgeQueue(request.path("topic"), request.path("group")));
+    router.post(QUEUE + "/redrive", QueueRoutes::redrive);
+  }
+
+  /** Pages count groups, because finding the topics of a group takes a request. */
+  private static Page<Queue> list(Request request) {
+    Admin admin = request.caller().admin();
+    GroupListings all = admin.listGroups(Set.of(), Set.of(GroupType.SHARE)).join();
+    Page<String> page =
+        Page.search(request, all.groups().stream().map(GroupListing::groupId), id -> id);
+    var groups = PartialAnswers.of(admin.describeGroups(page.items()));
+    Map<String, List<QueueReport>> reports =
+        PartialAnswers.of(
+                page.items().stream()
+                    .collect(Collectors.toMap(id -> id, id -> QueueReport.ofGroup(admin, id))))
+            .join();
+    List<Queue> queues =
+        new TreeMap<>(reports)
+            .values().stream()
+                .flatMap(List::stream)
+                .map(report -> summary(report, groups.join().get(report.group())))
+                .toList();
+    List<String> unread = page.items().stream().filter(id -> !reports.containsKey(id)).toList();
+    return page.withItems(queues)
+        .warnIf(!all.isComplete(), GroupRoutes.INCOMPLETE)
+        .warnIf(
+            !unread.isEmpty(),
+            "The queues of these groups could not be read: " + String.join(", ", unread));
+  }
+
+  private static Details describe(Request request) {
+    Admin admin = request.caller().admin();
+    GroupDescription group = GroupRoutes.named(request);
+    QueueReport report = QueueReport.read(admin, request.path("topic"), group.groupId()).join();
+    if (report.partitions().isEmpty()) {
+      throw new HttpException(
+          404, "group '" + report.group() + "' has no queue on topic '" + report.topic() + "'");
+    }
+    boolean seesConfigs =
+        request
+            .caller()
+            .permissions()
+            .allows(AclOperation.DESCRIBE_CONFIGS, Resource.group(report.group()));
+    return new Details(
+        summary(report, group),
+        report.partitions().stream().map(one -> new Depth(one.partition(), one.depth())).toList(),
+        seesConfigs ? DeadLetters.topicOf(admin, report.group()).join().orElse(null) : null);
+  }
+
+  private static Queue summary(QueueReport report, @Nullable GroupDescription group) {
+    return new Queue(
+        report.group(),
+        report.topic(),
+        report.depth(),
+        report.sum(QueuePartition::inFlight),
+        report.sum(QueuePartition::delayed),
+        report.sum(QueuePartition::blocked),
+        report.oldestAgeMillis(Clock.system().wallMillis()),
+        group == null ? null : report.receivers(group.members()),
+        report.partitions().stream()
+            .map(QueuePartition::problem)
+            .filter(problem -> !problem.isEmpty())
+            .distinct()
+            .toList());
+  }
+
+  private static List<Message> peek(Request request) {
+    TopicImage topic = VisibleTopics.named(request);
+    int index =
+        VisibleTopics.partition(topic, request.intQuery("partition", 0, 0, Integer.MAX_VALUE))
+            .partition();
+    return request
+        .caller()
+        .admin()
+        .peekQueue(
+            new TopicPartition(topic.name(), index), request.path("group"), 0, PEEKED_MESSAGES)
+        .join()
+        .stream()
+        .map(
+            one ->
+                new Message(
+                    RecordView.of(one.record(), PEEKED_BYTES),
+                    Inputs.name(one.state()),
+                    one.deliveryCount(),
+                    one.due()))
+        .toList();
+  }
+
+  private static CompletableFuture<RedriveResult> redrive(Request request) {
+    Admin admin = request.caller().admin();
+    String group = request.path("group");
+    Deleted deleted =
+        Inputs.choiceOr("deleted", request.body(Redrive.class).deleted(), Deleted.STOP);
+    String source =
+        DeadLetters.topicOf(admin, group)
+            .join()
+            .orElseThrow(
+                () -> new HttpException(409, "group '" + group + "' has no dead-letter topic"));
+    return admin.redriveQueue(request.path("topic"), group, source, onDeleted(request, deleted));
+  }
+
+  private static Function<ConsumerRecord<byte[], byte[]>, CompletableFuture<?>> onDeleted(
+      Request request, Deleted action) {
+    return switch (action) {
+      case STOP ->
+          letter ->
+              CompletableFuture.failedFuture(
+                  stoppedAt(
+                      letter,
+                      "its message is no longer in the topic; choose to skip or copy such messages"));
+      case SKIP -> letter -> CompletableFuture.allOf();
+      case COPY -> {
+        Producer<byte[], byte[]> producer = request.caller().producer();
+        yield letter ->
+            producer.send(
+                DeadLetters.copy(request.path("topic"), letter)
+                    .orElseThrow(
+                        () ->
+                            stoppedAt(
+                                letter,
+                                "it has no copy of its message; choose to skip such messages")));
+      }
+    };
+  }
+
+  private static HttpException stoppedAt(ConsumerRecord<?, ?> letter, String reason) {
+    return new HttpException(
+        409,
+        "stopped at dead letter "
+            + letter.offset()
+            + " of "
+            + letter.topicPartition()
+            + ": "
+            + reason);
+  }
+}

@@ -1,0 +1,101 @@
+package io.millrace.console.api;
+
+import io.millrace.client.Admin;
+import io.millrace.client.ConsumerRecord;
+import io.millrace.client.TopicPartition;
+import io.millrace.concurrent.Clock;
+import io.millrace.console.http.Request;
+import io.millrace.console.http.Router;
+import io.millrace.console.records.OffsetRange;
+import io.millrace.console.records.RecordFilter;
+import io.millrace.console.records.RecordQuery;
+import io.millrace.console.records.RecordView;
+import io.millrace.console.records.TopicScan;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Resource;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Browses, searches and follows a topic, one short step per request. */
+final class SearchRoutes {
+  private static final long STEP_NANOS = Duration.ofMillis(500).toNanos();
+
+  /**
+   * @param next continues this search; null if it is complete
+   * @param tail starts a search of the records that arrive after it; null if this request continued
+   *     a search
+   */
+  record Records(
+      List<RecordView> records,
+      long scanned,
+      long remaining,
+      @Nullable String next,
+      @Nullable String tail,
+      List<String> warnings) {}
+
+  record Continuation(@Nullable String cursor) {}
+
+  private SearchRoutes() {}
+
+  static void addTo(Router router) {
+    router.get(
+        "/api/v1/topics/{topic}/records",
+        request -> search(request, request.query("cursor").orElse(null)));
+    // The cursor of a topic with many partitions is too long for a URL.
+    router.post(
+        "/api/v1/topics/{topic}/records/search",
+        request -> search(request, request.body(Continuation.class).cursor()));
+  }
+
+  private static Records search(Request request, @Nullable String cursor) {
+    TopicImage topic = VisibleTopics.named(request);
+    request.caller().require(AclOperation.READ, Resource.topic(topic.name()));
+    RecordQuery query = query(request);
+    SearchScope scope = new SearchScope(request, topic, cursor);
+    Admin admin = request.caller().admin();
+    TopicScan scan =
+        new TopicScan(
+            (offsets, maxRecords) -> read(admin, topic.name(), offsets, maxRecords),
+            query,
+            scope.ranges(query.newestFirst()));
+
+    long start = Clock.system().monotonicNanos();
+    TopicScan.Result result =
+        scan.run(
+            () -> request.isCancelled() || Clock.system().monotonicNanos() - start > STEP_NANOS);
+    long remaining = result.remaining().stream().mapToLong(OffsetRange::size).sum();
+    return new Records(
+        result.records(),
+        result.scanned(),
+        remaining,
+        remaining == 0 ? null : OffsetRange.toCursor(result.remaining()),
+        scope.tail(),
+        scope.warnings());
+  }
+
+  private static RecordQuery query(Request request) {
+    RecordFilter.Part part =
+        Inputs.choiceOr("in", request.query("in").orElse(null), RecordFilter.Part.ALL);
+    return new RecordQuery(
+        new RecordFilter(request.query("search").orElse(""), part),
+        Inputs.choiceOr("order", request.query("order").orElse(null), RecordQuery.Order.NEWEST),
+        request.intQuery("limit", 50, 1, 1_000),
+        RecordRoutes.maxBytes(request));
+  }
+
+  private static Map<Integer, List<ConsumerRecord<byte[], byte[]>>> read(
+      Admin admin, String topic, Map<Integer, Long> offsets, int maxRecords) {
+    Map<TopicPartition, Long> positions = new HashMap<>();
+    offsets.forEach(
+        (partition, offset) -> positions.put(new TopicPartition(topic, partition), offset));
+    Map<Integer, List<ConsumerRecord<byte[], byte[]>>> records = new HashMap<>();
+    admin
+        .readRecords(positions, maxRecords)
+        .forEach((partition, answer) -> records.put(partition.partition(), answer.join()));
+    return records;
+  }
+}

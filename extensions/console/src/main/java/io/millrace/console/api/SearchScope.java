@@ -1,0 +1,122 @@
+package io.millrace.console.api;
+
+import io.millrace.client.TopicPartition;
+import io.millrace.client.report.OffsetResets;
+import io.millrace.client.report.PartitionOffsets;
+import io.millrace.client.report.ResetRule;
+import io.millrace.console.http.Request;
+import io.millrace.console.records.OffsetRange;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.TopicImage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The offsets that a search covers. Its first request fixes their ends, so that new records neither
+ * prolong the search nor shift its pages.
+ */
+final class SearchScope {
+  private final Request request;
+  private final String topic;
+  private final boolean hasCursor;
+  private final boolean fixesEnds;
+  private final Map<Integer, OffsetRange> wanted = new TreeMap<>();
+  private final Map<TopicPartition, PartitionOffsets> logs;
+
+  SearchScope(Request request, TopicImage topic, @Nullable String cursor) {
+    this.request = request;
+    this.topic = topic.name();
+    this.hasCursor = cursor != null;
+    if (cursor != null) {
+      wanted.putAll(OffsetRange.parseCursor(cursor));
+    }
+    this.fixesEnds = wanted.values().stream().allMatch(range -> range.to() == Long.MAX_VALUE);
+    if (fixesEnds) {
+      // A tail also gains the partitions that were added after it was made.
+      chosenPartitions(request, topic)
+          .forEach(index -> wanted.putIfAbsent(index, OffsetRange.startingAt(index, 0)));
+    }
+    List<PartitionImage> partitions =
+        wanted.keySet().stream().map(index -> VisibleTopics.partition(topic, index)).toList();
+    this.logs =
+        PartitionOffsets.read(request.caller().admin(), VisibleTopics.withLeader(topic, partitions))
+            .join();
+  }
+
+  private static IntStream chosenPartitions(Request request, TopicImage topic) {
+    List<String> chosen = request.queries("partition");
+    return chosen.isEmpty()
+        ? IntStream.range(0, topic.partitions().size())
+        : chosen.stream()
+            .mapToInt(text -> (int) Inputs.number("partition", text, Integer.MAX_VALUE));
+  }
+
+  List<OffsetRange> ranges(boolean newestFirst) {
+    Map<TopicPartition, Long> borders = hasCursor ? Map.of() : borders(newestFirst);
+    List<OffsetRange> ranges = new ArrayList<>();
+    logs.forEach(
+        (partition, log) -> {
+          OffsetRange range =
+              Objects.requireNonNull(wanted.get(partition.partition()))
+                  .within(log.start(), log.end());
+          Long border = borders.get(partition);
+          if (border != null) {
+            range = newestFirst ? range.within(0, border) : range.within(border, log.end());
+          }
+          ranges.add(range);
+        });
+    return ranges;
+  }
+
+  /**
+   * Where the parameter {@code offset} or {@code time} divides each log. Both directions include
+   * the record there.
+   */
+  private Map<TopicPartition, Long> borders(boolean newestFirst) {
+    Optional<Long> offset =
+        request.query("offset").map(text -> Inputs.number("offset", text, Long.MAX_VALUE - 1));
+    Optional<Long> time = request.query("time").map(Inputs::time);
+    if (offset.isPresent() && time.isPresent()) {
+      throw new IllegalArgumentException("start at an offset or at a time, not at both");
+    }
+    int after = newestFirst ? 1 : 0;
+    Map<TopicPartition, Long> borders = new HashMap<>();
+    if (offset.isPresent()) {
+      logs.keySet().forEach(partition -> borders.put(partition, offset.get() + after));
+    } else if (time.isPresent()) {
+      ResetRule rule =
+          OffsetResets.toTime(request.caller().admin(), logs.keySet(), time.get() + after).join();
+      logs.forEach((partition, log) -> borders.put(partition, rule.target(log)));
+    }
+    return borders;
+  }
+
+  /** The cursor for the records after this search; null unless this is its first request. */
+  @Nullable String tail() {
+    return fixesEnds
+        ? OffsetRange.toCursor(wanted.values().stream().map(this::after).toList())
+        : null;
+  }
+
+  private OffsetRange after(OffsetRange range) {
+    PartitionOffsets log = logs.get(new TopicPartition(topic, range.partition()));
+    return log == null ? range : OffsetRange.startingAt(range.partition(), log.end());
+  }
+
+  List<String> warnings() {
+    List<Integer> missing =
+        wanted.keySet().stream()
+            .filter(index -> !logs.containsKey(new TopicPartition(topic, index)))
+            .toList();
+    return missing.isEmpty()
+        ? List.of()
+        : List.of("These partitions were left out, because no leader answered: " + missing);
+  }
+}

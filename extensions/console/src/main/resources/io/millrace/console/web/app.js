@@ -1,0 +1,114 @@
+import { asError, send } from "./lib/api.js";
+import { sentence } from "./lib/format.js";
+import { isDark, toggleTheme } from "./lib/theme.js";
+import { View } from "./lib/view.js";
+import { loginPage } from "./pages/login.js";
+import { startPage } from "./routes.js";
+import { icon } from "./ui/icons.js";
+import { button, loaded, toast } from "./ui/parts.js";
+import { html, render } from "./vendor/lit-html.js";
+
+const SECTIONS = /** @type {const} */ ([
+  "overview",
+  "topics",
+  "groups",
+  "queues",
+  "transactions",
+  "moves",
+  "access",
+  "metadata",
+]);
+const RETRY_MS = 3000;
+
+/** @type {Api["Session"] | undefined} */
+let session;
+/** @type {View | undefined} */
+let view;
+/** @type {() => unknown} */
+let draw = () => null;
+
+async function loadSession() {
+  view?.close();
+  session = undefined;
+  try {
+    session = await send("GET", "/session");
+    navigate();
+  } catch (error) {
+    show(() => html`<main class="login">${loaded({ error: asError(error) }, () => null)}</main>`);
+    setTimeout(loadSession, RETRY_MS);
+  }
+}
+
+function navigate() {
+  if (!session) return;
+  view?.close();
+  view = new View(location.hash, redraw);
+  if (session.loginRequired && !session.user) {
+    show(loginPage(view, session, loadSession));
+    document.querySelector("input")?.focus();
+  } else {
+    const page = startPage(view);
+    show(() => shell(page()));
+  }
+}
+
+/** @param {() => unknown} next */
+function show(next) {
+  // Starts from an empty document, so that no text typed on one page reappears on the next.
+  render(null, document.body);
+  draw = next;
+  redraw();
+  document.title = `${document.querySelector("h1")?.textContent ?? "Console"} · Millrace`;
+  scrollTo(0, 0);
+}
+
+function redraw() {
+  render(draw(), document.body);
+}
+
+function focusContent() {
+  document.querySelector("main")?.focus({ preventScroll: true });
+}
+
+function logOut() {
+  send("DELETE", "/session").then(loadSession, (error) => toast(asError(error).message));
+}
+
+/** @param {unknown} content */
+function shell(content) {
+  const current = view?.path.split("/")[1] || "overview";
+  const links = SECTIONS.map(
+    (name) => html`<a href="#/${name === "overview" ? "" : name}" aria-current=${name === current && "page"}>
+      ${icon(name)}${sentence(name)}
+    </a>`,
+  );
+  return html`<div class="shell">
+    ${button("Skip to content", focusContent, "skip")}
+    <aside class="sidebar">
+      <div class="brand"><img src="logo.svg" alt="" width="28" height="28" />Millrace</div>
+      <nav aria-label="Sections">${links}</nav>
+      <footer>
+        <a href="openapi.yaml" download>${icon("code")}<span>OpenAPI file</span></a>
+        <button @click=${toggleTheme}>${icon("theme")}<span>${isDark() ? "Light" : "Dark"} theme</span></button>
+        ${session?.loginRequired ? html`<button @click=${logOut}>${icon("logout")}<span>Log out ${session.user}</span></button>` : null}
+      </footer>
+    </aside>
+    <main tabindex="-1">${content}</main>
+  </div>`;
+}
+
+addEventListener("hashchange", () => {
+  navigate();
+  focusContent();
+});
+addEventListener("sessionend", () => session && loadSession());
+addEventListener("themechange", redraw);
+addEventListener("keydown", (event) => {
+  const search = document.querySelector("input[type=search]");
+  const typing = document.activeElement?.closest("input, select, dialog");
+  if (event.key === "/" && !typing && search instanceof HTMLElement) {
+    event.preventDefault();
+    search.focus();
+  }
+});
+loadSession();

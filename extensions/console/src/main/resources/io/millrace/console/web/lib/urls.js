@@ -1,0 +1,21 @@
+/** @typedef {Record<string, string | number | boolean | null | undefined>} Query */
+
+/**
+ * A template tag that encodes each value as one segment of a path.
+ * @param {TemplateStringsArray} parts
+ * @param {(string | number)[]} values
+ */
+export function path(parts, ...values) {
+  return String.raw(parts, ...values.map(encodeURIComponent));
+}
+
+/**
+ * Appends the parameters that have a value.
+ * @param {string} base
+ * @param {Query} query
+ */
+export function withQuery(base, query) {
+  const given = Object.entries(query).filter(([, value]) => value || value === 0);
+  const text = given.map(([name, value]) => path`${name}=${String(value)}`).join("&");
+  return text ? `${base}?${text}` : base;
+}

@@ -1,0 +1,86 @@
+import { asError } from "./api.js";
+import { withQuery } from "./urls.js";
+
+const REFRESH_MS = 5000;
+
+/**
+ * The latest answer of a poll. After a failure, `data` keeps the answer before it.
+ * @template T
+ * @typedef {{ data?: T, error?: Error }} Resource
+ */
+
+/**
+ * A page starts its requests, and returns the function that draws it.
+ * @typedef {(view: View, ...params: string[]) => () => unknown} Page
+ */
+
+/** One visit of a page: its URL, and its requests, which end when the user leaves. */
+export class View {
+  #visit = new AbortController();
+  /** @type {(() => void)[]} */
+  #polls = [];
+
+  /**
+   * @param {string} hash such as `#/topics?search=orders`
+   * @param {() => void} redraw
+   */
+  constructor(hash, redraw) {
+    const [path, ...query] = hash.slice(1).split("?");
+    this.path = path || "/";
+    /** @type {Record<string, string | undefined>} */
+    this.query = Object.fromEntries(new URLSearchParams(query.join("?")));
+    this.redraw = redraw;
+    this.signal = this.#visit.signal;
+    document.addEventListener("visibilitychange", () => document.hidden || this.refresh(), { signal: this.signal });
+  }
+
+  /**
+   * Loads data, and again every few seconds while the tab is visible.
+   * @template T
+   * @param {(signal: AbortSignal) => Promise<T>} load
+   * @param {number} [pause] in milliseconds
+   * @returns {Resource<T>}
+   */
+  poll(load, pause = REFRESH_MS) {
+    /** @type {Resource<T>} */
+    const resource = {};
+    let round = new AbortController();
+    const run = async () => {
+      round.abort();
+      round = new AbortController();
+      const signal = AbortSignal.any([round.signal, this.signal]);
+      const result = await load(signal).then(
+        (data) => ({ data, error: undefined }),
+        (error) => ({ error: asError(error) }),
+      );
+      if (!signal.aborted) {
+        Object.assign(resource, result);
+        setTimeout(() => signal.aborted || document.hidden || run(), result.error ? REFRESH_MS : pause);
+        this.redraw();
+      }
+    };
+    this.#polls.push(run);
+    run();
+    return resource;
+  }
+
+  refresh() {
+    for (const run of this.#polls) run();
+  }
+
+  /**
+   * Changes filters in the URL, without a new entry in the browser's history.
+   * @param {Record<string, string | undefined>} changes
+   */
+  setQuery(changes) {
+    if (this.signal.aborted) return;
+    this.query = { ...this.query, ...changes };
+    history.replaceState(null, "", withQuery(`#${this.path}`, this.query));
+    this.refresh();
+    this.redraw();
+  }
+
+  close() {
+    this.#visit.abort();
+  }
+}

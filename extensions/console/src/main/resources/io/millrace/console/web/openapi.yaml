@@ -1,0 +1,1254 @@
+openapi: "3.1.0"
+info:
+  title: Millrace HTTP API
+  version: "1"
+  description: |
+    Every node serves this API for the whole cluster. A request has the permissions and quotas of its user.
+
+    64-bit numbers are strings, because JavaScript rounds them. A number that is unknown is null.
+    POST, PUT and PATCH need `Content-Type: application/json`.
+servers:
+  - { url: api/v1 }
+security:
+  - {}
+  - { password: [] }
+  - { token: [] }
+  - { certificate: [] }
+paths:
+  /session:
+    get:
+      operationId: getSession
+      tags: [Session]
+      summary: "Who is logged in, and how to log in"
+      security: []
+      responses:
+        "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/Session" } } } }
+        default: { $ref: "#/components/responses/Failure" }
+    post:
+      operationId: logIn
+      tags: [Session]
+      summary: Log in and get a cookie
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                user: { type: string }
+                password: { type: string }
+                token: { type: string }
+      responses:
+        "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/Session" } } } }
+        default: { $ref: "#/components/responses/Failure" }
+    delete:
+      operationId: logOut
+      tags: [Session]
+      summary: Log out
+      security: []
+      responses:
+        "204": { description: Done }
+        default: { $ref: "#/components/responses/Failure" }
+  /cluster:
+    get:
+      operationId: getCluster
+      tags: [Cluster]
+      summary: "Health, nodes, disks and the quorum"
+      responses:
+        "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/Cluster" } } } }
+        default: { $ref: "#/components/responses/Failure" }
+  /history:
+    get:
+      operationId: getHistory
+      tags: [Cluster]
+      summary: "Traffic, latency and lag of the last hour"
+      responses:
+        "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/History" } } } }
+        default: { $ref: "#/components/responses/Failure" }
+  /decisions:
+    get:
+      operationId: listDecisions
+      tags: [Cluster]
+      summary: "What the cluster decided by itself, newest first"
+      parameters: [{ name: limit, in: query, schema: { type: integer } }]
+      responses:
+        "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/Decisions" } } } }
+        default: { $ref: "#/components/responses/Failure" }
+  /nodes/{node}/drain:
+    parameters:
+      - { name: node, in: path, required: true, schema: { type: integer } }
+    put:
+      operationId: drainNode
+      tags: [Cluster]
+      summary: Move all replicas off a node
+      requestBody: { required: true, content: { application/json: { schema: { type: object } } } }
+      responses:
+        "204": { description: Done }
+        default: { $ref: "#/components/responses/Failure" }
+    delete:
+      operationId: stopDraining
+      tags: [Cluster]
+      summary: Stop draining a node
+      responses:
+        "204": { description: Done }
+        default: { $ref: "#/components/responses/Failure" }
+  /topics:
+    get:
+      operationId: listTopics
+      tags: [Topics]
+      summary: List topics
+      parameters:
+        - { name: show, in: query, schema: { type: string, enum: [user, all, unhealthy], default: user } }
+        - { $ref: "#/components/parameters/search" }
+        - { $ref: "#/components/parameters/page" }
+        - { $ref: "#/components/parameters/pageSize" }
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - type: object
+                    required: [items]
+                    properties:
+                      items: { type: array, items: { $ref: "#/components/schemas/Topic" } }
+        default: { $ref: "#/components/responses/Failure" }
+    post:
+      operationId: createTopic
+      tags: [Topics]
+      summary: Create a topic
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name]
+              properties:
+                name: { type: string }
+                partitions: { type: integer }
+                replicationFactor: { type: integer }
+                configs: { type: object, additionalProperties: { type: string } }
+      responses:
+        "201":
+          description: Created
+          content:
+            application/json: { schema: { type: object, required: [name], properties: { name: { type: string } } } }
+        default: { $ref: "#/components/responses/Failure" }
+  /topics/{topic}:
+    parameters:
+      - { name: topic, in: path, required: true, schema: { type: string } }
+    get:
+      operationId: getTopic
+      tags: [Topics]
+      summary: Describe a topic
+      responses:
+        "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/Topic" } } } }
+        default: { $ref: "#/components/responses/Failure" }
+    patch:
+      operationId: addPartitions
+      tags: [Topics]
+      summary: Add partitions
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [partitions]
+              properties:
+                partitions: { type: integer, description: The new total }
+      responses:
+        "204": { description: Done }
+        default: { $ref: "#/components/responses/Failure" }
+    delete:
+      operationId: deleteTopic
+      tags: [Topics]
+      summary: Delete a topic and its records
+      responses:
+        "204": { description: Done }
+        default: { $ref: "#/components/responses/Failure" }
+  /topics/{topic}/partitions:
+    parameters:
+      - { name: topic, in: path, required: true, schema: { type: string } }
+    get:
+      operationId: listPartitions
+      tags: [Topics]
+      summary: "Leaders, replicas and offsets"
+      parameters: [{ $ref: "#/components/parameters/page" }, { $ref: "#/components/parameters/pageSize" }]
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - type: object
+                    required: [items]
+                    properties:
+                      items: { type: array, items: { $ref: "#/components/schemas/Partition" } }
+        default: { $ref: "#/components/responses/Failure" }
+  /topics/{topic}/brokers:
+    parameters:
+      - { name: topic, in: path, required: true, schema: { type: string } }
+    get:
+      operationId: listTopicBrokers
+      tags: [Topics]
+      summary: The size of the topic on each broker
+      responses:
+        "200":
+          description: OK
+          content: { application/json: { schema: { type: array, items: { $ref: "#/components/schemas/Broker" } } } }
+        default: { $ref: "#/components/responses/Failure" }
+  /topics/{topic}/configs:
+    parameters:
+      - { name: topic, in: path, required: true, schema: { type: string } }
+    get:
+      operationId: listConfigs
+      tags: [Topics]
+      summary: List configs
+      responses:
+        "200":
+          description: OK
+          content: { application/json: { schema: { type: array, items: { $ref: "#/components/schemas/Config" } } } }
+        default: { $ref: "#/components/responses/Failure" }
+    patch:
+      operationId: alterConfigs
+      tags: [Topics]
+      summary: Change configs; null resets one
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [configs]
+              properties:
+                configs: { type: object, additionalProperties: { type: [string, "null"] } }
+      responses:
+        "204": { description: Done }
+        default: { $ref: "#/components/responses/Failure" }
+  /topics/{topic}/records:
+    parameters:
+      - { name: topic, in: path, required: true, schema: { type: string } }
+    get:
+      operationId: readRecords
+      tags: [Records]
+      summary: "Read or search records, one step at a time"
+      parameters:
+        - { $ref: "#/components/parameters/text" }
+        - { $ref: "#/components/parameters/part" }
+        - { $ref: "#/components/parameters/order" }
+        - { $ref: "#/components/parameters/partitions" }
+        - { $ref: "#/components/parameters/offset" }
+        - { $ref: "#/components/parameters/time" }
+        - { $ref: "#/components/parameters/limit" }
+        - { $ref: "#/components/parameters/maxBytes" }
+        - name: cursor
+          in: query
+          description: "'next' or 'tail' of an earlier answer. Keep the other parameters the same"
+          schema: { type: string }
+      responses:
+        "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/Records" } } } }
+        default: { $ref: "#/components/responses/Failure" }
+    post:
+      operationId: sendRecord
+      tags: [Records]
+      summary: Send a record and wait for its acknowledgement
+      requestBody: { required: true, content: { application/json: { schema: { $ref: "#/components/schemas/NewRecord" } } } }
+      responses:
+        "201":
+          description: Created
+          content: { application/json: { schema: { $ref: "#/components/schemas/SentRecord" } } }
+        default: { $ref: "#/components/responses/Failure" }
+  /topics/{topic}/records/search:
+    parameters:
+      - { name: topic, in: path, required: true, schema: { type: string } }
+    post:
+      operationId: searchRecords
+      tags: [Records]
+      summary: Read or search with a cursor that is too long for a URL
+      parameters:
+        - { $ref: "#/components/parameters/text" }
+        - { $ref: "#/components/parameters/part" }
+        - { $ref: "#/components/parameters/order" }
+        - { $ref: "#/components/parameters/partitions" }
+        - { $ref: "#/components/parameters/offset" }
+        - { $ref: "#/components/parameters/time" }
+        - { $ref: "#/components/parameters/limit" }
+        - { $ref: "#/components/parameters/maxBytes" }
+      requestBody:
+        required: true
+        content: { application/json: { schema: { type: object, properties: { cursor: { type: [string, "null"] } } } } }
+      responses:
+        "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/Records" } } } }
+        default: { $ref: "#/components/responses/Failure" }
+  /topics/{topic}/partitions/{partition}/records/{offset}:
+    parameters:
+      - { name: topic, in: path, required: true, schema: { type: string } }
+      - { name: partition, in: path, required: true, schema: { type: integer } }
+      - { name: offset, in: path, required: true, schema: { type: string, format: int64 } }
+    get:
+      operationId: getRecord
+      tags: [Records]
+      summary: Read one record
+      parameters: [{ $ref: "#/components/parameters/maxBytes" }]
+      responses:
+        "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/Record" } } } }
+        default: { $ref: "#/components/responses/Failure" }
+  /topics/{topic}/partitions/{partition}/records/{offset}/key:
+    parameters:
+      - { name: topic, in: path, required: true, schema: { type: string } }
+      - { name: partition, in: path, required: true, schema: { type: integer } }
+      - { name: offset, in: path, required: true, schema: { type: string, format: int64 } }
+    get:
+      operationId: downloadKey
+      tags: [Records]
+      summary: Download the whole key
+      responses:
+        "200": { description: OK, content: { application/octet-stream: {} } }
+        default: { $ref: "#/components/responses/Failure" }
+  /topics/{topic}/partitions/{partition}/records/{offset}/value:
+    parameters:
+      - { name: topic, in: path, required: true, schema: { type: string } }
+      - { name: partition, in: path, required: true, schema: { type: integer } }
+      - { name: offset, in: path, required: true, schema: { type: string, format: int64 } }
+    get:
+      operationId: downloadValue
+      tags: [Records]
+      summary: Download the whole value
+      responses:
+        "200": { description: OK, content: { application/octet-stream: {} } }
+        default: { $ref: "#/components/responses/Failure" }
+  /groups:
+    get:
+      operationId: listGroups
+      tags: [Groups]
+      summary: "List groups, except those of queues"
+      parameters:
+        - { $ref: "#/components/parameters/search" }
+        - { $ref: "#/components/parameters/page" }
+        - { $ref: "#/components/parameters/pageSize" }
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - type: object
+                    required: [items]
+                    properties:
+                      items: { type: array, items: { $ref: "#/components/schemas/Group" } }
+        default: { $ref: "#/components/responses/Failure" }
+  /groups/{group}:
+    parameters:
+      - { name: group, in: path, required: true, schema: { type: string } }
+    get:
+      operationId: getGroup
+      tags: [Groups]
+      summary: Describe a group
+      responses:
+        "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/Group" } } } }
+        default: { $ref: "#/components/responses/Failure" }
+    delete:
+      operationId: deleteGroup
+      tags: [Groups]
+      summary: Delete a group without members
+      responses:
+        "204": { description: Done }
+        default: { $ref: "#/components/responses/Failure" }
+  /groups/{group}/members:
+    parameters:
+      - { name: group, in: path, required: true, schema: { type: string } }
+    get:
+      operationId: listMembers
+      tags: [Groups]
+      summary: List members
+      parameters: [{ $ref: "#/components/parameters/page" }, { $ref: "#/components/parameters/pageSize" }]
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - type: object
+                    required: [items]
+                    properties:
+                      items: { type: array, items: { $ref: "#/components/schemas/Member" } }
+        default: { $ref: "#/components/responses/Failure" }
+  /groups/{group}/rebalance:
+    parameters:
+      - { name: group, in: path, required: true, schema: { type: string } }
+    get:
+      operationId: getRebalance
+      tags: [Groups]
+      summary: Why the group last rebalanced
+      responses:
+        "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/Rebalance" } } } }
+        default: { $ref: "#/components/responses/Failure" }
+  /groups/{group}/offsets:
+    parameters:
+      - { name: group, in: path, required: true, schema: { type: string } }
+    get:
+      operationId: listOffsets
+      tags: [Groups]
+      summary: Offsets and lag by partition
+      parameters: [{ $ref: "#/components/parameters/page" }, { $ref: "#/components/parameters/pageSize" }]
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - type: object
+                    required: [items]
+                    properties:
+                      items: { type: array, items: { $ref: "#/components/schemas/Position" } }
+        default: { $ref: "#/components/responses/Failure" }
+    patch:
+      operationId: setOffsets
+      tags: [Groups]
+      summary: "Set offsets of a group without members; after a failure, some may be set"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [offsets]
+              properties:
+                offsets: { type: array, items: { $ref: "#/components/schemas/NewOffset" } }
+      responses:
+        "204": { description: Done }
+        default: { $ref: "#/components/responses/Failure" }
+  /groups/{group}/offsets/preview:
+    parameters:
+      - { name: group, in: path, required: true, schema: { type: string } }
+    get:
+      operationId: previewReset
+      tags: [Groups]
+      summary: Compute the offsets for a reset
+      parameters:
+        - { name: to, in: query, required: true, schema: { type: string, enum: [earliest, latest, time, offset, shift] } }
+        - { $ref: "#/components/parameters/time" }
+        - { $ref: "#/components/parameters/offset" }
+        - { name: by, in: query, description: For a shift, schema: { type: string, format: int64 } }
+        - { name: topic, in: query, schema: { type: string } }
+        - { name: partition, in: query, schema: { type: integer } }
+      responses:
+        "200":
+          description: OK
+          content: { application/json: { schema: { type: array, items: { $ref: "#/components/schemas/PlannedOffset" } } } }
+        default: { $ref: "#/components/responses/Failure" }
+  /queues:
+    get:
+      operationId: listQueues
+      tags: [Queues]
+      summary: List queues; search and pages apply to their groups
+      parameters:
+        - { $ref: "#/components/parameters/search" }
+        - { $ref: "#/components/parameters/page" }
+        - { $ref: "#/components/parameters/pageSize" }
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - type: object
+                    required: [items]
+                    properties:
+                      items: { type: array, items: { $ref: "#/components/schemas/Queue" } }
+        default: { $ref: "#/components/responses/Failure" }
+  /queues/{group}/{topic}:
+    parameters:
+      - { name: group, in: path, required: true, schema: { type: string } }
+      - { name: topic, in: path, required: true, schema: { type: string } }
+    get:
+      operationId: getQueue
+      tags: [Queues]
+      summary: Describe a queue
+      responses:
+        "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/QueueDetails" } } } }
+        default: { $ref: "#/components/responses/Failure" }
+  /queues/{group}/{topic}/messages:
+    parameters:
+      - { name: group, in: path, required: true, schema: { type: string } }
+      - { name: topic, in: path, required: true, schema: { type: string } }
+    get:
+      operationId: peekQueue
+      tags: [Queues]
+      summary: Look at the 20 oldest messages of a partition without receiving them
+      parameters: [{ name: partition, in: query, schema: { type: integer, default: 0 } }]
+      responses:
+        "200":
+          description: OK
+          content: { application/json: { schema: { type: array, items: { $ref: "#/components/schemas/Message" } } } }
+        default: { $ref: "#/components/responses/Failure" }
+    delete:
+      operationId: purgeQueue
+      tags: [Queues]
+      summary: Drop all messages for this group
+      responses:
+        "204": { description: Done }
+        default: { $ref: "#/components/responses/Failure" }
+  /queues/{group}/{topic}/redrive:
+    parameters:
+      - { name: group, in: path, required: true, schema: { type: string } }
+      - { name: topic, in: path, required: true, schema: { type: string } }
+    post:
+      operationId: redriveQueue
+      tags: [Queues]
+      summary: Return each dead letter to the queue once
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                deleted:
+                  type: string
+                  enum: [stop, skip, copy]
+                  default: stop
+                  description: What to do if retention has deleted a message
+      responses:
+        "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/Redriven" } } } }
+        default: { $ref: "#/components/responses/Failure" }
+  /transactions:
+    get:
+      operationId: listTransactions
+      tags: [Transactions]
+      summary: List open transactions
+      parameters:
+        - { $ref: "#/components/parameters/search" }
+        - { $ref: "#/components/parameters/page" }
+        - { $ref: "#/components/parameters/pageSize" }
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - type: object
+                    required: [items]
+                    properties:
+                      items: { type: array, items: { $ref: "#/components/schemas/Transaction" } }
+        default: { $ref: "#/components/responses/Failure" }
+  /transactions/{id}:
+    parameters:
+      - { name: id, in: path, required: true, schema: { type: string } }
+    delete:
+      operationId: abortTransaction
+      tags: [Transactions]
+      summary: Abort a transaction and fence its producer
+      responses:
+        "204": { description: Done }
+        default: { $ref: "#/components/responses/Failure" }
+  /moves:
+    get:
+      operationId: listMoves
+      tags: [Moves]
+      summary: List moves in progress
+      parameters:
+        - { $ref: "#/components/parameters/search" }
+        - { $ref: "#/components/parameters/page" }
+        - { $ref: "#/components/parameters/pageSize" }
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - type: object
+                    required: [items]
+                    properties:
+                      items: { type: array, items: { $ref: "#/components/schemas/Move" } }
+        default: { $ref: "#/components/responses/Failure" }
+  /moves/{topic}/{partition}:
+    parameters:
+      - { name: topic, in: path, required: true, schema: { type: string } }
+      - { name: partition, in: path, required: true, schema: { type: integer } }
+    put:
+      operationId: startMove
+      tags: [Moves]
+      summary: Move a partition
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [replicas]
+              properties:
+                replicas: { type: array, items: { type: integer }, description: The preferred leader first }
+      responses:
+        "204": { description: Done }
+        default: { $ref: "#/components/responses/Failure" }
+    delete:
+      operationId: cancelMove
+      tags: [Moves]
+      summary: Cancel a move
+      responses:
+        "204": { description: Done }
+        default: { $ref: "#/components/responses/Failure" }
+  /users:
+    get:
+      operationId: listUsers
+      tags: [Access]
+      summary: List users
+      parameters:
+        - { $ref: "#/components/parameters/search" }
+        - { $ref: "#/components/parameters/page" }
+        - { $ref: "#/components/parameters/pageSize" }
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - type: object
+                    required: [items]
+                    properties:
+                      items: { type: array, items: { $ref: "#/components/schemas/User" } }
+        default: { $ref: "#/components/responses/Failure" }
+    post:
+      operationId: addUser
+      tags: [Access]
+      summary: Add a user who does not exist yet
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name, password]
+              properties:
+                name: { type: string }
+                password: { type: string }
+      responses:
+        "204": { description: Done }
+        default: { $ref: "#/components/responses/Failure" }
+  /users/{user}:
+    parameters:
+      - { name: user, in: path, required: true, schema: { type: string } }
+    put:
+      operationId: setPassword
+      tags: [Access]
+      summary: "Set a password, adding the user if needed"
+      requestBody:
+        required: true
+        content:
+          application/json: { schema: { type: object, required: [password], properties: { password: { type: string } } } }
+      responses:
+        "204": { description: Done }
+        default: { $ref: "#/components/responses/Failure" }
+    delete:
+      operationId: removeUser
+      tags: [Access]
+      summary: Remove a user
+      responses:
+        "204": { description: Done }
+        default: { $ref: "#/components/responses/Failure" }
+  /acls:
+    get:
+      operationId: listAcls
+      tags: [Access]
+      summary: List permissions
+      parameters:
+        - { $ref: "#/components/parameters/search" }
+        - { $ref: "#/components/parameters/page" }
+        - { $ref: "#/components/parameters/pageSize" }
+      responses:
+        "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/Acls" } } } }
+        default: { $ref: "#/components/responses/Failure" }
+    post:
+      operationId: addAcl
+      tags: [Access]
+      summary: Add a permission
+      requestBody: { required: true, content: { application/json: { schema: { $ref: "#/components/schemas/Acl" } } } }
+      responses:
+        "204": { description: Done }
+        default: { $ref: "#/components/responses/Failure" }
+    delete:
+      operationId: removeAcl
+      tags: [Access]
+      summary: Remove one permission
+      parameters:
+        - { name: principal, in: query, required: true, description: "Such as User:alice", schema: { type: string } }
+        - { name: permission, in: query, schema: { type: string, enum: [allow, deny], default: allow } }
+        - { name: operation, in: query, required: true, schema: { $ref: "#/components/schemas/AclOperation" } }
+        - { name: resourceType, in: query, required: true, schema: { $ref: "#/components/schemas/AclResourceType" } }
+        - { name: patternType, in: query, schema: { type: string, enum: [literal, prefixed], default: literal } }
+        - name: name
+          in: query
+          required: true
+          description: The cluster is named kafka-cluster
+          schema: { type: string }
+        - { name: host, in: query, schema: { type: string, default: "*" } }
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json: { schema: { type: object, required: [removed], properties: { removed: { type: integer } } } }
+        default: { $ref: "#/components/responses/Failure" }
+  /quotas:
+    get:
+      operationId: listQuotas
+      tags: [Access]
+      summary: List quotas
+      parameters:
+        - { $ref: "#/components/parameters/search" }
+        - { $ref: "#/components/parameters/page" }
+        - { $ref: "#/components/parameters/pageSize" }
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - type: object
+                    required: [items]
+                    properties:
+                      items: { type: array, items: { $ref: "#/components/schemas/Quota" } }
+        default: { $ref: "#/components/responses/Failure" }
+    patch:
+      operationId: alterQuota
+      tags: [Access]
+      summary: Set or remove a quota
+      requestBody: { required: true, content: { application/json: { schema: { $ref: "#/components/schemas/Quota" } } } }
+      responses:
+        "204": { description: Done }
+        default: { $ref: "#/components/responses/Failure" }
+  /metadata:
+    get:
+      operationId: listMetadata
+      tags: [Metadata]
+      summary: Read keys of the metadata store
+      parameters:
+        - { $ref: "#/components/parameters/prefix" }
+        - { $ref: "#/components/parameters/limit" }
+        - { name: from, in: query, schema: { type: string } }
+      responses:
+        "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/MetadataKeys" } } } }
+        default: { $ref: "#/components/responses/Failure" }
+  /metadata/history:
+    get:
+      operationId: listMetadataChanges
+      tags: [Metadata]
+      summary: "Read changes, newest first"
+      parameters: [{ $ref: "#/components/parameters/prefix" }, { $ref: "#/components/parameters/limit" }]
+      responses:
+        "200":
+          description: OK
+          content: { application/json: { schema: { type: array, items: { $ref: "#/components/schemas/MetadataChange" } } } }
+        default: { $ref: "#/components/responses/Failure" }
+components:
+  securitySchemes:
+    password:
+      type: http
+      scheme: basic
+    token:
+      type: http
+      scheme: bearer
+    certificate:
+      type: mutualTLS
+  parameters:
+    page:
+      name: page
+      in: query
+      schema: { type: integer, default: 1 }
+    pageSize:
+      name: pageSize
+      in: query
+      schema: { type: integer, minimum: 1, maximum: 500, default: 50 }
+    search:
+      name: search
+      in: query
+      description: "A part of the name, in any case"
+      schema: { type: string }
+    limit:
+      name: limit
+      in: query
+      schema: { type: integer, minimum: 1, maximum: 1000, default: 50 }
+    prefix:
+      name: prefix
+      in: query
+      schema: { type: string, default: "/" }
+    maxBytes:
+      name: maxBytes
+      in: query
+      description: "Where the key, the value and the headers are cut off"
+      schema: { type: integer, minimum: 1, maximum: 1048576, default: 65536 }
+    text:
+      name: search
+      in: query
+      description: "Up to 256 characters, in any case. A header matches as name=value"
+      schema: { type: string }
+    part:
+      name: in
+      in: query
+      schema: { type: string, enum: [all, key, value, headers], default: all }
+    order:
+      name: order
+      in: query
+      schema: { type: string, enum: [newest, oldest], default: newest }
+    partitions:
+      name: partition
+      in: query
+      schema: { type: array, items: { type: integer } }
+    offset:
+      name: offset
+      in: query
+      description: Where to start in each partition
+      schema: { type: string, format: int64 }
+    time:
+      name: time
+      in: query
+      description: Where to start
+      schema: { type: string, format: date-time }
+  responses:
+    Failure:
+      description: "400 invalid, 401 no login, 403 no permission, 404 not found, 409 conflict, 413 too large, 429 or 503 try again"
+      content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
+  schemas:
+    Error:
+      type: object
+      required: [error, message]
+      properties:
+        error: { type: string, description: A Kafka error code or the name of the HTTP status }
+        message: { type: string }
+    Page:
+      type: object
+      required: [total, page, pageSize, warnings]
+      properties:
+        total: { type: integer }
+        page: { type: integer }
+        pageSize: { type: integer }
+        warnings: { type: array, items: { type: string }, description: Why items may be missing }
+    Session:
+      type: object
+      required: [user, loginRequired, methods, node]
+      properties:
+        user: { type: [string, "null"] }
+        loginRequired: { type: boolean }
+        methods: { type: array, items: { type: string, enum: [password, token, certificate] } }
+        node: { type: integer }
+    Cluster:
+      type: object
+      required: [id, status, problems, topics, partitions, leaderless, underReplicated, nodes, quorum]
+      properties:
+        id: { type: [string, "null"] }
+        status: { type: string, enum: [healthy, degraded, critical] }
+        problems: { type: array, items: { $ref: "#/components/schemas/Problem" } }
+        topics: { type: integer, description: Without internal topics }
+        partitions: { type: integer }
+        leaderless: { type: integer }
+        underReplicated: { type: integer }
+        nodes: { type: array, items: { $ref: "#/components/schemas/Node" } }
+        quorum:
+          anyOf: [{ $ref: "#/components/schemas/Quorum" }, { type: "null" }]
+          description: Null if it does not answer
+    Problem:
+      type: object
+      required: [summary, advice]
+      properties:
+        summary: { type: string }
+        advice: { type: string }
+    Node:
+      type: object
+      required: [id, address, rack, up, condition, leaders, replicas, disks]
+      properties:
+        id: { type: integer }
+        address: { type: string }
+        rack: { type: [string, "null"] }
+        up: { type: boolean }
+        condition: { type: string, enum: [normal, joining, cordoned, draining, lost] }
+        leaders: { type: integer }
+        replicas: { type: integer }
+        disks: { type: array, items: { $ref: "#/components/schemas/Disk" } }
+    Disk:
+      type: object
+      required: [path, failed, totalBytes, freeBytes, logBytes]
+      properties:
+        path: { type: string }
+        failed: { type: boolean }
+        totalBytes: { type: string, format: int64 }
+        freeBytes: { type: string, format: int64 }
+        logBytes: { type: string, format: int64 }
+    Quorum:
+      type: object
+      required: [leader, term, voters]
+      properties:
+        leader: { type: integer }
+        term: { type: integer }
+        voters: { type: array, items: { $ref: "#/components/schemas/Voter" } }
+    Voter:
+      type: object
+      required: [id, up, lag]
+      properties:
+        id: { type: integer }
+        up: { type: boolean }
+        lag: { type: string, format: int64, description: Entries behind the leader }
+    History:
+      type: object
+      required: [stepSeconds, times, series, missingNodes]
+      properties:
+        stepSeconds: { type: integer }
+        times: { type: array, items: { type: number }, description: Seconds since the epoch }
+        series: { $ref: "#/components/schemas/Series" }
+        missingNodes: { type: array, items: { type: integer } }
+    Series:
+      type: object
+      required: [bytesIn, bytesOut, recordsIn, errors, produceP50, produceP99, lag, queueDepth]
+      properties:
+        bytesIn: { type: array, items: { type: [number, "null"] }, description: Per second }
+        bytesOut: { type: array, items: { type: [number, "null"] }, description: Per second }
+        recordsIn: { type: array, items: { type: [number, "null"] }, description: Per second }
+        errors: { type: array, items: { type: [number, "null"] }, description: Per second }
+        produceP50: { type: array, items: { type: [number, "null"] }, description: Seconds }
+        produceP99: { type: array, items: { type: [number, "null"] }, description: Seconds }
+        lag: { type: array, items: { type: [number, "null"] } }
+        queueDepth: { type: array, items: { type: [number, "null"] } }
+    Decisions:
+      type: object
+      required: [decisions]
+      properties:
+        decisions: { type: array, items: { $ref: "#/components/schemas/Decision" } }
+    Decision:
+      type: object
+      required: [time, kind, summary, reason]
+      properties:
+        time: { type: [string, "null"], format: date-time }
+        kind: { type: string }
+        summary: { type: string }
+        reason: { type: string }
+    Topic:
+      type: object
+      required: [name, internal, partitions, replicationFactor, leaderless, underReplicated, records]
+      properties:
+        name: { type: string }
+        internal: { type: boolean }
+        partitions: { type: integer }
+        replicationFactor: { type: integer }
+        leaderless: { type: integer }
+        underReplicated: { type: integer }
+        records:
+          type: [string, "null"]
+          format: int64
+          description: "Counts offsets, so it includes transaction markers and compacted records"
+    Partition:
+      type: object
+      required: [partition, leader, replicas, inSync, adding, startOffset, endOffset]
+      properties:
+        partition: { type: integer }
+        leader: { type: [integer, "null"] }
+        replicas: { type: array, items: { type: integer } }
+        inSync: { type: array, items: { type: integer } }
+        adding: { type: array, items: { type: integer }, description: Replicas that a move adds }
+        startOffset: { type: [string, "null"], format: int64 }
+        endOffset: { type: [string, "null"], format: int64 }
+    Broker:
+      type: object
+      required: [id, up, bytes]
+      properties:
+        id: { type: integer }
+        up: { type: boolean }
+        bytes: { type: [string, "null"], format: int64, description: Needs Describe on the cluster }
+    Config:
+      type: object
+      required: [name, value, overridden, readOnly, description]
+      properties:
+        name: { type: string }
+        value: { type: [string, "null"] }
+        overridden: { type: boolean, description: Whether it is set for this topic }
+        readOnly: { type: boolean }
+        description: { type: [string, "null"] }
+    Content:
+      type: object
+      required: [size, truncated]
+      properties:
+        text: { type: string, description: Present for printable UTF-8 }
+        base64: { type: string, description: Present otherwise }
+        size: { type: integer, description: Bytes of the whole content }
+        truncated: { type: boolean }
+    Header:
+      type: object
+      required: [name, value]
+      properties:
+        name: { type: string }
+        value: { anyOf: [{ $ref: "#/components/schemas/Content" }, { type: "null" }] }
+    Record:
+      type: object
+      required: [partition, offset, timestamp, key, value, headers, truncated]
+      properties:
+        partition: { type: integer }
+        offset: { type: string, format: int64 }
+        timestamp: { type: string, format: int64, description: Milliseconds since the epoch }
+        key: { anyOf: [{ $ref: "#/components/schemas/Content" }, { type: "null" }] }
+        value: { anyOf: [{ $ref: "#/components/schemas/Content" }, { type: "null" }] }
+        headers: { type: array, items: { $ref: "#/components/schemas/Header" } }
+        truncated: { type: boolean, description: Whether any part is cut off }
+    Records:
+      type: object
+      required: [records, scanned, remaining, next, tail, warnings]
+      properties:
+        records: { type: array, items: { $ref: "#/components/schemas/Record" } }
+        scanned: { type: string, format: int64, description: Offsets that this step has covered }
+        remaining: { type: string, format: int64 }
+        next: { type: [string, "null"], description: The cursor that continues this search; null when it is complete }
+        tail: { type: [string, "null"], description: The cursor for records that arrive later; only in the first answer }
+        warnings: { type: array, items: { type: string } }
+    NewRecord:
+      type: object
+      properties:
+        key: { type: [string, "null"] }
+        value: { type: [string, "null"] }
+        headers: { type: array, items: { $ref: "#/components/schemas/NewHeader" } }
+        partition: { type: integer }
+        encoding:
+          type: string
+          enum: [text, base64, hex]
+          default: text
+          description: "Of the key, the value and the values of headers"
+    NewHeader:
+      type: object
+      required: [name]
+      properties:
+        name: { type: string }
+        value: { type: [string, "null"] }
+    SentRecord:
+      type: object
+      required: [partition, offset, timestamp]
+      properties:
+        partition: { type: integer }
+        offset: { type: string, format: int64 }
+        timestamp: { type: string, format: int64 }
+    Group:
+      type: object
+      required: [id, type, state, coordinator, members, topics, lag, lagMs]
+      properties:
+        id: { type: string }
+        type: { type: string }
+        state: { type: string }
+        coordinator: { type: integer }
+        members: { type: [integer, "null"] }
+        topics: { type: array, items: { type: string } }
+        lag: { type: [string, "null"], format: int64, description: Null unless it is known for all partitions }
+        lagMs: { type: [string, "null"], format: int64, description: Age of the oldest unread record }
+    Member:
+      type: object
+      required: [id, instanceId, clientId, host, assignment]
+      properties:
+        id: { type: string }
+        instanceId: { type: [string, "null"] }
+        clientId: { type: string }
+        host: { type: string }
+        assignment: { type: object, additionalProperties: { type: array, items: { type: integer } } }
+    Rebalance:
+      type: object
+      required: [time, reason]
+      properties:
+        time: { type: [string, "null"], format: date-time }
+        reason: { type: [string, "null"] }
+    Position:
+      type: object
+      required: [topic, partition, committed, endOffset, lag, lagMs, clientId]
+      properties:
+        topic: { type: string }
+        partition: { type: integer }
+        committed: { type: [string, "null"], format: int64 }
+        endOffset: { type: [string, "null"], format: int64 }
+        lag: { type: [string, "null"], format: int64 }
+        lagMs: { type: [string, "null"], format: int64 }
+        clientId: { type: [string, "null"] }
+    PlannedOffset:
+      type: object
+      required: [topic, partition, committed, offset, note]
+      properties:
+        topic: { type: string }
+        partition: { type: integer }
+        committed: { type: [string, "null"], format: int64 }
+        offset: { type: string, format: int64 }
+        note: { type: string }
+    NewOffset:
+      type: object
+      required: [topic, partition, offset]
+      properties:
+        topic: { type: string }
+        partition: { type: integer }
+        offset: { type: string, format: int64 }
+    Queue:
+      type: object
+      required: [group, topic, depth, inFlight, delayed, blocked, oldestAgeMs, receivers, problems]
+      properties:
+        group: { type: string }
+        topic: { type: string }
+        depth: { type: string, format: int64, description: Messages that are not settled }
+        inFlight: { type: string, format: int64 }
+        delayed: { type: string, format: int64 }
+        blocked: { type: string, format: int64 }
+        oldestAgeMs: { type: [string, "null"], format: int64 }
+        receivers: { type: [string, "null"], format: int64 }
+        problems: { type: array, items: { type: string } }
+    QueueDetails:
+      type: object
+      required: [queue, partitions, deadLetterTopic]
+      properties:
+        queue: { $ref: "#/components/schemas/Queue" }
+        partitions: { type: array, items: { $ref: "#/components/schemas/QueuePartition" } }
+        deadLetterTopic: { type: [string, "null"], description: Needs DescribeConfigs on the group }
+    QueuePartition:
+      type: object
+      required: [partition, depth]
+      properties:
+        partition: { type: integer }
+        depth: { type: string, format: int64 }
+    Message:
+      type: object
+      required: [record, state, deliveries, due]
+      properties:
+        record: { $ref: "#/components/schemas/Record" }
+        state: { type: string, enum: [available, in_flight, delayed, blocked, archiving, unknown] }
+        deliveries: { type: integer }
+        due: { type: [string, "null"], format: date-time }
+    Redriven:
+      type: object
+      required: [returned, deleted]
+      properties:
+        returned: { type: string, format: int64 }
+        deleted: { type: string, format: int64, description: Dead letters that were skipped or copied }
+    Transaction:
+      type: object
+      required: [id, state, producerId, clientId, host, ageMs, timeoutMs, partitions]
+      properties:
+        id: { type: string }
+        state: { type: string, enum: [ongoing, prepare_commit, prepare_abort] }
+        producerId: { type: string, format: int64 }
+        clientId: { type: string }
+        host: { type: string }
+        ageMs: { type: [string, "null"], format: int64 }
+        timeoutMs: { type: string, format: int64 }
+        partitions: { type: object, additionalProperties: { type: array, items: { type: integer } } }
+    Move:
+      type: object
+      required: [topic, partition, adding, removing, bytesCopied, bytesToCopy, waitsFor, reason]
+      properties:
+        topic: { type: string }
+        partition: { type: integer }
+        adding: { type: array, items: { type: integer } }
+        removing: { type: array, items: { type: integer } }
+        bytesCopied: { type: string, format: int64 }
+        bytesToCopy: { type: string, format: int64 }
+        waitsFor: { type: array, items: { type: string } }
+        reason: { type: string }
+    User:
+      type: object
+      required: [name, mechanisms]
+      properties:
+        name: { type: string }
+        mechanisms: { type: array, items: { type: string } }
+    Acls:
+      type: object
+      required: [enforced, rules]
+      properties:
+        enforced: { type: boolean }
+        rules:
+          allOf:
+            - { $ref: "#/components/schemas/Page" }
+            - type: object
+              required: [items]
+              properties:
+                items: { type: array, items: { $ref: "#/components/schemas/Acl" } }
+    Acl:
+      type: object
+      required: [principal, operation, resourceType, name]
+      properties:
+        principal: { type: string, description: "Such as User:alice" }
+        permission: { type: string, enum: [allow, deny], default: allow }
+        operation: { $ref: "#/components/schemas/AclOperation" }
+        resourceType: { $ref: "#/components/schemas/AclResourceType" }
+        patternType: { type: string, enum: [literal, prefixed], default: literal }
+        name: { type: string, description: The cluster is named kafka-cluster }
+        host: { type: string, default: "*" }
+    Quota:
+      type: object
+      required: [type, limit]
+      properties:
+        user: { type: [string, "null"], description: An empty name stands for the default }
+        clientId: { type: [string, "null"] }
+        ip: { type: [string, "null"] }
+        type:
+          type: string
+          enum:
+            - producer_byte_rate
+            - consumer_byte_rate
+            - request_percentage
+            - controller_mutation_rate
+            - connection_creation_rate
+        limit: { type: [number, "null"], description: Null removes the quota }
+    MetadataKeys:
+      type: object
+      required: [entries, next]
+      properties:
+        entries: { type: array, items: { $ref: "#/components/schemas/MetadataKey" } }
+        next: { type: [string, "null"], description: The parameter 'from' for the next keys }
+    MetadataKey:
+      type: object
+      required: [key, value, revision]
+      properties:
+        key: { type: string }
+        value: { type: [string, "null"], description: JSON }
+        revision: { type: string, format: int64 }
+    MetadataChange:
+      type: object
+      required: [key, value, before, revision, timeMs, actor, operation, difference]
+      properties:
+        key: { type: string, description: Empty for changes that were only counted }
+        value: { type: [string, "null"] }
+        before: { type: [string, "null"] }
+        revision: { type: string, format: int64 }
+        timeMs: { type: string, format: int64 }
+        actor: { type: string }
+        operation: { type: string }
+        difference: { type: string }
+    AclOperation:
+      type: string
+      enum:
+        - all
+        - read
+        - write
+        - create
+        - delete
+        - alter
+        - describe
+        - cluster_action
+        - describe_configs
+        - alter_configs
+        - idempotent_write
+        - create_tokens
+        - describe_tokens
+        - two_phase_commit
+    AclResourceType:
+      type: string
+      enum: [topic, group, cluster, transactional_id, delegation_token, user]

@@ -1,0 +1,18 @@
+/** @import { View } from "../lib/view.js" */
+
+import { button, heading, tabs } from "../ui/parts.js";
+import { filterBox } from "../ui/table.js";
+import { html } from "../vendor/lit-html.js";
+
+/**
+ * The top of the pages for users, permissions and quotas.
+ * @param {View} view
+ * @param {string} noun what the page lists
+ * @param {(() => void) | null} add
+ */
+export function accessHeading(view, noun, add) {
+  return html`
+    ${heading("Access", { about: "Who can log in, what they may do, and how fast.", actions: add && button(`Add ${noun}`, add, "primary", "plus") })}
+    ${tabs(view, { Users: "/access", Permissions: "/access/permissions", Quotas: "/access/quotas" })}
+    <div class="toolbar">${filterBox(view, `Filter ${noun}s`)}</div>`;
+}

@@ -1,0 +1,46 @@
+/** @import { Page, Resource } from "../lib/view.js" */
+/** @import { Column } from "../ui/table.js" */
+
+import { get } from "../lib/api.js";
+import { count, duration, words } from "../lib/format.js";
+import { path } from "../lib/urls.js";
+import { badge, empty, heading } from "../ui/parts.js";
+import { filterBox, listCard } from "../ui/table.js";
+import { html } from "../vendor/lit-html.js";
+
+const SHOWN_TOPICS = 3;
+
+/** @type {Column<Api["Group"]>[]} */
+const COLUMNS = [
+  ["Group", (group) => html`<a class="name" href=${path`#/groups/${group.id}`}>${group.id}</a>`],
+  ["State", groupState],
+  [
+    "Topics",
+    ({ topics }) => topics.slice(0, SHOWN_TOPICS).join(", ") + (topics.length > SHOWN_TOPICS ? ", …" : ""),
+    "wrap muted optional",
+  ],
+  ["Members", (group) => count(group.members), "number optional"],
+  ["Lag", (group) => count(group.lag), "number"],
+  ["Behind by", (group) => duration(group.lagMs), "number"],
+];
+
+/** @type {Page} */
+export function groupsPage(view) {
+  /** @type {Resource<Paged<Api["Group"]>>} */
+  const groups = view.poll((signal) => get("/groups", signal, view.query));
+  const none = empty(
+    "groups",
+    "No groups yet",
+    "A group appears when a consumer joins it:",
+    "millrace consume orders --group billing",
+  );
+  return () => html`
+    ${heading("Groups", { about: "Lag counts unread records. “Behind by” is the age of the oldest of them." })}
+    <div class="toolbar">${filterBox(view, "Filter groups")}</div>
+    ${listCard(view, groups, COLUMNS, none)}`;
+}
+
+/** @param {Api["Group"]} group */
+export function groupState({ state }) {
+  return state === "empty" ? badge("Empty") : badge(words(state), state === "stable" ? "good" : "warn");
+}

@@ -1,0 +1,94 @@
+/** @import { View } from "../lib/view.js" */
+
+import { send } from "../lib/api.js";
+import { bytes, count, plural, words } from "../lib/format.js";
+import { path } from "../lib/urls.js";
+import { confirmAction } from "../ui/dialog.js";
+import { badge, button, card } from "../ui/parts.js";
+import { table } from "../ui/table.js";
+import { html } from "../vendor/lit-html.js";
+
+const NEARLY_FULL = 0.9;
+
+/**
+ * The nodes with their disks and their part in the quorum.
+ * @param {View} view
+ * @param {Api["Cluster"]} cluster
+ */
+export function nodesCard(view, { nodes, quorum }) {
+  const voters =
+    quorum &&
+    `Quorum: ${quorum.voters.filter((voter) => voter.up).length} of ${plural(quorum.voters.length, "voter")} up, term ${quorum.term}`;
+  return card(
+    "Nodes",
+    table(nodes, [
+      [
+        "Node",
+        (node) =>
+          html`<strong>Node ${node.id}</strong><small class="optional">${node.address}${node.rack && ` · ${node.rack}`}</small>`,
+        "nowrap",
+      ],
+      ["State", state],
+      ["Quorum", (node) => (quorum ? role(node.id, quorum) : "–"), "optional"],
+      ["Leaders", (node) => count(node.leaders), "number optional"],
+      ["Replicas", (node) => count(node.replicas), "number optional"],
+      ["Disks", (node) => (node.disks.length > 0 ? node.disks.map(disk) : "–")],
+      ["Actions", (node) => (nodes.length > 1 ? drainButton(view, node) : null), "controls"],
+    ]),
+    voters ?? "The quorum does not answer",
+  );
+}
+
+/** @param {Api["Node"]} node */
+function state({ up, condition, replicas }) {
+  const label = condition === "draining" && replicas === 0 ? "Drained" : words(condition);
+  return [up ? badge("Up", "good") : badge("Down", "bad"), " ", condition === "normal" ? null : badge(label, "warn")];
+}
+
+/**
+ * @param {number} id
+ * @param {Api["Quorum"]} quorum
+ */
+function role(id, quorum) {
+  const voter = quorum.voters.find((one) => one.id === id);
+  if (!voter) return "Observer";
+  if (id === quorum.leader) return "Controller";
+  if (!voter.up) return "Voter, no answer";
+  return Number(voter.lag) > 0 ? `Voter, ${count(voter.lag)} behind` : "Voter";
+}
+
+/** @param {Api["Disk"]} directory */
+function disk(directory) {
+  if (directory.failed) return html`<div title=${directory.path}>${badge("Out of service", "bad")}</div>`;
+  const used = 1 - Number(directory.freeBytes) / Math.max(1, Number(directory.totalBytes));
+  return html`<div title=${directory.path}>
+    <progress class=${used > NEARLY_FULL ? "bad" : ""} value=${used} aria-label="Used space of ${directory.path}"></progress>
+    <small>${bytes(directory.freeBytes)} free<span class="optional"> · ${bytes(directory.logBytes)} of logs</span></small>
+  </div>`;
+}
+
+/**
+ * @param {View} view
+ * @param {Api["Node"]} node
+ */
+function drainButton(view, node) {
+  const route = path`/nodes/${node.id}/drain`;
+  const question =
+    node.condition === "draining"
+      ? {
+          title: `Stop draining node ${node.id}?`,
+          effect:
+            "The node can get new replicas again. Moves that have begun continue, and replicas that have left do not return.",
+          action: "Stop draining",
+          run: () => send("DELETE", route),
+          done: `Node ${node.id} can get replicas again.`,
+        }
+      : {
+          title: `Drain node ${node.id}?`,
+          effect: `This moves ${plural(node.replicas, "replica")} to the other nodes. Producers and consumers continue.`,
+          action: "Drain",
+          run: () => send("PUT", route, {}),
+          done: `Draining node ${node.id}.`,
+        };
+  return button(question.action, () => confirmAction(view, question), "small");
+}

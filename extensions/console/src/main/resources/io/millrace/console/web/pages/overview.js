@@ -1,0 +1,102 @@
+/** @import { Page, Resource } from "../lib/view.js" */
+
+import { get } from "../lib/api.js";
+import { bytes, compact, count, duration, sentence } from "../lib/format.js";
+import { chart } from "../ui/chart.js";
+import { ago, card, empty, heading, loaded, notice, stats } from "../ui/parts.js";
+import { table } from "../ui/table.js";
+import { html } from "../vendor/lit-html.js";
+import { nodesCard } from "./nodes.js";
+
+const BYTE_STEPS = Array.from({ length: 50 }, (_, power) => 2 ** power);
+
+/** @type {Page} */
+export function overviewPage(view) {
+  /** @type {Resource<Api["Cluster"]>} */
+  const cluster = view.poll((signal) => get("/cluster", signal));
+  /** @type {Resource<Api["History"]>} */
+  const history = view.poll((signal) => get("/history", signal));
+  /** @type {Resource<Api["Decisions"]>} */
+  const decisions = view.poll((signal) => get("/decisions", signal, { limit: 15 }));
+
+  /**
+   * While the whole page fails, its parts do not repeat the error.
+   * @template T
+   * @param {Resource<T>} resource
+   */
+  const part = (resource) => (cluster.error ? { data: resource.data } : resource);
+
+  return () => [
+    heading("Overview", { about: cluster.data?.id && `Cluster ${cluster.data.id}` }),
+    loaded(cluster, (data) => [
+      cluster.error ? null : health(data),
+      totals(data),
+      loaded(part(history), charts),
+      nodesCard(view, data),
+      card("What the cluster decided", loaded(part(decisions), decisionTable)),
+    ]),
+  ];
+}
+
+/** @param {Api["Cluster"]} cluster */
+function health({ status, problems, leaderless, underReplicated }) {
+  if (status === "healthy") {
+    return notice(
+      "good",
+      "The cluster is healthy",
+      "All nodes are up, and every partition has a leader and is fully replicated.",
+    );
+  }
+  const list = html`<ul>
+    ${problems.map((problem) => html`<li>${problem.summary}<small>${problem.advice}</small></li>`)}
+    ${leaderless + underReplicated > 0 ? html`<li><a href="#/topics?show=unhealthy">Show the affected topics</a></li>` : null}
+  </ul>`;
+  return status === "critical"
+    ? notice("bad", "The cluster is not fully available", list)
+    : notice("warn", "The cluster needs attention", list);
+}
+
+/** @param {Api["Cluster"]} cluster */
+function totals(cluster) {
+  const stored = cluster.nodes.flatMap((node) => node.disks).reduce((sum, disk) => sum + Number(disk.logBytes), 0);
+  return stats({
+    "Nodes up": `${cluster.nodes.filter((node) => node.up).length} of ${cluster.nodes.length}`,
+    Topics: count(cluster.topics),
+    Partitions: count(cluster.partitions),
+    "Under-replicated": count(cluster.underReplicated),
+    "Without leader": count(cluster.leaderless),
+    Stored: bytes(stored),
+  });
+}
+
+/** @param {Api["History"]} history */
+function charts({ times: seconds, series, missingNodes }) {
+  const times = seconds.map(Number);
+  /** @param {(number | null)[]} values */
+  const millis = (values) => values.map((value) => value && value * 1000);
+  const traffic = { Produced: series.bytesIn, Consumed: series.bytesOut };
+  const latency = { Median: millis(series.produceP50), "99th percentile": millis(series.produceP99) };
+  const backlog = { "Group lag": series.lag, "Queue depth": series.queueDepth };
+  return html`<div class="columns">
+      ${chart("Traffic", { times, lines: traffic, format: (value) => `${bytes(value)}/s`, steps: BYTE_STEPS })}
+      ${chart("Produce latency", { times, lines: latency, format: duration })}
+      ${chart("Unread records", { times, lines: backlog, format: compact })}
+    </div>
+    ${missingNodes.length > 0 ? html`<small>The charts leave out nodes that do not answer: ${missingNodes.join(", ")}.</small>` : null}`;
+}
+
+/** @param {Api["Decisions"]} answer */
+function decisionTable({ decisions }) {
+  if (decisions.length === 0) {
+    return empty(
+      "overview",
+      "No recent decisions",
+      "When the cluster elects a leader or moves a replica by itself, the reason appears here.",
+    );
+  }
+  return table(decisions, [
+    ["When", (decision) => (decision.time ? ago(Date.parse(decision.time)) : "–")],
+    ["Decision", (decision) => sentence(decision.summary), "wrap"],
+    ["Reason", (decision) => sentence(decision.reason), "wrap muted"],
+  ]);
+}

@@ -1,0 +1,68 @@
+/** @import { Resource, View } from "../lib/view.js" */
+
+import { get, send } from "../lib/api.js";
+import { count, plural } from "../lib/format.js";
+import { path } from "../lib/urls.js";
+import { sendRecord } from "../records/send.js";
+import { confirmAction } from "../ui/dialog.js";
+import { badge, button, heading, loaded, tabs } from "../ui/parts.js";
+
+/**
+ * The heading, actions and tabs around each page of a topic.
+ * @param {View} view
+ * @param {string} name
+ * @param {(topic: Api["Topic"]) => unknown} content
+ * @param {() => void} [onSent]
+ */
+export function topicFrame(view, name, content, onSent) {
+  const base = path`/topics/${name}`;
+  /** @type {Resource<Api["Topic"]>} */
+  const topic = view.poll((signal) => get(base, signal));
+  const actions = [
+    button("Delete topic", () => deleteTopic(view, name), "danger"),
+    button("Send record", () => sendRecord(view, name, onSent), "primary", "plus"),
+  ];
+  return () => [
+    heading(name, {
+      parent: "Topics",
+      about: topic.data && summary(topic.data),
+      actions: topic.data?.internal === false ? actions : null,
+    }),
+    loaded(topic, (data) => [
+      tabs(view, { Records: base, Partitions: `${base}/partitions`, Configuration: `${base}/configs` }),
+      content(data),
+    ]),
+  ];
+}
+
+/** @param {Api["Topic"]} topic */
+export function topicState({ leaderless, underReplicated }) {
+  if (leaderless > 0) return badge(`${count(leaderless)} without leader`, "bad");
+  return underReplicated > 0 ? badge(`${count(underReplicated)} under-replicated`, "warn") : badge("Healthy", "good");
+}
+
+/** @param {Api["Topic"]} topic */
+function summary(topic) {
+  const facts = [
+    plural(topic.partitions, "partition"),
+    plural(topic.replicationFactor, "replica"),
+    topic.records && plural(topic.records, "record"),
+  ];
+  return [topicState(topic), " ", facts.filter(Boolean).join(" · ")];
+}
+
+/**
+ * @param {View} view
+ * @param {string} name
+ */
+function deleteTopic(view, name) {
+  confirmAction(view, {
+    title: `Delete topic ${name}?`,
+    effect: "All its records are deleted on all nodes. This cannot be undone.",
+    action: "Delete",
+    typeToConfirm: name,
+    run: () => send("DELETE", path`/topics/${name}`),
+    done: `Deleted topic ${name}.`,
+    leaveTo: "/topics",
+  });
+}

@@ -1,0 +1,87 @@
+/** @import { Page, Resource, View } from "../lib/view.js" */
+/** @import { Column } from "../ui/table.js" */
+
+import { get, send } from "../lib/api.js";
+import { count, plural } from "../lib/format.js";
+import { path } from "../lib/urls.js";
+import { openForm } from "../ui/dialog.js";
+import { input, optionalNumber, pairs, row, select, textarea, toggles } from "../ui/forms.js";
+import { badge, button, empty, heading, topicLink } from "../ui/parts.js";
+import { filterBox, listCard } from "../ui/table.js";
+import { html } from "../vendor/lit-html.js";
+import { topicState } from "./topic.js";
+
+const SHOWN = { "": "Your topics", all: "With internal", unhealthy: "Unhealthy" };
+const DAY_MS = 86400000;
+const RETENTIONS = [
+  ["", "Cluster default"],
+  ...[1, 7, 30, 365].map((days) => [`${days * DAY_MS}`, plural(days, "day")]),
+  ["-1", "Forever"],
+];
+
+/** @type {Page} */
+export function topicsPage(view) {
+  /** @type {Resource<Paged<Api["Topic"]>>} */
+  const topics = view.poll((signal) => get("/topics", signal, view.query));
+  return () => html`
+    ${heading("Topics", { actions: button("Create topic", () => createTopic(view), "primary", "plus") })}
+    <div class="toolbar">
+      ${filterBox(view, "Filter topics")}
+      ${toggles("Topics to show", SHOWN, view.query.show ?? "", (show) => view.setQuery({ show, page: "" }))}
+    </div>
+    ${listCard(view, topics, COLUMNS, whenEmpty(view))}`;
+}
+
+/** @type {Column<Api["Topic"]>[]} */
+const COLUMNS = [
+  ["Topic", (topic) => [topicLink(topic.name), " ", topic.internal ? badge("Internal") : null]],
+  ["State", topicState],
+  ["Partitions", (topic) => count(topic.partitions), "number optional"],
+  ["Replicas", (topic) => topic.replicationFactor, "number optional"],
+  ["Records", (topic) => count(topic.records), "number"],
+];
+
+/** @param {View} view */
+function whenEmpty(view) {
+  return view.query.show === "unhealthy"
+    ? empty("good", "All topics are healthy", "Every partition has a leader and is fully replicated.")
+    : empty(
+        "topics",
+        "No topics yet",
+        "A topic stores a stream of records. Create one here, or in a terminal:",
+        "millrace topics create orders",
+      );
+}
+
+/** @param {View} view */
+function createTopic(view) {
+  const number = { type: "number", min: 1, placeholder: "Cluster default" };
+  const policies = { "": "Cluster default", delete: "Delete old records", compact: "Keep the latest of each key" };
+  openForm(view, {
+    title: "Create a topic",
+    action: "Create",
+    body: ({ policy }) => [
+      input("Name", "name", { required: true, hint: "Letters, digits, dots, hyphens and underscores." }),
+      row(input("Partitions", "partitions", number), input("Replicas", "replicas", number)),
+      row(
+        select("Cleanup", "policy", policies),
+        policy === "compact" ? null : select("Keep records for", "retention", RETENTIONS),
+      ),
+      textarea("Other configs", "configs", { placeholder: "max.message.bytes=2097152", hint: "One per line." }),
+    ],
+    async submit({ name, partitions, replicas, policy, retention, configs }) {
+      await send("POST", "/topics", {
+        name,
+        partitions: optionalNumber(partitions),
+        replicationFactor: optionalNumber(replicas),
+        configs: {
+          "cleanup.policy": policy || undefined,
+          "retention.ms": retention || undefined,
+          ...Object.fromEntries(pairs(configs)),
+        },
+      });
+      location.hash = path`/topics/${name}`;
+      return `Created topic ${name}.`;
+    },
+  });
+}

@@ -1,0 +1,65 @@
+import { bytes } from "../lib/format.js";
+import { isJson, prettyJson } from "../ui/json.js";
+import { badge } from "../ui/parts.js";
+import { html } from "../vendor/lit-html.js";
+
+const PREVIEW_CHARACTERS = 200;
+const HEX_ROW_BYTES = 16;
+
+/**
+ * One line of a key or a value.
+ * @param {Api["Content"] | null} content
+ */
+export function preview(content) {
+  if (content === null || content.size === 0) return html`<i class="muted">${content ? "empty" : "null"}</i>`;
+  return (
+    content.text?.slice(0, PREVIEW_CHARACTERS) ?? [
+      badge(`binary, ${bytes(content.size)}`),
+      " ",
+      hex(bytesOf(content).slice(0, 32)),
+    ]
+  );
+}
+
+/**
+ * The formats that can show the content, the best first.
+ * @param {Api["Content"]} content
+ * @returns {Record<string, string>}
+ */
+export function formatsOf({ text, truncated }) {
+  if (text === undefined) return { hex: "Hex", text: "Text" };
+  return !truncated && isJson(text) ? { json: "JSON", text: "Text", hex: "Hex" } : { text: "Text", hex: "Hex" };
+}
+
+/**
+ * @param {Api["Content"]} content
+ * @param {string} format
+ */
+export function formatted(content, format) {
+  if (format === "hex") return html`<pre class="hex">${hexDump(bytesOf(content))}</pre>`;
+  const text = content.text ?? new TextDecoder().decode(bytesOf(content));
+  return html`<pre>${format === "json" ? prettyJson(text) : text}</pre>`;
+}
+
+/** @param {Api["Content"]} content */
+function bytesOf({ text, base64 }) {
+  return base64
+    ? Uint8Array.from(atob(base64), (character) => character.charCodeAt(0))
+    : new TextEncoder().encode(text);
+}
+
+/** @param {Uint8Array} data */
+function hex(data) {
+  return Array.from(data, (byte) => byte.toString(16).padStart(2, "0")).join(" ");
+}
+
+/** @param {Uint8Array} data */
+function hexDump(data) {
+  const lines = [];
+  for (let at = 0; at < data.length; at += HEX_ROW_BYTES) {
+    const part = data.subarray(at, at + HEX_ROW_BYTES);
+    const ascii = String.fromCharCode(...part).replace(/[^ -~]/g, ".");
+    lines.push(`${at.toString(16).padStart(6, "0")}  ${hex(part).padEnd(3 * HEX_ROW_BYTES)} ${ascii}`);
+  }
+  return lines.join("\n");
+}

@@ -1,0 +1,103 @@
+/** @import { View } from "../lib/view.js" */
+/** @import { Column } from "../ui/table.js" */
+
+import { asError, get } from "../lib/api.js";
+import { bytes, sentence, time } from "../lib/format.js";
+import { path } from "../lib/urls.js";
+import { openDialog } from "../ui/dialog.js";
+import { toggles } from "../ui/forms.js";
+import { button, notice } from "../ui/parts.js";
+import { table } from "../ui/table.js";
+import { html } from "../vendor/lit-html.js";
+import { formatsOf, formatted, preview } from "./content.js";
+
+/**
+ * The columns of a list of records. A click on a row opens the record.
+ * @param {View} view
+ * @param {string} topic
+ * @returns {Column<Api["Record"]>[]}
+ */
+export function recordColumns(view, topic) {
+  return [
+    ["Time", (record) => time(record.timestamp), "mono nowrap muted optional"],
+    ["Partition", (record) => record.partition, "number optional"],
+    ["Offset", (record) => button(record.offset, () => openRecord(view, topic, record), "link opens-row"), "number"],
+    ["Key", (record) => preview(record.key), "mono clip"],
+    ["Value", (record) => preview(record.value), "mono clip fill"],
+  ];
+}
+
+/**
+ * @param {string} topic
+ * @param {Api["Record"]} record
+ */
+export function recordRoute(topic, record) {
+  return path`/topics/${topic}/partitions/${record.partition}/records/${record.offset}`;
+}
+
+/**
+ * @param {View} view
+ * @param {string} topic
+ * @param {Api["Record"]} listed may be cut short; more is loaded
+ */
+async function openRecord(view, topic, listed) {
+  const route = recordRoute(topic, listed);
+  let record = listed;
+  let failure = "";
+  /** @type {Record<string, string>} */
+  const chosen = {};
+
+  /** @param {"key" | "value"} part */
+  function section(part) {
+    const content = record[part];
+    if (!content?.size) return html`<section><h3>${sentence(part)}</h3><p>${preview(content)}</p></section>`;
+    const formats = formatsOf(content);
+    const format = chosen[part] ?? Object.keys(formats)[0];
+    const choose = (/** @type {string} */ next) => {
+      chosen[part] = next;
+      dialog.redraw();
+    };
+    return html`<section aria-label=${part}>
+      <header class="actions">
+        <div class="actions">
+          <h3>${sentence(part)}</h3><small>${bytes(content.size)}</small>
+          <small><a href="api/v1${route}/${part}" download>Download</a></small>
+        </div>
+        ${toggles(`Format of the ${part}`, formats, format, choose)}
+      </header>
+      ${content.truncated ? notice("info", `Only the beginning is shown. Download the ${part} to get all of it.`) : null}
+      ${formatted(content, format)}
+    </section>`;
+  }
+
+  const dialog = openDialog(
+    view,
+    `Offset ${record.offset}`,
+    ({ close }) => html`
+      ${button("Close", close)}
+      <p class="muted">${topic} · partition ${record.partition} · ${time(record.timestamp)}</p>
+      ${failure && notice("bad", failure)}
+      ${section("key")}${headers(record)}${section("value")}`,
+    "drawer",
+  );
+
+  if (listed.truncated) {
+    try {
+      record = await get(route, view.signal);
+    } catch (error) {
+      failure = asError(error).message;
+    }
+    dialog.redraw();
+  }
+}
+
+/** @param {Api["Record"]} record */
+function headers(record) {
+  const cut = record.truncated && !record.key?.truncated && !record.value?.truncated;
+  if (record.headers.length === 0 && !cut) return null;
+  const rows = table(record.headers, [
+    ["Name", (header) => header.name, "mono wrap"],
+    ["Value", (header) => header.value?.text || preview(header.value), "mono wrap"],
+  ]);
+  return html`<section><h3>Headers${cut ? " (only the beginning)" : ""}</h3><div class="card">${rows}</div></section>`;
+}

@@ -1,0 +1,40 @@
+/** @import { View } from "../lib/view.js" */
+
+import { asError, get } from "../lib/api.js";
+import { bytes, count, plural } from "../lib/format.js";
+import { toast } from "../ui/parts.js";
+import { recordRoute } from "./details.js";
+
+const MAX_BYTES = 1 << 20;
+
+/**
+ * Saves records as JSON Lines. The list has only the beginning of large records, so these are read again.
+ * @param {View} view
+ * @param {string} topic
+ * @param {Api["Record"][]} records
+ */
+export async function downloadRecords(view, topic, records) {
+  const lines = [];
+  let cut = 0;
+  try {
+    for (const listed of records) {
+      /** @type {Api["Record"]} */
+      const record = listed.truncated
+        ? await get(recordRoute(topic, listed), view.signal, { maxBytes: MAX_BYTES })
+        : listed;
+      lines.push(new Blob([JSON.stringify(record), "\n"]));
+      cut += Number(record.truncated);
+    }
+  } catch (error) {
+    toast(view.signal.aborted ? "The download was cancelled." : `The download failed: ${asError(error).message}`);
+    return;
+  }
+  const link = document.createElement("a");
+  link.href = URL.createObjectURL(new Blob(lines, { type: "application/octet-stream" }));
+  link.download = `${topic}.jsonl`;
+  link.click();
+  URL.revokeObjectURL(link.href);
+  const advice =
+    cut > 0 ? ` Cut off at ${bytes(MAX_BYTES)}: ${count(cut)}. Open such a record to download all of it.` : "";
+  toast(`Downloaded ${plural(records.length, "record")}.${advice}`);
+}

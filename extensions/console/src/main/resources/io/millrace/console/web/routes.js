@@ -1,0 +1,72 @@
+/** @import { Page, View } from "./lib/view.js" */
+
+import { configsPage } from "./pages/configs.js";
+import { groupPage, membersPage } from "./pages/group.js";
+import { groupsPage } from "./pages/groups.js";
+import { historyPage, metadataPage } from "./pages/metadata.js";
+import { movesPage } from "./pages/moves.js";
+import { overviewPage } from "./pages/overview.js";
+import { partitionsPage } from "./pages/partitions.js";
+import { permissionsPage } from "./pages/permissions.js";
+import { queuePage } from "./pages/queue.js";
+import { queuesPage } from "./pages/queues.js";
+import { quotasPage } from "./pages/quotas.js";
+import { recordsPage } from "./pages/records.js";
+import { topicsPage } from "./pages/topics.js";
+import { transactionsPage } from "./pages/transactions.js";
+import { usersPage } from "./pages/users.js";
+import { empty, heading } from "./ui/parts.js";
+
+/**
+ * Each `*` becomes a parameter of the page.
+ * @type {Record<string, Page>}
+ */
+const PAGES = {
+  "/": overviewPage,
+  "/topics": topicsPage,
+  "/topics/*": recordsPage,
+  "/topics/*/partitions": partitionsPage,
+  "/topics/*/configs": configsPage,
+  "/groups": groupsPage,
+  "/groups/*": groupPage,
+  "/groups/*/members": membersPage,
+  "/queues": queuesPage,
+  "/queues/*/*": queuePage,
+  "/transactions": transactionsPage,
+  "/moves": movesPage,
+  "/access": usersPage,
+  "/access/permissions": permissionsPage,
+  "/access/quotas": quotasPage,
+  "/metadata": metadataPage,
+  "/metadata/history": historyPage,
+};
+
+/**
+ * Starts the page for a URL, and returns the function that draws it.
+ * @param {View} view
+ */
+export function startPage(view) {
+  for (const [pattern, page] of Object.entries(PAGES)) {
+    const params = match(pattern, view.path);
+    if (params) return page(view, ...params);
+  }
+  return () => [
+    heading("Page not found"),
+    empty("search", "There is no such page", "Check the address, or choose a page from the menu."),
+  ];
+}
+
+/**
+ * @param {string} pattern
+ * @param {string} path
+ */
+function match(pattern, path) {
+  try {
+    return path
+      .match(`^${pattern.replaceAll("*", "([^/]*)")}$`)
+      ?.slice(1)
+      .map(decodeURIComponent);
+  } catch {
+    return undefined; // a malformed % escape
+  }
+}
