@@ -16,7 +16,7 @@ public final class Spelling {
    */
   public static @Nullable String nearest(String key, Collection<String> candidates) {
     String best = null;
-    int bestDistance = Math.max(2, key.length() / 4) + 1;
+    int bestDistance = Math.max(key.length() <= 4 ? 1 : 2, key.length() / 4) + 1;
     for (String candidate : candidates) {
       if (Math.abs(key.length() - candidate.length()) > bestDistance) {
         continue; // also keeps a very long key from taking much time

@@ -1,9 +1,11 @@
 package io.millrace.tools;
 
+import io.millrace.tools.cli.DurationOptions;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.FailureReporter;
 import io.millrace.tools.cli.StopSignal;
 import io.millrace.tools.cli.UsageReporter;
+import io.millrace.tools.input.TypedPaths;
 import io.millrace.tools.logging.LogSettings;
 import io.millrace.tools.output.CommandNameWriter;
 import io.millrace.tools.output.TerminalSafeWriter;
@@ -11,13 +13,17 @@ import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /** The entry point of the {@code millrace} command. */
 public final class Main {
@@ -91,6 +97,10 @@ public final class Main {
           return new UsageReporter().handleParseException(mistake, args);
         });
     commandLine.setCaseInsensitiveEnumValuesAllowed(true);
+    commandLine.setExpandAtFiles(false); // a message or a name may begin with @
+    commandLine.registerConverter(Path.class, TypedPaths::of);
+    DurationOptions.install(commandLine.getCommandSpec());
+    addBrokersAlias(commandLine.getCommandSpec());
     // For pipes and files. Wide enough to keep examples on one line.
     commandLine.setUsageHelpWidth(HELP_WIDTH);
     commandLine.setUsageHelpAutoWidth(true);
@@ -131,5 +141,21 @@ public final class Main {
         command.addSubcommand(help);
       }
     }
+  }
+
+  /**
+   * Not in the annotation of {@code -b}, because some commands have a {@code --brokers} of their
+   * own.
+   */
+  private static void addBrokersAlias(CommandSpec command) {
+    OptionSpec bootstrap = command.findOption("--bootstrap-server");
+    if (bootstrap != null && command.findOption("--brokers") == null) {
+      String[] names =
+          Stream.concat(Stream.of(bootstrap.names()), Stream.of("--brokers"))
+              .toArray(String[]::new);
+      command.remove(bootstrap);
+      command.addOption(bootstrap.toBuilder().names(names).build());
+    }
+    command.subcommands().values().forEach(child -> addBrokersAlias(child.getCommandSpec()));
   }
 }

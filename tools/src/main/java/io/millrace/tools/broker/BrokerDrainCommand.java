@@ -75,8 +75,7 @@ final class BrokerDrainCommand implements Callable<Integer> {
         }
       }
       if (Console.isInteractive() && !console.json()) {
-        console.err().print("\r\033[K");
-        console.err().flush();
+        console.status("");
       }
       if (failure != null) {
         throw failure;
@@ -110,8 +109,7 @@ final class BrokerDrainCommand implements Callable<Integer> {
             + (bytes == 0 ? "" : ", " + ByteCount.text(bytes) + " left")
             + obstacle(survey, looks >= LOOKS_PER_LINE && moving.isEmpty());
     if (Console.isInteractive()) {
-      console.err().print("\r\033[K" + line);
-      console.err().flush();
+      console.status(line);
     } else {
       console.say(line);
     }

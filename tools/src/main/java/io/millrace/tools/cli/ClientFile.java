@@ -1,8 +1,9 @@
 package io.millrace.tools.cli;
 
+import io.millrace.tools.input.SettingsFile;
+import io.millrace.tools.input.TypedPaths;
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -25,7 +26,7 @@ public final class ClientFile {
   static @Nullable Path find(Map<String, String> environment, Path here, Path home) {
     String named = environment.get("MILLRACE_CLIENT_CONFIG");
     if (named != null) {
-      return named.isEmpty() ? null : Path.of(named);
+      return named.isBlank() ? null : TypedPaths.of(named.strip());
     }
     return Stream.of(here.resolve("security"), home.resolve(".config/millrace"))
         .map(directory -> directory.resolve(NAME))
@@ -37,12 +38,14 @@ public final class ClientFile {
   static Properties read(@Nullable Path file) {
     Properties properties = new Properties();
     if (file != null) {
-      try (Reader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-        properties.load(reader);
+      try {
+        properties = SettingsFile.read(file);
       } catch (IOException e) {
         throw new CommandFailure(
             ExitCode.USAGE,
-            "cannot read the client settings " + FailureReporter.text(e),
+            "cannot read the client settings "
+                + (e instanceof FileSystemException ? "" : file + ": ")
+                + FailureReporter.text(e),
             "To use another file: --command-config FILE");
       } catch (IllegalArgumentException e) {
         throw new CommandFailure(

@@ -8,6 +8,7 @@ import io.millrace.protocol.ErrorCode;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,7 +29,6 @@ public final class ClusterOptions {
   @Option(
       names = {"-b", "--bootstrap-server"},
       paramLabel = "HOST[:PORT][,...]",
-      defaultValue = "${env:MILLRACE_BOOTSTRAP_SERVER}",
       description =
           "Brokers to connect to first. Default: $MILLRACE_BOOTSTRAP_SERVER, those in the client settings, or localhost:9092.")
   private @Nullable String bootstrapServers;
@@ -39,6 +39,20 @@ public final class ClusterOptions {
       description =
           "Properties file with client settings. Options override it. Default: $MILLRACE_CLIENT_CONFIG, or client.properties in ./security or ~/.config/millrace.")
   private @Nullable Path commandConfig;
+
+  @Option(
+      names = "--profile",
+      paramLabel = "NAME",
+      description =
+          "Cluster and settings that 'millrace profile set' has saved. Default: $MILLRACE_PROFILE.")
+  private @Nullable String profile;
+
+  @Option(
+      names = "-X",
+      paramLabel = "KEY=VALUE",
+      description =
+          "Client setting that overrides the file, such as security.protocol=SSL. Can be repeated.")
+  private Map<String, String> settings = new LinkedHashMap<>();
 
   @Option(
       names = "--timeout-ms",
@@ -74,14 +88,42 @@ public final class ClusterOptions {
 
   /** The addresses, each with a port. */
   public String bootstrapServers() {
-    String addresses =
-        bootstrapServers != null
-            ? bootstrapServers
-            : fromFile().getProperty("bootstrap.servers", "localhost");
-    return Arrays.stream(addresses.split(","))
+    return Arrays.stream(addresses().split(","))
         .map(String::trim)
         .map(address -> hasPort(address) ? address : address + ":" + DEFAULT_PORT)
         .collect(Collectors.joining(","));
+  }
+
+  /** A profile comes before the environment, or its password would go to another cluster. */
+  private String addresses() {
+    String given = bootstrapServers != null ? bootstrapServers : settings.get("bootstrap.servers");
+    if (given == null && profile() == null) {
+      given = variable("MILLRACE_BOOTSTRAP_SERVER");
+    }
+    return given != null ? given : fromFile().getProperty("bootstrap.servers", "localhost");
+  }
+
+  private @Nullable String profile() {
+    if (profile != null && commandConfig != null) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--profile and --command-config cannot be combined", null);
+    }
+    if (profile != null || commandConfig != null) {
+      return profile;
+    }
+    String name = variable("MILLRACE_PROFILE");
+    return name == null || name.isEmpty() ? null : name;
+  }
+
+  /** A file of variables from Windows leaves a CR at the end of each. */
+  private static @Nullable String variable(String name) {
+    String value = System.getenv(name);
+    return value == null ? null : value.strip();
+  }
+
+  /** The client settings that {@code -X} gives. */
+  public Map<String, String> givenSettings() {
+    return Map.copyOf(settings);
   }
 
   /** Also true for an empty address, which the client reports. */
@@ -91,6 +133,10 @@ public final class ClusterOptions {
 
   /** The file with the client settings; null if there is none. */
   public @Nullable Path clientFile() {
+    String name = profile();
+    if (name != null) {
+      return Profiles.ofUser().existing(name);
+    }
     return commandConfig != null
         ? commandConfig
         : ClientFile.find(System.getenv(), Path.of(""), Path.of(System.getProperty("user.home")));
@@ -112,7 +158,6 @@ public final class ClusterOptions {
     }
     Properties properties = new Properties();
     properties.putAll(fromFile());
-    properties.setProperty("bootstrap.servers", bootstrapServers());
     properties.putIfAbsent("client.id", "millrace-cli");
     properties.setProperty("default.api.timeout.ms", Integer.toString(timeoutMs));
     properties.setProperty("request.timeout.ms", Integer.toString(Math.min(timeoutMs, 30_000)));
@@ -120,6 +165,8 @@ public final class ClusterOptions {
     properties.putIfAbsent(
         "socket.connection.setup.timeout.ms",
         Integer.toString(Math.min(timeoutMs, CONNECT_TIMEOUT_MS)));
+    properties.putAll(settings);
+    properties.setProperty("bootstrap.servers", bootstrapServers());
     return properties;
   }
 
@@ -142,6 +189,11 @@ public final class ClusterOptions {
     if (!addresses.isEmpty()) { // without an address, the client itself reports the error
       FirstContact.require(addresses, timeoutMs, err);
     }
+  }
+
+  /** The same as {@link #check}, but without connecting. */
+  public void checkSettings(ClientBuilder<?> builder, Map<String, String> byFlag) {
+    ClientSettings.check(builder, byFlag, command.commandLine().getErr());
   }
 
   /**

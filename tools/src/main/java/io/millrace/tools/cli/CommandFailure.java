@@ -34,4 +34,9 @@ public final class CommandFailure extends RuntimeException {
   public @Nullable String hint() {
     return hint;
   }
+
+  /** An invalid command line. */
+  public static CommandFailure usage(String message) {
+    return new CommandFailure(ExitCode.USAGE, message, null);
+  }
 }

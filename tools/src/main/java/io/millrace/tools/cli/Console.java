@@ -3,6 +3,10 @@ package io.millrace.tools.cli;
 import io.millrace.tools.output.Json;
 import io.millrace.tools.output.Table;
 import java.io.PrintWriter;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -17,6 +21,8 @@ public final class Console {
 
   @Option(names = "--json", description = "Print JSON, one value per line.")
   private boolean json;
+
+  private int statusLength;
 
   public boolean json() {
     return json;
@@ -62,5 +68,36 @@ public final class Console {
   public void print(Table table) {
     table.print(out());
     out().flush();
+  }
+
+  /**
+   * Prints a line for other programs, such as CSV. On a terminal, control characters are replaced.
+   */
+  public void printData(String line) {
+    out().println((isOutputATerminal() ? Table.printable(line) : line).toCharArray());
+  }
+
+  /** Whether standard output is a terminal. The launcher tests this too. */
+  public static boolean isOutputATerminal() {
+    return Boolean.getBoolean("millrace.terminal");
+  }
+
+  /** Says on standard error which instant a time on the command line stands for. */
+  public void showTime(String meaning, long millis) {
+    Instant instant = Instant.ofEpochMilli(millis);
+    OffsetDateTime local = instant.atZone(ZoneId.systemDefault()).toOffsetDateTime();
+    err()
+        .println(
+            meaning
+                + " "
+                + instant
+                + (local.getOffset().equals(ZoneOffset.UTC) ? "" : " (local time " + local + ")"));
+  }
+
+  /** Overwrites the line of progress on a terminal. An empty line removes it. */
+  public void status(String line) {
+    err().print("\r" + " ".repeat(statusLength) + "\r" + line);
+    err().flush();
+    statusLength = line.length();
   }
 }

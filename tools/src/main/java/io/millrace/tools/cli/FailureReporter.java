@@ -6,8 +6,10 @@ import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.network.ConnectionException;
 import io.millrace.protocol.network.ConnectionException.Kind;
 import io.millrace.server.NodeStartException;
+import io.millrace.text.InvalidTextException;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
@@ -30,6 +32,10 @@ public final class FailureReporter implements IExecutionExceptionHandler {
         thrown instanceof CompletionException && thrown.getCause() != null
             ? thrown.getCause()
             : thrown;
+    if (cause instanceof UncheckedIOException unchecked) {
+      err.println("millrace: " + unchecked.getMessage() + ": " + unchecked.getCause());
+      return ExitCode.FAILED;
+    }
     if (cause instanceof CommandFailure failure) {
       err.println("millrace: " + failure.getMessage());
       if (failure.hint() != null) {
@@ -105,7 +111,9 @@ public final class FailureReporter implements IExecutionExceptionHandler {
     if (e instanceof AccessDeniedException) {
       return message + ": permission denied";
     }
-    return e instanceof FileSystemException || e.getClass() == IOException.class
+    return e instanceof FileSystemException
+            || e instanceof InvalidTextException
+            || e.getClass() == IOException.class
         ? message
         : e.getClass().getSimpleName() + ": " + message;
   }

@@ -1,115 +1,116 @@
 package io.millrace.tools.cli;
 
+import java.math.BigDecimal;
 import java.time.DateTimeException;
-import java.time.Duration;
-import java.time.LocalDateTime;
-import java.time.OffsetDateTime;
+import java.time.LocalDate;
 import java.time.ZoneId;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.function.IntUnaryOperator;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses points in time on the command line. */
+/**
+ * Parses the times and durations of all flags. Methods throw {@link CommandFailure} with the flag
+ * and the valid forms.
+ */
 public final class TimeArgument {
+  private static final Pattern DATE_TIME =
+      Pattern.compile(
+          "(?i)(\\d{4})[-/](\\d\\d?)[-/](\\d\\d?)(?:(?:T|\\h+)(\\d\\d?):(\\d\\d)(?::(\\d\\d)(?:[.,](\\d{0,9}))?)?\\h*(Z|UTC|GMT|[+-][\\d:]+)?)?");
+  private static final Pattern COMPACT =
+      Pattern.compile(
+          "((?:19|20)\\d\\d)(\\d\\d)(\\d\\d)(?:T?(\\d\\d)(\\d\\d)(\\d\\d)(?:\\.(\\d{1,9}))?(Z)?)?");
 
-  private static final Pattern AGE = Pattern.compile("(\\d{1,9})([smhd])");
-  private static final Pattern DATE = Pattern.compile("\\d{4}-\\d{2}-\\d{2}");
-  private static final Pattern MILLIS = Pattern.compile("\\d{10,15}");
+  /** A compact time without seconds has as many digits as an epoch time. */
+  private static final Pattern AMBIGUOUS =
+      Pattern.compile("20\\d\\d(0[1-9]|1[0-2])(0[1-9]|[12]\\d|3[01])([01]\\d|2[0-3])([0-5]\\d)?");
+
+  private static final Pattern SECONDS = Pattern.compile("\\d{10}(\\.\\d{1,9})?");
+  private static final Pattern MILLIS = Pattern.compile("\\d{11,15}");
 
   private TimeArgument() {}
 
   /**
    * Parses an instant ({@code 2026-11-22T08:00:00Z}), a local date with or without a time ({@code
-   * 2026-11-22T08:00}), epoch milliseconds, or an age ({@code 15m}).
+   * 2026-11-22 08:00}), epoch seconds or milliseconds, {@code now}, or an age ({@code 15m}).
    *
    * @return milliseconds since the epoch
-   * @throws CommandFailure naming the flag and the valid forms, if the text has none of them
    */
   public static long parse(String flag, String text, LongSupplier nowMillis) {
-    Matcher age = AGE.matcher(text);
-    return age.matches()
-        ? nowMillis.getAsLong() - millis(age)
-        : parse(ZoneId.systemDefault(), flag, text, ", epoch milliseconds, or an age such as 15m");
+    OptionalLong age = text.strip().equals("now") ? OptionalLong.of(0) : DurationText.parse(text);
+    return age.isPresent()
+        ? nowMillis.getAsLong() - age.getAsLong()
+        : parse(
+            ZoneId.systemDefault(),
+            flag,
+            text.strip(),
+            ", epoch milliseconds, or an age such as 15m");
   }
 
-  /**
-   * Parses all of these except an age. A time without a zone is in the given zone.
-   *
-   * @throws CommandFailure naming the flag and the valid forms, if the text has none of them
-   */
+  /** Parses all of these except an age. A time without a zone is in the given zone. */
   public static long parseIn(ZoneId zone, String flag, String text) {
-    return parse(zone, flag, text, " or epoch milliseconds");
+    return parse(zone, flag, text.strip(), " or epoch milliseconds");
   }
 
   private static long parse(ZoneId zone, String flag, String text, String otherForms) {
-    if (MILLIS.matcher(text).matches()) {
-      return Long.parseLong(text);
-    }
-    try {
-      return OffsetDateTime.parse(text).toInstant().toEpochMilli();
-    } catch (DateTimeException notAnInstant) {
+    String hint = null;
+    Matcher date = DATE_TIME.matcher(text);
+    if (date.matches() || date.usePattern(COMPACT).matches()) {
       try {
-        // A date without a time is its midnight.
-        String local = DATE.matcher(text).matches() ? text + "T00:00" : text;
-        return LocalDateTime.parse(local).atZone(zone).toInstant().toEpochMilli();
-      } catch (DateTimeException notLocalEither) {
-        throw new CommandFailure(
-            ExitCode.USAGE,
-            flag + " is '" + text + "', expected a time such as 2026-11-22T08:00:00Z" + otherForms,
-            null);
+        return millis(date, zone);
+      } catch (DateTimeException e) {
+        hint = e.getMessage();
       }
-    }
-  }
-
-  /**
-   * Parses an age.
-   *
-   * @throws CommandFailure naming the flag, if the text is not an age
-   */
-  public static long ageMillis(String flag, String text) {
-    Matcher age = AGE.matcher(text);
-    if (!age.matches()) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
-          flag + " is '" + text + "', expected a duration such as PT2H, P7D, 15m or 2h",
-          null);
-    }
-    return millis(age);
-  }
-
-  /**
-   * Parses a duration: {@code 15m}, or {@code PT15M} as in ISO 8601.
-   *
-   * @throws CommandFailure naming the flag, if the text is neither
-   */
-  public static long durationMillis(String flag, String text) {
-    try {
-      Duration duration =
-          text.startsWith("P") || text.startsWith("p")
-              ? Duration.parse(text)
-              : Duration.ofMillis(ageMillis(flag, text));
-      if (!duration.isNegative()) {
-        return duration.toMillis();
-      }
-    } catch (DateTimeException | ArithmeticException notADuration) {
-      // reported below
+    } else if (AMBIGUOUS.matcher(text).matches()) {
+      hint = "These digits could be a date or an epoch time.";
+    } else if (SECONDS.matcher(text).matches()) {
+      return new BigDecimal(text).movePointRight(3).longValue();
+    } else if (MILLIS.matcher(text).matches()) {
+      return Long.parseLong(text);
     }
     throw new CommandFailure(
         ExitCode.USAGE,
-        flag + " is '" + text + "', expected a duration such as PT2H, P7D, 15m or 2h",
-        null);
+        flag
+            + " is '"
+            + text
+            + "', expected a time such as 2026-11-22, '2026-11-22 08:00' or 2026-11-22T08:00:00Z, epoch seconds"
+            + otherForms,
+        hint);
   }
 
-  private static long millis(Matcher age) {
-    return Long.parseLong(age.group(1)) * unitMillis(age.group(2));
+  private static long millis(Matcher date, ZoneId otherwise) {
+    IntUnaryOperator field =
+        group -> Integer.parseInt(Objects.requireNonNullElse(date.group(group), "0"));
+    String fraction = Objects.requireNonNullElse(date.group(7), "") + "000";
+    ZoneId zone =
+        date.group(8) == null ? otherwise : ZoneId.of(date.group(8).toUpperCase(Locale.ROOT));
+    return LocalDate.of(field.applyAsInt(1), field.applyAsInt(2), field.applyAsInt(3))
+        .atTime(field.applyAsInt(4), field.applyAsInt(5), field.applyAsInt(6))
+        .atZone(zone)
+        .toInstant()
+        .plusMillis(Long.parseLong(fraction.substring(0, 3)))
+        .toEpochMilli();
   }
 
-  private static long unitMillis(String unit) {
-    return switch (unit) {
-      case "s" -> 1_000L;
-      case "m" -> 60_000L;
-      case "h" -> 3_600_000L;
-      default -> 86_400_000L;
-    };
+  /** Parses an age, which is a duration. */
+  public static long ageMillis(String flag, String text) {
+    return durationMillis(flag, text);
+  }
+
+  /** Parses a duration: {@code 1h30m}, or {@code PT15M} as in ISO 8601. */
+  public static long durationMillis(String flag, String text) {
+    return DurationText.parse(text)
+        .orElseThrow(
+            () ->
+                new CommandFailure(
+                    ExitCode.USAGE,
+                    flag
+                        + " is '"
+                        + text
+                        + "', expected a duration such as PT2H, P7D, 15m or 1h30m",
+                    null));
   }
 }

@@ -1,6 +1,8 @@
 package io.millrace.tools.cli;
 
+import io.millrace.config.Spelling;
 import java.io.PrintWriter;
+import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -110,6 +112,12 @@ public final class UsageReporter implements IParameterExceptionHandler {
     if (argument.type() == Map.class) {
       return "KEY=VALUE";
     }
+    if (argument instanceof OptionSpec option && DurationOptions.unitMillis(option) > 0) {
+      return "a number, or a duration such as 30s";
+    }
+    if (argument.type() == Charset.class) {
+      return "an encoding such as windows-1252 or UTF-16LE";
+    }
     Class<?> type = argument.auxiliaryTypes()[0];
     if (type.isEnum()) {
       return Arrays.stream(type.getEnumConstants())
@@ -188,9 +196,33 @@ public final class UsageReporter implements IParameterExceptionHandler {
         return List.of("Put options after the command, as in: millrace topics list " + argument);
       }
     }
-    List<String> similar =
-        new UnmatchedArgumentException(command, List.of(argument)).getSuggestions();
-    return similar.isEmpty() ? List.of() : List.of(didYouMean(similar));
+    String similar = similar(command, argument);
+    return similar == null ? List.of() : List.of(didYouMean(List.of(similar)));
+  }
+
+  /** The option or command that a word abbreviates or misspells; null if none is close. */
+  private static @Nullable String similar(CommandLine command, String argument) {
+    boolean isOption = argument.startsWith("-");
+    List<String> names =
+        (isOption
+                ? command.getCommandSpec().optionsMap().keySet().stream()
+                    .filter(name -> name.startsWith("--"))
+                    .map(name -> name.substring(2))
+                : command.getSubcommands().keySet().stream())
+            .sorted()
+            .toList();
+    String word = argument.replaceAll("^-+|=.*", "").toLowerCase(Locale.ROOT);
+    if (word.length() < 3) {
+      return null;
+    }
+    String name =
+        names.stream()
+            .filter(one -> one.startsWith(word))
+            .findFirst()
+            .orElse(Spelling.nearest(word, names));
+    return name == null
+        ? null
+        : (isOption ? "--" : command.getCommandSpec().qualifiedName() + " ") + name;
   }
 
   private static boolean takesTopicsOnlyAsOption(CommandSpec command) {

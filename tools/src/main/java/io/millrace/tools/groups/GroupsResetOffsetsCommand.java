@@ -93,7 +93,9 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
         return choice.sayNone(console);
       }
       Long time = target.pointInTime(System::currentTimeMillis);
-      if (time != null && !export) {
+      if (time != null && (export || console.json())) {
+        console.showTime("Resetting to", time);
+      } else if (time != null) {
         console.say(
             "Resetting to the first records at or after " + Instant.ofEpochMilli(time) + ":");
       }
@@ -272,12 +274,10 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
       boolean isOneOfMany) {
     if (export) {
       for (PlannedReset reset : plan) {
-        console
-            .out()
-            .println(
-                isOneOfMany
-                    ? OffsetsCsv.line(group, reset.partition(), reset.to())
-                    : OffsetsCsv.line(reset.partition(), reset.to()));
+        console.printData(
+            isOneOfMany
+                ? OffsetsCsv.line(group, reset.partition(), reset.to())
+                : OffsetsCsv.line(reset.partition(), reset.to()));
       }
       console.out().flush();
       if (System.out.checkError()) { // the export may be the only backup

@@ -1,19 +1,27 @@
 package io.millrace.tools.groups;
 
 import io.millrace.client.TopicPartition;
-import java.io.BufferedReader;
+import io.millrace.text.InvalidTextException;
+import io.millrace.text.TextLines;
+import io.millrace.tools.input.CsvRows;
 import java.io.IOException;
 import java.io.Reader;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * Offsets in a file, in the form of Kafka's own tools: {@code topic,partition,offset}, or {@code
- * group,topic,partition,offset} for several groups. Fields may be quoted. Pure.
+ * group,topic,partition,offset} for several groups. With a header, the columns can have any order,
+ * and a title can stand above it. Pure.
  */
 public final class OffsetsCsv {
+
+  private static final int MAX_LINE = 1 << 20;
+
+  /** What a spreadsheet would evaluate. An apostrophe before it keeps it text. */
+  private static final Pattern FORMULA = Pattern.compile("'*\\s*[-=+@]");
 
   private OffsetsCsv() {}
 
@@ -27,24 +35,46 @@ public final class OffsetsCsv {
   public static Map<String, Map<TopicPartition, Long>> read(
       Reader text, String name, List<String> groups) throws IOException {
     Map<String, Map<TopicPartition, Long>> offsets = new LinkedHashMap<>();
-    BufferedReader lines = new BufferedReader(text);
-    int number = 0;
-    for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-      number++;
-      if (!line.isBlank()) {
-        try {
-          add(fields(line), groups, offsets);
-        } catch (IllegalArgumentException e) {
-          throw new IllegalArgumentException(
-              name + " line " + number + ": " + e.getMessage() + ": " + line, e);
-        }
-      }
+    try {
+      readRows(new CsvRows(TextLines.of(text, MAX_LINE), null), groups, offsets);
+    } catch (InvalidTextException e) {
+      throw new IllegalArgumentException(name + " " + e.getMessage(), e);
     }
     if (offsets.isEmpty()) {
       throw new IllegalArgumentException(
           name + " is empty, expected lines of topic,partition,offset");
     }
     return offsets;
+  }
+
+  private static void readRows(
+      CsvRows rows, List<String> groups, Map<String, Map<TopicPartition, Long>> offsets)
+      throws IOException {
+    OffsetColumns header = null;
+    InvalidTextException unlessTitle = null;
+    for (CsvRows.Row row = rows.next(); row != null; row = rows.next()) {
+      try {
+        if (OffsetColumns.isHeader(row.cells())) {
+          header = OffsetColumns.of(row.cells());
+          unlessTitle = null;
+        } else {
+          add(header == null ? OffsetColumns.unnamed(row) : header.fields(row), groups, offsets);
+        }
+      } catch (IllegalArgumentException e) {
+        InvalidTextException invalid =
+            row.invalid(e.getMessage() + ": " + String.join(",", row.cells()));
+        if (header != null || !offsets.isEmpty() || OffsetColumns.isHeader(row.cells())) {
+          throw invalid;
+        }
+        unlessTitle = unlessTitle == null ? invalid : unlessTitle;
+      }
+      if (unlessTitle != null && !offsets.isEmpty()) {
+        break;
+      }
+    }
+    if (unlessTitle != null) {
+      throw unlessTitle;
+    }
   }
 
   private static void add(
@@ -57,14 +87,14 @@ public final class OffsetsCsv {
     }
     boolean namesGroup = fields.size() == 4;
     int at = namesGroup ? 1 : 0;
-    String topic = fields.get(at);
+    String topic = unguarded(fields.get(at));
     if (topic.isEmpty()) {
       throw new IllegalArgumentException("the topic is empty");
     }
     TopicPartition partition =
         new TopicPartition(topic, (int) number("partition", fields.get(at + 1), Integer.MAX_VALUE));
     long offset = number("offset", fields.get(at + 2), Long.MAX_VALUE);
-    for (String group : namesGroup ? groupOf(fields.get(0), groups) : only(groups)) {
+    for (String group : namesGroup ? groupOf(unguarded(fields.get(0)), groups) : only(groups)) {
       Long before =
           offsets
               .computeIfAbsent(group, id -> new LinkedHashMap<>())
@@ -104,32 +134,8 @@ public final class OffsetsCsv {
         "the " + what + " is '" + text + "', expected a number from 0 to " + max);
   }
 
-  private static List<String> fields(String line) {
-    List<String> fields = new ArrayList<>();
-    StringBuilder field = new StringBuilder();
-    boolean quoted = false;
-    for (int i = 0; i < line.length(); i++) {
-      char c = line.charAt(i);
-      if (c == '"') {
-        boolean isDoubled = quoted && i + 1 < line.length() && line.charAt(i + 1) == '"';
-        if (isDoubled) {
-          field.append(c);
-          i++;
-        } else {
-          quoted = !quoted;
-        }
-      } else if (c == ',' && !quoted) {
-        fields.add(field.toString());
-        field.setLength(0);
-      } else {
-        field.append(c);
-      }
-    }
-    if (quoted) {
-      throw new IllegalArgumentException("missing closing quote");
-    }
-    fields.add(field.toString());
-    return fields;
+  private static String unguarded(String cell) {
+    return cell.startsWith("'") && FORMULA.matcher(cell).lookingAt() ? cell.substring(1) : cell;
   }
 
   /** One line without a group. */
@@ -142,8 +148,10 @@ public final class OffsetsCsv {
     return quoted(group) + "," + line(partition, offset);
   }
 
-  private static String quoted(String text) {
-    boolean isPlain = text.indexOf(',') < 0 && text.indexOf('"') < 0 && text.equals(text.strip());
+  private static String quoted(String name) {
+    String text = FORMULA.matcher(name).lookingAt() ? "'" + name : name;
+    boolean isPlain =
+        text.chars().noneMatch(c -> ",;|\"\t\r\n".indexOf(c) >= 0) && text.equals(text.strip());
     return isPlain ? text : '"' + text.replace("\"", "\"\"") + '"';
   }
 }

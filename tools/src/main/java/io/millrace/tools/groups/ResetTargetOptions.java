@@ -4,15 +4,14 @@ import io.millrace.client.Admin;
 import io.millrace.client.TopicPartition;
 import io.millrace.client.report.OffsetResets;
 import io.millrace.client.report.ResetRule;
+import io.millrace.text.InvalidTextException;
+import io.millrace.text.TextFiles;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.TimeArgument;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import java.io.StringReader;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -58,8 +57,8 @@ final class ResetTargetOptions {
 
   @Option(
       names = "--by-duration",
-      paramLabel = "PnDTnHnMnS",
-      description = "The first record that is at most this old: PT2H, P7D, 90s, 15m, 2h or 7d.")
+      paramLabel = "DURATION",
+      description = "The first record that is at most this old: 90s, 1h30m, 7d or PT2H.")
   private @Nullable String byDuration;
 
   @Option(
@@ -113,11 +112,14 @@ final class ResetTargetOptions {
       throw new IllegalStateException("no --from-file");
     }
     boolean isInput = file.toString().equals("-");
-    try (Reader reader =
-        isInput
-            ? new InputStreamReader(System.in, StandardCharsets.UTF_8)
-            : Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-      return OffsetsCsv.read(reader, isInput ? "standard input" : file.toString(), groups);
+    String name = isInput ? "standard input" : file.toString();
+    try {
+      return OffsetsCsv.read(
+          new StringReader(isInput ? TextFiles.read(System.in) : TextFiles.read(file)),
+          name,
+          groups);
+    } catch (InvalidTextException e) {
+      throw new CommandFailure(ExitCode.USAGE, name + " " + e.getMessage(), null);
     }
   }
 

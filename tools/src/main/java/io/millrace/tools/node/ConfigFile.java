@@ -3,10 +3,10 @@ package io.millrace.tools.node;
 import io.millrace.config.ConfigException;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.StorageConfig;
+import io.millrace.tools.input.SettingsFile;
+import io.millrace.tools.input.TypedPaths;
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -31,7 +31,10 @@ public final class ConfigFile {
    */
   public static NodeConfig load(@Nullable Path file, Map<String, String> overrides) {
     Properties properties = read(file);
-    overrides.forEach(properties::setProperty);
+    Properties given = new Properties();
+    given.putAll(overrides);
+    TypedPaths.cleanDirectories(given, Path.of(""));
+    properties.putAll(given);
     try {
       return NodeConfig.from(properties);
     } catch (ConfigException e) {
@@ -43,10 +46,19 @@ public final class ConfigFile {
   static Properties read(@Nullable Path file) {
     Properties properties = new Properties();
     if (file != null) {
-      try (Reader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-        properties.load(reader);
-        StorageConfig.locate(
-            properties, Objects.requireNonNull(file.toAbsolutePath().getParent(), "parent"));
+      try {
+        properties = SettingsFile.read(file);
+        Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent(), "parent");
+        TypedPaths.cleanDirectories(properties, directory);
+        StorageConfig.locate(properties, directory);
+      } catch (ConfigException e) {
+        throw new ConfigException(file + ": " + e.getMessage());
+      } catch (InvalidPathException e) {
+        throw new ConfigException(
+            file
+                + ": this locale cannot represent the path "
+                + e.getInput()
+                + ". Set LC_ALL=C.UTF-8 and try again");
       } catch (IOException e) {
         throw new ConfigException("cannot read configuration file " + file + ": " + reason(e));
       } catch (IllegalArgumentException e) {

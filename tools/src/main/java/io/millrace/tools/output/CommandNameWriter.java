@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /**
  * Prints the commands in messages and help texts as the user has to type them: in a clone of the
  * repository, {@code millrace topics list} becomes {@code ./millrace topics list}. JSON stays as it
- * is.
+ * is, and so do character arrays, which is how tables print the data of users.
  */
 public final class CommandNameWriter extends PrintWriter {
 

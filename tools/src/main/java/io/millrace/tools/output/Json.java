@@ -8,6 +8,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +36,21 @@ public final class Json {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write to a string", e);
     }
-    return text.toString();
+    return escapeControls(text.toString());
+  }
+
+  /** JSON allows some characters in strings that a terminal would obey. */
+  private static String escapeControls(String json) {
+    StringBuilder safe = new StringBuilder();
+    int copied = 0;
+    for (int i = 0; i < json.length(); i++) {
+      char character = json.charAt(i);
+      if (character > '~' && TerminalSafeWriter.steers(character)) {
+        safe.append(json, copied, i).append("\\u").append(HexFormat.of().toHexDigits(character));
+        copied = i + 1;
+      }
+    }
+    return copied == 0 ? json : safe.append(json, copied, json.length()).toString();
   }
 
   /** Prints {@link #line}. */

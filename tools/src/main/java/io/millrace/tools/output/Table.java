@@ -81,7 +81,7 @@ public final class Table {
       String blanks = " ".repeat(Math.max(0, widths[column] - cell.length()));
       line.append(rightAligned.contains(column) ? blanks + cell : cell + blanks).append(GAP);
     }
-    out.println(line.toString().stripTrailing());
+    out.println(line.toString().stripTrailing().toCharArray());
   }
 
   /**

@@ -3,6 +3,7 @@ package io.millrace.tools.output;
 import java.io.FilterWriter;
 import java.io.IOException;
 import java.io.Writer;
+import java.util.HexFormat;
 
 /**
  * Replaces characters that control a terminal with {@code ?}, because an error message can quote a
@@ -45,5 +46,19 @@ public final class TerminalSafeWriter extends FilterWriter {
         || (character >= '\u200e' && character <= '\u200f')
         || (character >= '\u2028' && character <= '\u202e')
         || (character >= '\u2066' && character <= '\u2069');
+  }
+
+  /** Shows such characters as escapes, for data in which they matter. LF and tabs stay. */
+  public static String escape(String text) {
+    StringBuilder safe = new StringBuilder(text.length());
+    for (int i = 0; i < text.length(); i++) {
+      char character = text.charAt(i);
+      if (steers(character) && character != '\n' && character != '\t') {
+        safe.append("\\u").append(HexFormat.of().toHexDigits(character));
+      } else {
+        safe.append(character);
+      }
+    }
+    return safe.toString();
   }
 }

@@ -53,7 +53,7 @@ final class QueueSendCommand extends SendCommand {
       names = "--deliver-at",
       paramLabel = "TIME",
       description =
-          "Deliver the messages at this time: 2026-11-22T08:00:00Z, or epoch milliseconds.")
+          "Deliver the messages at this time: 2026-11-22T08:00:00Z, a local time such as '2026-11-22 08:00', or an epoch time.")
   private @Nullable String timeText;
 
   @Option(
@@ -81,6 +81,9 @@ final class QueueSendCommand extends SendCommand {
       time =
           Instant.ofEpochMilli(
               TimeArgument.parseIn(ZoneId.systemDefault(), "--deliver-at", timeText));
+      console.showTime(
+          time.isBefore(Instant.now()) ? "--deliver-at is in the past:" : "--deliver-at is",
+          time.toEpochMilli());
     }
   }
 

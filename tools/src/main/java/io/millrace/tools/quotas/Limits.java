@@ -4,30 +4,26 @@ import io.millrace.protocol.quota.QuotaEntity;
 import io.millrace.protocol.quota.QuotaType;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.SizeArgument;
 import io.millrace.tools.output.ByteCount;
 import io.millrace.tools.output.Json;
 import java.math.BigDecimal;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** Parses and formats quota limits. Pure. */
 final class Limits {
-  private static final Pattern BYTES = Pattern.compile("([\\d.]+)([KMG])(I?B)?");
 
   private Limits() {}
 
   static double parse(QuotaType type, String text) {
-    Matcher bytes = BYTES.matcher(text.toUpperCase(Locale.ROOT));
+    OptionalLong bytes = SizeArgument.BINARY.bytesPerSecond(text);
     try {
       double limit =
-          type.key().endsWith("byte_rate") && bytes.matches()
-              ? Math.rint(
-                  Double.parseDouble(bytes.group(1))
-                      * Math.pow(1024, 1 + "KMG".indexOf(bytes.group(2))))
+          type.key().endsWith("byte_rate") && bytes.isPresent()
+              ? (double) bytes.getAsLong()
               : Double.parseDouble(text);
       type.check(limit);
       return limit;

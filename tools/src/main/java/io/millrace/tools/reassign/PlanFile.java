@@ -2,6 +2,7 @@ package io.millrace.tools.reassign;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import io.millrace.client.TopicPartition;
 import io.millrace.tools.cli.CommandFailure;
@@ -51,7 +52,10 @@ final class PlanFile {
   static Map<TopicPartition, List<Integer>> read(Reader text, String name) {
     Map<TopicPartition, List<Integer>> targets = new TreeMap<>();
     boolean hasList = false;
-    try (JsonParser json = new JsonFactory().createParser(text)) {
+    try (JsonParser json =
+        new JsonFactory()
+            .createParser(text)
+            .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)) {
       expect(json.nextToken(), JsonToken.START_OBJECT, "an object");
       while (json.nextToken() == JsonToken.FIELD_NAME) {
         String field = json.currentName();
@@ -69,8 +73,16 @@ final class PlanFile {
           json.skipChildren();
         }
       }
+      // Kafka's tool prints the current and the proposed plan, one after the other.
+      if (json.nextToken() != null) {
+        throw new IllegalArgumentException(
+            "more follows in line " + json.currentLocation().getLineNr() + "; keep only one plan");
+      }
     } catch (IOException | IllegalArgumentException e) {
       String reason = e.getMessage() == null ? e.toString() : e.getMessage().split("\n", 2)[0];
+      if (e instanceof JsonProcessingException syntax && syntax.getLocation() != null) {
+        reason = "line " + syntax.getLocation().getLineNr() + ": " + reason;
+      }
       throw new CommandFailure(
           ExitCode.USAGE,
           name + " is not a reassignment plan: " + reason,

@@ -12,8 +12,12 @@ import io.millrace.tools.cli.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Stack;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.IParameterPreprocessor;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** The scope of a balance plan: the options of {@code plan} and {@code apply}. */
@@ -27,12 +31,13 @@ final class PlanOptions {
 
   @Option(
       names = "--brokers",
+      preprocessor = Addresses.class,
       paramLabel = "ID[,ID...]",
       hideParamSyntax = true,
       split = ",",
       description =
           "Brokers to use. Partitions move off all other brokers, so this can drain a"
-              + " broker. Default: all brokers.")
+              + " broker. Default: all brokers. With HOST:PORT, the same as -b.")
   private List<Integer> brokers = new ArrayList<>();
 
   @Option(
@@ -153,6 +158,19 @@ final class PlanOptions {
               + left.get(0)
               + (left.size() == 1 ? "" : " and " + (left.size() - 1) + " more"),
           "Name more brokers. Those that are down, cordoned or drained get no new replicas.");
+    }
+  }
+
+  /** Passes addresses on to {@code -b}, which is what {@code --brokers} means in other commands. */
+  static final class Addresses implements IParameterPreprocessor {
+    @Override
+    public boolean preprocess(
+        Stack<String> arguments, CommandSpec command, ArgSpec option, Map<String, Object> info) {
+      if (arguments.isEmpty() || !arguments.peek().contains(":")) {
+        return false;
+      }
+      arguments.push("-b");
+      return true;
     }
   }
 }

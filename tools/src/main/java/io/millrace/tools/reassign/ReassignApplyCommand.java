@@ -3,14 +3,15 @@ package io.millrace.tools.reassign;
 import io.millrace.client.Admin;
 import io.millrace.client.PartitionDescription;
 import io.millrace.client.TopicPartition;
+import io.millrace.text.InvalidTextException;
+import io.millrace.text.TextFiles;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import java.io.IOException;
 import java.io.Reader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -156,10 +157,13 @@ final class ReassignApplyCommand implements Callable<Integer> {
           "a plan in a file cannot be combined with --topic, --brokers or --replication-factor",
           null);
     }
-    try (Reader text = Files.newBufferedReader(path, StandardCharsets.UTF_8)) {
+    try (Reader text = new StringReader(TextFiles.read(path))) {
       return PlanFile.read(text, path.toString());
     } catch (IOException e) {
-      throw new CommandFailure(ExitCode.USAGE, "cannot read " + path + ": " + e, null);
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "cannot read " + path + ": " + (e instanceof InvalidTextException ? e.getMessage() : e),
+          null);
     }
   }
 

@@ -10,17 +10,15 @@ import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.SizeArgument;
 import io.millrace.tools.output.ByteCount;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,8 +30,6 @@ final class Throttle {
   private static final String RATE = "reassignment.throttled.rate";
   private static final ConfigResource ALL_BROKERS =
       new ConfigResource(ConfigResource.Type.BROKER, "");
-
-  private static final Pattern SYNTAX = Pattern.compile("(\\d{1,18}) ?([KMG])?(IB|B)?(?:/S)?");
 
   /** Beyond any network. The largest value of the config would mean that there is no throttle. */
   private static final long MAX_RATE = 1L << 50;
@@ -52,18 +48,16 @@ final class Throttle {
    * @throws CommandFailure if the text is no such rate
    */
   static long parse(String text) {
-    Matcher rate = SYNTAX.matcher(text.toUpperCase(Locale.ROOT));
-    if (!rate.matches() || Long.parseLong(rate.group(1)) == 0) {
+    long rate = SizeArgument.STANDARD.bytesPerSecond(text).orElse(0);
+    if (rate == 0) {
       throw new CommandFailure(
           ExitCode.USAGE,
           "the throttle is '"
               + text
-              + "', expected a positive whole number of bytes per second, such as 50000000 or 50M",
+              + "', expected a positive number of bytes per second, such as 50000000 or 50M",
           null);
     }
-    int power = rate.group(2) == null ? 0 : "KMG".indexOf(rate.group(2)) + 1;
-    double unit = Math.pow("B".equals(rate.group(3)) ? 1000 : 1024, power);
-    return (long) Math.min(MAX_RATE, Long.parseLong(rate.group(1)) * unit);
+    return Math.min(MAX_RATE, rate);
   }
 
   static String describe(@Nullable Long bytesPerSecond) {

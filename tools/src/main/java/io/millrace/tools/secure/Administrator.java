@@ -2,6 +2,7 @@ package io.millrace.tools.secure;
 
 import io.millrace.server.config.InitialUser;
 import io.millrace.storage.DurableFiles;
+import io.millrace.text.TextFiles;
 import io.millrace.tools.cli.ClientFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,7 +54,7 @@ final class Administrator {
             + password
             + "\";");
     client.put("ssl.truststore.type", "PEM");
-    client.put("ssl.truststore.certificates", Files.readString(node.authorityFile()).trim());
+    client.put("ssl.truststore.certificates", TextFiles.read(node.authorityFile()).trim());
     NodeSetup.writePrivate(passwordFile(), password);
     NodeSetup.writePrivate(pendingClientFile(), PropertiesFile.edit("", client));
     node.set("sasl.initial.users", InitialUser.withPassword(NAME, password).text());

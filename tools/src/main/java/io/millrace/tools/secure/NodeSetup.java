@@ -8,6 +8,7 @@ import io.millrace.server.authority.Pem;
 import io.millrace.server.config.Endpoint;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.storage.DurableFiles;
+import io.millrace.text.TextFiles;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.node.ConfigFile;
@@ -105,7 +106,8 @@ final class NodeSetup {
     boolean exists = Files.exists(file);
     writePrivate(
         exists ? file.toRealPath() : file,
-        PropertiesFile.edit(exists ? Files.readString(file) : "", changes));
+        PropertiesFile.edit(
+            exists ? TextFiles.readSettings(file, shownOnLoad -> {}) : "", changes));
     changes.clear();
     config = ConfigFile.load(file, Map.of());
   }
@@ -253,7 +255,7 @@ final class NodeSetup {
     List<String> hosts = new ArrayList<>(more);
     config.listeners().client().forEach(listener -> hosts.add(advertised(listener).host()));
     if (Files.exists(keyStore())) {
-      hosts.addAll(CertificateAuthority.hostsOf(Pem.certificate(Files.readString(keyStore()))));
+      hosts.addAll(CertificateAuthority.hostsOf(Pem.certificate(TextFiles.read(keyStore()))));
     }
     hosts.addAll(List.of("localhost", "127.0.0.1"));
     return hosts.stream().distinct().toList();

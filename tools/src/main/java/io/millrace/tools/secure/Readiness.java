@@ -5,10 +5,10 @@ import io.millrace.protocol.message.DescribeConfigsRequest;
 import io.millrace.protocol.message.DescribeConfigsResponse;
 import io.millrace.protocol.security.SecuritySettings;
 import io.millrace.server.authority.Pem;
+import io.millrace.text.TextFiles;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.ExitCode;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ final class Readiness {
 
   /** All brokers and voters must have a certificate from this node's authority. */
   static void requireCertificates(NodeSetup node) throws IOException, GeneralSecurityException {
-    X509Certificate authority = Pem.certificate(Files.readString(node.authorityFile()));
+    X509Certificate authority = Pem.certificate(TextFiles.read(node.authorityFile()));
     String remedy = "Run 'millrace secure join' for each node, and restart it.";
     try (BrokerProbe plain = new BrokerProbe(SecuritySettings.PLAINTEXT, TlsSockets.TIMEOUT_MS)) {
       List<Address> ports = new ArrayList<>(brokers(node, plain).values());

@@ -5,6 +5,7 @@ import io.millrace.server.authority.Invitations;
 import io.millrace.server.authority.JoinMessages;
 import io.millrace.server.authority.Pem;
 import io.millrace.storage.DurableFiles;
+import io.millrace.text.TextFiles;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
@@ -67,7 +68,7 @@ final class SecureJoinCommand implements Callable<Integer> {
     JoinToken token =
         JoinToken.parse(
             tokenText.equals("-")
-                ? new String(System.in.readNBytes(JoinMessages.MAX_BYTES), StandardCharsets.UTF_8)
+                ? TextFiles.decode(System.in.readNBytes(JoinMessages.MAX_BYTES))
                 : tokenText);
     boolean isNew = options.isNew(file);
     NodeSetup node = isNew ? newBroker(token, "CLIENTS") : new NodeSetup(file);
@@ -154,7 +155,7 @@ final class SecureJoinCommand implements Callable<Integer> {
       DurableFiles.createDirectories(node.directory());
       DurableFiles.replace(
           node.authorityFile(), Pem.of(authority).getBytes(StandardCharsets.US_ASCII));
-    } else if (!Pem.certificate(Files.readString(node.authorityFile())).equals(authority)) {
+    } else if (!Pem.certificate(TextFiles.read(node.authorityFile())).equals(authority)) {
       throw new CommandFailure(
           ExitCode.FAILED,
           node.directory() + " belongs to another cluster",

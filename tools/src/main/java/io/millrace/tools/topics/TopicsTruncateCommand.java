@@ -11,7 +11,9 @@ import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.TimeArgument;
 import io.millrace.tools.cli.TopicArgument;
+import io.millrace.tools.groups.GroupText;
 import io.millrace.tools.output.Table;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,6 +39,9 @@ import picocli.CommandLine.Option;
       "  millrace topics truncate orders --partition 2 --before-offset 1500"
     })
 final class TopicsTruncateCommand implements Callable<Integer> {
+
+  /** Allows for other time zones, and for the end of today. */
+  private static final Duration PLAUSIBLE_AHEAD = Duration.ofDays(1);
 
   @Mixin private ClusterOptions cluster;
   @Mixin private Console console;
@@ -82,14 +87,29 @@ final class TopicsTruncateCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.USAGE, "--before-offset is " + beforeOffset + ", expected 0 or more", null);
     }
-    OffsetSpec limit =
+    Long time =
         beforeTime == null
-            ? OffsetSpec.latest()
-            : OffsetSpec.forTimestamp(
-                Math.max(
-                    0, TimeArgument.parse("--before", beforeTime, Clock.system()::wallMillis)));
+            ? null
+            : TimeArgument.parse("--before", beforeTime, Clock.system()::wallMillis);
+    if (time != null) {
+      console.showTime("--before is", time);
+    }
+    OffsetSpec limit =
+        time == null ? OffsetSpec.latest() : OffsetSpec.forTimestamp(Math.max(0, time));
     try (Admin admin = cluster.admin()) {
       List<Truncation> plan = plan(admin, partitions(admin, name), limit);
+      String records =
+          GroupText.count(
+              plan.stream().mapToLong(one -> one.newStart() - one.oldStart()).sum(), "record");
+      if (time != null && time > Clock.system().wallMillis() + PLAUSIBLE_AHEAD.toMillis()) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            "--before is more than a day in the future, and would delete " + records,
+            "Nothing was deleted. To delete all records, use --all.");
+      }
+      console
+          .err()
+          .println((dryRun ? "Would delete " : "Deleting ") + records + " of " + name + ".");
       if (dryRun) {
         print(plan);
         console.say("Nothing was deleted. To delete these records, leave out --dry-run.");

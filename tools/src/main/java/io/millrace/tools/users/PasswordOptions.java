@@ -1,20 +1,16 @@
 package io.millrace.tools.users;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.millrace.protocol.sasl.ScramText;
+import io.millrace.text.InvalidTextException;
+import io.millrace.text.TextFiles;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
-import java.io.BufferedReader;
+import io.millrace.tools.input.TypedPaths;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -48,6 +44,10 @@ final class PasswordOptions {
     if (password.isEmpty()) {
       throw usage("the password is empty");
     }
+    if (!password.equals(password.strip())) {
+      System.err.println(
+          "millrace: warning: the password begins or ends with a space, which is part of it");
+    }
     return password;
   }
 
@@ -67,17 +67,18 @@ final class PasswordOptions {
   }
 
   private static String firstLine(String file) {
-    try (BufferedReader reader =
-        file.equals("-")
-            ? new BufferedReader(new InputStreamReader(System.in, UTF_8))
-            : Files.newBufferedReader(Path.of(file))) {
-      return Objects.requireNonNullElse(reader.readLine(), "");
+    try {
+      return file.equals("-")
+          ? TextFiles.firstLine(System.in)
+          : TextFiles.firstLine(TypedPaths.of(file));
     } catch (IOException e) {
       throw usage(
           "cannot read --password-file "
               + file
               + ": "
-              + (e instanceof NoSuchFileException ? "no such file" : e));
+              + (e instanceof NoSuchFileException
+                  ? "no such file"
+                  : e instanceof InvalidTextException ? e.getMessage() : e));
     }
   }
 

@@ -57,4 +57,47 @@ class TimeArgumentTest {
         .hasMessageContaining("--from-time")
         .hasMessageContaining("15m");
   }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "2026-11-22 08:00",
+        " 2026/11/22 8:00:00 ",
+        "20261122080000",
+        "20261122T080000Z",
+        "1795334400",
+        "1795334400.000",
+        "2026-11-22 09:00:00 +0100",
+        "2026-11-22 08:00:00,000 UTC"
+      })
+  void usualSpellings_areTheSameInstant(String text) {
+    assertThat(TimeArgument.parseIn(ZoneOffset.UTC, "--before", text))
+        .isEqualTo(1_795_334_400_000L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "01/02/2026",
+        "2026112208",
+        "202611220800",
+        "20261322080000",
+        "2026-02-30",
+        "1795334400000000",
+        "1M",
+        "1h30",
+        "1.000s",
+        "999999999999999w"
+      })
+  void ambiguousOrImpossibleTime_isRefused(String text) {
+    assertThatThrownBy(() -> TimeArgument.parse("--before", text, () -> NOW))
+        .isInstanceOf(CommandFailure.class)
+        .hasMessageContaining(text);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1h30m", "1h 30min", "1.5h", "90 minutes", "PT1H30M", "5400000ms"})
+  void usualSpellings_areTheSameDuration(String text) {
+    assertThat(TimeArgument.durationMillis("--delay", text)).isEqualTo(5_400_000);
+  }
 }

@@ -11,6 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Kafka's file of offsets. */
 class OffsetsCsvTest {
@@ -84,5 +85,32 @@ class OffsetsCsvTest {
 
     assertThat(read(line)).isEqualTo(Map.of("a,\"b\"", Map.of(new TopicPartition("t", 3), 9L)));
     assertThat(OffsetsCsv.line(FIRST, 4)).isEqualTo("orders,0,4");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "\uFEFForders;0;5\r\n",
+        "Offsets, May\n\nTopic;Partition;Offset\norders;0;5\n;;\n",
+        "sep=;\n\"orders\";\"0\";\"5\"",
+        "offset\tnote\tpartition\ttopic\r5\t\t0\torders\r",
+        "orders , 0 , 5,,\n"
+      })
+  void fileFromASpreadsheet_givesTheSameOffsets(String text) {
+    assertThat(read(text, "g")).isEqualTo(Map.of("g", Map.of(FIRST, 5L)));
+  }
+
+  @Test
+  void mistakeInTheFirstLine_isNotTakenForATitle() {
+    assertThatThrownBy(() -> read("orders 0 5\norders,1,6\n", "g")).hasMessageContaining("line 1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"=1+1", "@a", "-a", "'=a", "'a", "a\r\nb", "a;b;c;d;e", " a"})
+  void groupName_staysTextInASpreadsheet_andCanBeReadBack(String group) {
+    String line = OffsetsCsv.line(group, FIRST, 5);
+
+    assertThat(line).doesNotContainPattern("^\"?[-=+@]");
+    assertThat(read(line)).containsOnlyKeys(group);
   }
 }

@@ -15,6 +15,8 @@ final class ThrottleTest {
     "1,1",
     "50000000,50000000",
     "2k,2048",
+    "1.5M,1572864",
+    "10 GB,10000000000",
     "50M,52428800",
     "50MiB/s,52428800",
     "50MB,50000000",
@@ -25,7 +27,8 @@ final class ThrottleTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "0", "0M", "-5", "1.5M", "fast", "50Mbit", "99999999999999999999"})
+  @ValueSource(
+      strings = {"", "0", "0M", "-5", "1,5M", "50.000", "fast", "50Mbit", "99999999999999999999"})
   void otherText_isRefusedWithAnExample(String text) {
     assertThatThrownBy(() -> Throttle.parse(text))
         .isInstanceOf(CommandFailure.class)

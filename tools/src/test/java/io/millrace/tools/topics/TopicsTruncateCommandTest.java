@@ -109,4 +109,15 @@ class TopicsTruncateCommandTest {
     assertThat(ended.code()).isEqualTo(ExitCode.FAILED);
     assertThat(ended.err()).contains("cleanup.policy");
   }
+
+  @Test
+  void compactDate_isADate_andATimeFarAheadIsRefused() {
+    fill("dated");
+
+    assertThat(node.run("topics truncate dated --before 20200601120000").err())
+        .contains("2020-06-01", "Deleting 0 records");
+    assertThat(node.run("topics truncate dated --before 2610-01-01").err())
+        .contains("in the future", "7 records");
+    assertThat(starts("dated")).containsExactly(0L, 0L);
+  }
 }

@@ -1,0 +1,61 @@
+package io.millrace.tools.input;
+
+import io.millrace.text.TextFiles;
+import io.millrace.tools.output.Table;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Path;
+import java.util.Properties;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a properties file, and warns of lines that probably do not mean what they seem to. */
+public final class SettingsFile {
+  private static final Pattern SECRET_KEY = Pattern.compile("password|secret|jaas|\\.key$");
+  static final Pattern QUOTED = Pattern.compile("[\"'“‘]([^\"'”’]*)[\"'”’]");
+  static final Pattern COMMENT = Pattern.compile("\\s(#|//|; )");
+
+  private SettingsFile() {}
+
+  /** Prints the warnings itself, because a node reads its file before it sets up logging. */
+  public static Properties read(Path file) throws IOException {
+    return read(file, warning -> warn(file + ": " + warning));
+  }
+
+  static Properties read(Path file, Consumer<String> warnings) throws IOException {
+    Properties settings = new Properties();
+    // Overriding put is the only way to see an entry that a later one replaces.
+    new Properties() {
+      @Override
+      public synchronized @Nullable Object put(Object key, Object value) {
+        Object before = settings.put(key, value);
+        if (before != null && !before.equals(value)) {
+          warnings.accept(key + " is set more than once; the last value applies");
+        }
+        return before;
+      }
+    }.load(new StringReader(TextFiles.readSettings(file, warnings)));
+    for (String key : new TreeSet<>(settings.stringPropertyNames())) {
+      if (SECRET_KEY.matcher(key).find() || TypedPaths.DIRECTORY_KEYS.contains(key)) {
+        continue;
+      }
+      String value = settings.getProperty(key, "").strip();
+      if (QUOTED.matcher(value).matches()) {
+        warnings.accept(
+            "the quotes are part of the value of " + key + "; remove them unless that is intended");
+      } else if (COMMENT.matcher(value).find()) {
+        warnings.accept(
+            "the value of "
+                + key
+                + " includes what looks like a comment; a comment needs its own line");
+      }
+    }
+    return settings;
+  }
+
+  static void warn(String warning) {
+    System.err.println("millrace: warning: " + Table.printable(warning));
+  }
+}
