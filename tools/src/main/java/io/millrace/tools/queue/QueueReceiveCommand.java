@@ -94,7 +94,7 @@ final class QueueReceiveCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     String topic = topicArgument.name();
-    format.applyKafkaProperties();
+    format.prepare(console.json());
     requirePositive("--max-messages", maxMessages);
     requirePositive("--idle-timeout-ms", idleTimeoutMs);
     QueueBuilder<byte[], byte[]> builder =

@@ -2,8 +2,10 @@ package io.millrace.tools.records;
 
 import io.millrace.client.ConsumerRecord;
 import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.output.Json;
+import io.millrace.tools.output.TerminalSafeWriter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -33,6 +35,16 @@ public final class LineFormat {
   private boolean printValue = true;
 
   @Option(
+      names = {"-f", "--format"},
+      paramLabel = "FORMAT",
+      description =
+          "Format as in kcat: %%t topic, %%p partition, %%o offset, %%k key, %%s value, %%h headers, %%T epoch milliseconds, %%d time, %%K and %%S sizes, \\n line end.")
+  private @Nullable String formatText;
+
+  private @Nullable FormatString format;
+  private final boolean isTerminal = Console.isOutputATerminal();
+
+  @Option(
       names = {"-K", "--key-separator"},
       paramLabel = "TEXT",
       defaultValue = "\t",
@@ -54,7 +66,7 @@ public final class LineFormat {
   public void applyKafkaProperties() {
     kafkaProperties.forEach(
         (key, value) -> {
-          boolean on = Boolean.parseBoolean(value);
+          boolean on = key.startsWith("print.") && KafkaProperty.isOn(key, value);
           switch (key) {
             case "print.key" -> printKey = on;
             case "print.value" -> printValue = on;
@@ -73,12 +85,34 @@ public final class LineFormat {
         });
   }
 
-  /** Writes a record and a line end. Keys and values are written as they are. */
+  /** Checks and applies all options. */
+  public void prepare(boolean asJson) {
+    applyKafkaProperties();
+    if (formatText != null) {
+      if (asJson || printKey || printPartition || printOffset || printTimestamp || printHeaders) {
+        throw CommandFailure.usage(
+            "--format cannot be combined with --json or the --print options");
+      }
+      if (!formatText.contains("%")) {
+        throw CommandFailure.usage(
+            "--format is '"
+                + formatText
+                + "', expected placeholders as in '%k %s\\n'; for JSON, use --json");
+      }
+      format = new FormatString(formatText, this::shown);
+    }
+  }
+
+  /** Writes a record. Keys and values are written as they are, except to a terminal. */
   public void write(ConsumerRecord<byte[], byte[]> record, boolean asJson, OutputStream out)
       throws IOException {
     if (asJson) {
       write(Json.line(RecordText.toJson(record)), out);
       out.write('\n');
+      return;
+    }
+    if (format != null) {
+      format.write(record, out);
       return;
     }
     if (printPartition) {
@@ -91,7 +125,8 @@ public final class LineFormat {
       write(RecordText.time(record.timestamp()) + separator, out);
     }
     if (printHeaders) {
-      write(RecordText.text(record.headers()) + separator, out);
+      write(RecordText.text(record.headers()).getBytes(StandardCharsets.UTF_8), out);
+      write(separator, out);
     }
     if (printKey) {
       write(record.key(), out);
@@ -109,7 +144,13 @@ public final class LineFormat {
     out.write(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static void write(byte @Nullable [] bytes, OutputStream out) throws IOException {
-    out.write(bytes == null ? "null".getBytes(StandardCharsets.UTF_8) : bytes);
+  private void write(byte @Nullable [] bytes, OutputStream out) throws IOException {
+    out.write(bytes == null ? "null".getBytes(StandardCharsets.UTF_8) : shown(bytes));
+  }
+
+  private byte[] shown(byte[] data) {
+    return isTerminal
+        ? TerminalSafeWriter.escape(RecordText.text(data)).getBytes(StandardCharsets.UTF_8)
+        : data;
   }
 }

@@ -16,6 +16,7 @@ import picocli.CommandLine.Parameters;
       "  echo hello | millrace produce orders",
       "  echo k1:v1 | millrace produce orders --key-separator : --header source=shop",
       "  millrace produce orders --compression-type zstd < lines.txt",
+      "  millrace produce customers --csv --key-column id --file customers.csv",
       "  millrace consume orders --from-beginning --exit-at-end --json | millrace produce copy --json",
       "",
       "Exits with 0 if all records were acknowledged."
@@ -31,7 +32,8 @@ public final class ProduceCommand extends SendCommand {
       throw new CommandFailure(
           ExitCode.USAGE,
           "unexpected argument '" + surplus.get(0) + "'",
-          "Records come from standard input: echo hello | millrace produce " + topic);
+          "Records come from --file FILE, or from standard input: echo hello | millrace produce "
+              + topic);
     }
   }
 }

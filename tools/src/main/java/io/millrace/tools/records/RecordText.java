@@ -3,6 +3,7 @@ package io.millrace.tools.records;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadFeature;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.ProducerRecord;
 import io.millrace.client.RecordHeader;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecordText {
 
-  private static final JsonFactory JSON = new JsonFactory();
+  private static final JsonFactory JSON =
+      JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
 
   private RecordText() {}
 
@@ -120,18 +122,16 @@ public final class RecordText {
       json.nextToken();
       switch (name) {
         case "topic", "offset" -> json.skipChildren();
-        case "partition" ->
-            partition = json.currentToken() == JsonToken.VALUE_NULL ? null : json.getIntValue();
-        case "timestamp" ->
-            timestamp = json.currentToken() == JsonToken.VALUE_NULL ? null : json.getLongValue();
-        case "key", "keyBase64" -> key = bytes(json, name);
-        case "value", "valueBase64" -> value = bytes(json, name);
+        case "partition" -> partition = hasWholeNumber(json) ? json.getIntValue() : null;
+        case "timestamp" -> timestamp = hasWholeNumber(json) ? json.getLongValue() : null;
+        case "key", "keyBase64" -> key = bytes(json, name, key);
+        case "value", "valueBase64" -> value = bytes(json, name, value);
         case "headers" -> headers = headers(json);
         default ->
             throw new IllegalArgumentException(
                 "unknown field '"
                     + name
-                    + "', expected topic, partition, offset, timestamp, key, value, headers");
+                    + "', expected topic, partition, offset, timestamp, key, value, headers; to send each line as a value, leave out --json");
       }
     }
     if (json.nextToken() != null) {
@@ -157,8 +157,8 @@ public final class RecordText {
         String name = json.currentName();
         json.nextToken();
         switch (name) {
-          case "key" -> key = json.getText();
-          case "value", "valueBase64" -> value = bytes(json, name);
+          case "key" -> key = json.currentToken().isScalarValue() ? json.getValueAsString() : null;
+          case "value", "valueBase64" -> value = bytes(json, name, value);
           default ->
               throw new IllegalArgumentException(
                   "unknown field '" + name + "' in a header, expected key, value");
@@ -172,14 +172,42 @@ public final class RecordText {
     return headers;
   }
 
-  private static byte @Nullable [] bytes(JsonParser json, String name) throws IOException {
+  private static byte @Nullable [] bytes(JsonParser json, String name, byte @Nullable [] earlier)
+      throws IOException {
     if (json.currentToken() == JsonToken.VALUE_NULL) {
-      return null;
+      return earlier;
+    }
+    if (earlier != null) {
+      throw new IllegalArgumentException(
+          "field '" + name + "' is given both as text and as base64");
     }
     expect(json.currentToken(), JsonToken.VALUE_STRING, "field '" + name + "'");
-    return name.endsWith("Base64")
-        ? json.getBinaryValue()
-        : json.getText().getBytes(StandardCharsets.UTF_8);
+    return name.endsWith("Base64") ? json.getBinaryValue() : utf8(json.getText(), name);
+  }
+
+  /** An escape can give half of a surrogate pair, which would become a question mark. */
+  private static byte[] utf8(String text, String name) {
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    if (!new String(bytes, StandardCharsets.UTF_8).equals(text)) {
+      throw new IllegalArgumentException("field '" + name + "' has half of a surrogate pair");
+    }
+    return bytes;
+  }
+
+  /** False for null. */
+  private static boolean hasWholeNumber(JsonParser json) throws IOException {
+    if (json.currentToken() == JsonToken.VALUE_NULL) {
+      return false;
+    }
+    if (!json.currentToken().isNumeric() || Double.parseDouble(json.getText()) % 1 != 0) {
+      throw new IllegalArgumentException(
+          "field '"
+              + json.currentName()
+              + "' is '"
+              + json.getText()
+              + "', expected a whole number without quotes");
+    }
+    return true;
   }
 
   private static void expect(@Nullable JsonToken token, JsonToken expected, String what) {

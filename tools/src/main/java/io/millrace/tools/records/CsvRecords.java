@@ -1,0 +1,160 @@
+package io.millrace.tools.records;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.millrace.client.ProducerRecord;
+import io.millrace.text.InvalidTextException;
+import io.millrace.text.TextLines;
+import io.millrace.tools.groups.GroupText;
+import io.millrace.tools.input.CsvRows;
+import io.millrace.tools.input.CsvRows.Row;
+import io.millrace.tools.output.Json;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns each row of a table into a JSON object. Cells stay strings, so that 007 and 1,234 are not
+ * changed by a guess.
+ */
+final class CsvRecords implements RecordSource {
+  private static final String OTHER_HEADER = "; if the header is elsewhere, use --header-line N";
+
+  private final String topic;
+  private final CsvRows rows;
+  private final @Nullable String nullMarker;
+  private final Consumer<String> notes;
+  private final List<String> names = new ArrayList<>();
+  private List<String> header = List.of();
+  private int keyColumn = -1;
+  private long firstLine;
+
+  CsvRecords(
+      String topic,
+      TextLines lines,
+      CsvOptions options,
+      @Nullable String nullMarker,
+      Consumer<String> notes)
+      throws IOException {
+    this.topic = topic;
+    this.rows = new CsvRows(lines, options.delimiter());
+    this.nullMarker = nullMarker;
+    this.notes = notes;
+    Row row = findHeader(options);
+    if (row != null) {
+      readHeader(row, options.keyColumn);
+    }
+  }
+
+  /** Leaves out the rows that begin before a line. */
+  CsvRecords from(long line) {
+    firstLine = line;
+    return this;
+  }
+
+  private @Nullable Row findHeader(CsvOptions options) throws IOException {
+    Row title = null;
+    for (Row row = rows.next(); row != null; row = rows.next()) {
+      if (options.headerLine == null
+          ? row.width() > 1 || rows.columns() == 1
+          : row.line() >= options.headerLine) {
+        if (title != null && options.headerLine == null) {
+          checkTitle(title, row, options.keyColumn);
+          notes.accept("The header is in line " + row.line() + "; the title above it is not sent.");
+        }
+        return row;
+      }
+      title = row;
+    }
+    if (title != null) {
+      throw title.invalid("the input ends without a header; use --header-line N");
+    }
+    return null;
+  }
+
+  /** A table of one column looks like a title above a header if its cells contain a delimiter. */
+  private static void checkTitle(Row title, Row header, @Nullable String key)
+      throws InvalidTextException {
+    boolean isSetApart =
+        title.line() + 1 < header.line()
+            || title.cells().size() > 1
+            || title.cells().get(0).contains(" ");
+    if (!isSetApart && key == null) {
+      throw title.invalid(
+          "this could be a title or a part of the table; use --header-line N, and --delimiter for a single column");
+    }
+  }
+
+  private void readHeader(Row row, @Nullable String key) throws InvalidTextException {
+    header = row.cells();
+    Set<String> seen = new HashSet<>();
+    for (String name : header.subList(0, row.width())) {
+      if (!name.isBlank() && !seen.add(name.strip())) {
+        throw row.invalid("two columns are named '" + name + "'" + OTHER_HEADER);
+      }
+      names.add(name.strip());
+    }
+    if (key != null) {
+      keyColumn =
+          names.contains(key)
+              ? names.indexOf(key)
+              : IntStream.range(0, names.size())
+                  .filter(i -> names.get(i).equalsIgnoreCase(key))
+                  .findFirst()
+                  .orElseThrow(
+                      () ->
+                          row.invalid(
+                              "there is no column '" + key + "' in " + names + OTHER_HEADER));
+    }
+    notes.accept("Columns: " + String.join(", ", names));
+  }
+
+  @Override
+  public @Nullable ProducerRecord<byte[], byte[]> next() throws IOException {
+    for (Row row = rows.next(); row != null; row = rows.next()) {
+      if (names.size() > 1 && row.cells().equals(header)) {
+        notes.accept("Line " + row.line() + " repeats the header and is not sent.");
+      } else if (row.line() >= firstLine) {
+        return record(row);
+      }
+    }
+    return null;
+  }
+
+  private ProducerRecord<byte[], byte[]> record(Row row) throws InvalidTextException {
+    if (row.width() > names.size() || row.cells().size() < names.size()) {
+      throw row.invalid(
+          "the row has "
+              + GroupText.count(row.cells().size(), "cell")
+              + ", but the header has "
+              + names.size()
+              + OTHER_HEADER);
+    }
+    Map<String, Object> object = new LinkedHashMap<>();
+    for (int i = 0; i < names.size(); i++) {
+      String cell = row.cells().get(i);
+      if (!names.get(i).isEmpty()) {
+        object.put(names.get(i), cell.equals(nullMarker) ? null : cell);
+      } else if (!cell.isEmpty()) {
+        throw row.invalid("column " + (i + 1) + " has a value, but no name in the header");
+      }
+    }
+    String key = keyColumn < 0 ? "" : row.cells().get(keyColumn);
+    return ProducerRecord.of(
+        topic,
+        key.isEmpty() || key.equals(nullMarker) ? null : key.getBytes(UTF_8),
+        Json.line(object).getBytes(UTF_8));
+  }
+
+  @Override
+  public long line() {
+    return rows.line();
+  }
+}

@@ -1,0 +1,90 @@
+package io.millrace.tools.records;
+
+import io.millrace.client.Consumer;
+import io.millrace.client.ConsumerRecord;
+import io.millrace.client.TopicPartition;
+import io.millrace.tools.cli.ClusterOptions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The offsets at which reading ends. For a time in the future, they are looked up when it has come.
+ */
+final class ScanEnd {
+  private final ClusterOptions cluster;
+  private final Consumer<byte[], byte[]> consumer;
+  private final List<TopicPartition> partitions;
+  private final @Nullable Long untilMillis;
+  private final Map<TopicPartition, Long> ends = new HashMap<>();
+  private boolean isKnown;
+
+  ScanEnd(
+      ClusterOptions cluster,
+      Consumer<byte[], byte[]> consumer,
+      List<TopicPartition> partitions,
+      boolean atCurrentEnd,
+      @Nullable Long untilMillis) {
+    this.cluster = cluster;
+    this.consumer = consumer;
+    this.partitions = partitions;
+    this.untilMillis = untilMillis;
+    if (atCurrentEnd) {
+      lookUp();
+    }
+  }
+
+  private void lookUp() {
+    cluster.await(consumer.endOffsets(partitions)).forEach(this::limit);
+    if (untilMillis != null) {
+      Map<TopicPartition, Long> times = new HashMap<>();
+      for (TopicPartition partition : partitions) {
+        times.put(partition, untilMillis);
+      }
+      cluster
+          .await(consumer.offsetsForTimes(times))
+          .forEach((partition, first) -> limit(partition, first.offset()));
+    }
+    isKnown = true;
+  }
+
+  private void limit(TopicPartition partition, long offset) {
+    ends.merge(partition, offset, Math::min);
+  }
+
+  /** Whether a record is before the end. If not, its partition is not fetched any more. */
+  boolean admits(ConsumerRecord<byte[], byte[]> record) {
+    TopicPartition partition = record.topicPartition();
+    if (untilMillis != null && record.timestamp() >= untilMillis) {
+      limit(partition, record.offset());
+    }
+    if (record.offset() < ends.getOrDefault(partition, Long.MAX_VALUE)) {
+      return true;
+    }
+    consumer.pause(List.of(partition));
+    return false;
+  }
+
+  /** A group member that has no partitions yet is not at the end. */
+  boolean isReached() {
+    if (!isKnown && untilMillis != null && System.currentTimeMillis() >= untilMillis) {
+      lookUp();
+    }
+    return isKnown
+        && !consumer.assignment().isEmpty()
+        && consumer.assignment().stream().allMatch(partition -> remaining(partition) == 0);
+  }
+
+  /** The number of offsets that are left; empty if the end is unknown. */
+  OptionalLong remaining() {
+    return isKnown
+        ? OptionalLong.of(consumer.assignment().stream().mapToLong(this::remaining).sum())
+        : OptionalLong.empty();
+  }
+
+  private long remaining(TopicPartition partition) {
+    return Math.max(0, ends.getOrDefault(partition, 0L) - consumer.position(partition));
+  }
+}

@@ -1,0 +1,128 @@
+package io.millrace.tools.records;
+
+import io.millrace.client.Admin;
+import io.millrace.client.Consumer;
+import io.millrace.client.RebalanceListener;
+import io.millrace.client.TopicDescription;
+import io.millrace.client.TopicListing;
+import io.millrace.client.TopicPartition;
+import io.millrace.concurrent.Futures;
+import io.millrace.tools.cli.ClusterOptions;
+import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.ListedTopics;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The options that choose the topics and partitions to read. */
+final class TopicSelection {
+  @Parameters(
+      arity = "0..*",
+      hideParamSyntax = true,
+      paramLabel = "TOPIC...",
+      description = "Topic names.")
+  private List<String> arguments = new ArrayList<>();
+
+  @Option(
+      names = {"-t", "--topic"},
+      paramLabel = "TOPIC",
+      description = "Topic name, as in Kafka's tools. Can be repeated.")
+  private List<String> options = new ArrayList<>();
+
+  @Option(
+      names = {"--pattern", "--include"},
+      paramLabel = "REGEX",
+      description =
+          "Read all topics whose whole name matches. Only a group also finds topics that are created later.")
+  private @Nullable String pattern;
+
+  @Option(
+      names = {"-p", "--partition"},
+      paramLabel = "N",
+      description = "Partition to read. Can be repeated. Default: all.")
+  private List<Integer> partitions = new ArrayList<>();
+
+  void check() {
+    if (pattern == null && names().isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "no topic given", "Example: millrace consume orders");
+    }
+    if (pattern != null && !names().isEmpty()) {
+      throw CommandFailure.usage(
+          "--pattern cannot be combined with topic names; put the pattern in quotes");
+    }
+  }
+
+  List<String> names() {
+    return Stream.concat(arguments.stream(), options.stream())
+        .flatMap(list -> Stream.of(list.split(",")))
+        .map(String::strip)
+        .filter(name -> !name.isEmpty())
+        .distinct()
+        .toList();
+  }
+
+  boolean hasPartitions() {
+    return !partitions.isEmpty();
+  }
+
+  void subscribe(Consumer<byte[], byte[]> consumer, RebalanceListener listener) {
+    if (pattern == null) {
+      consumer.subscribe(names(), listener);
+    } else {
+      consumer.subscribePattern(pattern, listener);
+    }
+  }
+
+  /** The chosen partitions; at least one. */
+  List<TopicPartition> resolve(ClusterOptions cluster, Consumer<byte[], byte[]> consumer) {
+    List<TopicDescription> topics =
+        pattern == null
+            ? cluster.await(Futures.all(names(), consumer::describeTopic))
+            : matching(cluster, pattern);
+    return topics.stream().flatMap(this::partitionsOf).toList();
+  }
+
+  private static List<TopicDescription> matching(ClusterOptions cluster, String pattern) {
+    var compiled = RecordSearch.compile("--pattern", pattern);
+    try (Admin admin = cluster.admin()) {
+      List<String> names =
+          cluster.await(admin.listTopics()).stream()
+              .filter(topic -> !topic.internal() && compiled.matches(topic.name()))
+              .map(TopicListing::name)
+              .sorted()
+              .toList();
+      List<TopicDescription> topics = ListedTopics.describe(cluster, admin, names);
+      if (topics.isEmpty()) {
+        throw new CommandFailure(
+            ExitCode.FAILED,
+            "no topic matches '" + pattern + "'",
+            "The pattern is a regular expression for the whole name, such as 'orders-.*'.");
+      }
+      return topics;
+    }
+  }
+
+  private Stream<TopicPartition> partitionsOf(TopicDescription topic) {
+    int count = topic.partitions().size();
+    for (int partition : partitions) {
+      if (partition < 0 || partition >= count) {
+        throw CommandFailure.usage(
+            "topic "
+                + topic.name()
+                + " has no partition "
+                + partition
+                + "; it has partitions 0 to "
+                + (count - 1));
+      }
+    }
+    return IntStream.range(0, count)
+        .filter(index -> partitions.isEmpty() || partitions.contains(index))
+        .mapToObj(index -> new TopicPartition(topic.name(), index));
+  }
+}

@@ -1,0 +1,50 @@
+package io.millrace.tools.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.text.TextLines;
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+class CsvRecordsTest {
+  private static List<String> read(String text) throws IOException {
+    CsvOptions options = CommandLine.populateCommand(new CsvOptions(), "--key-column", "id");
+    CsvRecords records =
+        new CsvRecords("t", TextLines.of(new StringReader(text), 200), options, null, note -> {});
+    List<String> all = new ArrayList<>();
+    for (var one = records.next(); one != null; one = records.next()) {
+      all.add(RecordText.text(one.key()) + " " + RecordText.text(one.value()));
+    }
+    return all;
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "id,price\n007,\"1,5\"",
+        "id;price\r\n007;1,5\r\n",
+        "Prices;;\n;;\nid;price;\n007;1,5;\n",
+        "id\tprice\r007\t1,5\r",
+        "id | price \n\n007 | 1,5 \nid|price\n"
+      })
+  void everyDialect_givesTheSameRecord(String text) throws IOException {
+    assertThat(read(text)).containsExactly("007 {\"id\":\"007\",\"price\":\"1,5\"}");
+  }
+
+  @Test
+  void rowThatDoesNotFit_isRefusedWithItsLine() {
+    assertThatThrownBy(() -> read("id,a\n1,\"two\nlines\"\n2,b,c\n"))
+        .hasMessageContainingAll("line 4", "3 cells");
+    assertThatThrownBy(() -> read("id,a,a\n1,2,3\n"))
+        .hasMessageContaining("two columns are named 'a'");
+    assertThatThrownBy(() -> read("id,a\n1,\"open\n" + "2,b\n".repeat(1000)))
+        .hasMessageContainingAll("line 2", "limit of 200");
+  }
+}

@@ -1,0 +1,163 @@
+package io.millrace.tools.records;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.tools.CommandNode;
+import io.millrace.tools.CommandNode.Ended;
+import io.millrace.tools.cli.Profiles;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Loads, copies and searches records on a real node. */
+@Timeout(120)
+class LoadAndSearchTest {
+  private static CommandNode node;
+  @TempDir Path directory;
+
+  @BeforeAll
+  static void startNode(@TempDir Path data) throws Exception {
+    node = new CommandNode(data, Map.of());
+  }
+
+  @AfterAll
+  static void stopNode() {
+    node.close();
+  }
+
+  @Test
+  void copyToANewTopic_isExact() throws Exception {
+    String records =
+        """
+        {"topic":"copy","partition":2,"offset":0,"timestamp":NOW,"keyBase64":"/w==","value":null}
+        {"topic":"copy","partition":0,"offset":0,"timestamp":NOW,"key":null,"value":"\\r\\n\\u009b"}
+        {"topic":"copy","partition":4,"offset":0,"timestamp":NOW,"key":"","value":"","headers":[{"key":"a","value":null},{"key":"a","valueBase64":"/w=="}]}
+        """
+            .replace("NOW", Long.toString(System.currentTimeMillis()));
+
+    assertThat(load("produce copy --json", records).out()).contains("\"acknowledged\":3");
+
+    assertThat(consume("copy --json"))
+        .containsExactlyInAnyOrderElementsOf(records.lines().toList());
+    assertThat(load("produce copy --json", "{\"partition\":9}").err())
+        .contains("0 to 4", "--ignore-partitions");
+  }
+
+  @Test
+  void loadThatStops_saysHowToContinue() throws Exception {
+    String lines = "{\"value\":\"a\"}\n\n{\"value\":\"Müller\"}\n";
+
+    assertThat(load("produce names --json", lines).err())
+        .contains("line 3", "--encoding", "1 record was", "--from-line 3");
+    load("produce names --json --encoding windows-1252 --from-line 3", lines);
+
+    assertThat(consume("names")).containsExactly("a", "Müller");
+    assertThat(load("produce raw", lines).err())
+        .contains("line 3 looks like text", "3 records acknowledged");
+  }
+
+  @Test
+  void arguments_areSentAsTyped_andCannotControlATerminal() throws Exception {
+    String mention = "@" + Files.writeString(directory.resolve("notes"), "private");
+
+    node.run("queue send jobs -H tag=a -H tag=b", mention, "\033[2J");
+
+    assertThat(consume("jobs -f %h|%K|%s\\n"))
+        .containsExactly("tag=a,tag=b|-1|" + mention, "tag=a,tag=b|-1|\\u001b[2J");
+  }
+
+  @Test
+  void search_coversKeysValuesAndHeadersOfAllTopics_upToTheEndTime() throws Exception {
+    String records =
+        """
+        {"timestamp":OLD,"key":"Needle"}
+        {"timestamp":OLD,"value":"hay"}
+        {"timestamp":OLD,"headers":[{"key":"h","value":"needle"}]}
+        {"timestamp":OLD,"value":"a needle"}
+        {"value":"a late needle"}
+        """
+            .replace("OLD", Long.toString(System.currentTimeMillis() - 7_200_000));
+    load("produce s1 --json", records);
+    load("produce s2 --json", records);
+
+    assertThat(consume("--pattern s\\d --grep ne+dle -i --until-time 1h -f %t:%o\\n"))
+        .containsExactlyInAnyOrder("s1:0", "s1:2", "s1:3", "s2:0", "s2:2", "s2:3");
+  }
+
+  @Test
+  void brokersAndSettings_workInEveryKindOfCommand() {
+    for (String command :
+        List.of(
+            "topics list --brokers ",
+            "reassign plan --brokers 1 --brokers ",
+            "groups list --timeout-ms 1m -X bootstrap.servers=")) {
+      Ended ended = CommandNode.execute(List.of((command + node.bootstrap()).split(" ")));
+      assertThat(ended.code()).as(ended.err()).isZero();
+    }
+    assertThat(node.run("topics list -X lingr.ms=1").err()).contains("did you mean linger.ms");
+    assertThat(node.run("produce t --property parse.key=maybe").err())
+        .contains("expected true or false");
+  }
+
+  @Test
+  void suggestion_appearsOnlyIfItIsClose() {
+    assertThat(node.run("consume t --from-begining").err())
+        .contains("Did you mean: --from-beginning?");
+    assertThat(node.run("consume t --frobnicate").err()).doesNotContain("Did you mean");
+    assertThat(node.run("topics rename").err()).doesNotContain("Did you mean");
+  }
+
+  private Ended load(String command, String latin1) throws IOException {
+    return node.run(
+        command,
+        "--file",
+        Files.writeString(directory.resolve("input"), latin1, ISO_8859_1).toString());
+  }
+
+  /**
+   * Runs in a separate process, as if on a terminal, with a profile that must win over the
+   * environment.
+   */
+  private List<String> consume(String arguments) throws Exception {
+    new Profiles(directory.resolve(".config/millrace/profiles"))
+        .save(
+            "test",
+            Map.of("bootstrap.servers", node.bootstrap()),
+            List.of(),
+            new PrintWriter(new StringWriter()));
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-Dmillrace.terminal=true",
+                "-cp",
+                System.getProperty("java.class.path"),
+                "io.millrace.tools.Main"));
+    command.addAll(List.of(("consume --profile test --from-beginning -e " + arguments).split(" ")));
+    Path out = directory.resolve("out");
+    Path err = directory.resolve("err");
+    ProcessBuilder builder =
+        new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile());
+    builder.environment().put("HOME", directory.toString());
+    builder.environment().put("MILLRACE_BOOTSTRAP_SERVER", node.controllerAddress());
+    Process process = builder.start();
+    try {
+      assertThat(process.waitFor()).as(Files.readString(err)).isZero();
+      return Files.readAllLines(out);
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+}
