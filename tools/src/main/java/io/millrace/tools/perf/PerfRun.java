@@ -1,0 +1,144 @@
+package io.millrace.tools.perf;
+
+import io.millrace.client.Admin;
+import io.millrace.client.Consumer;
+import io.millrace.client.MillraceException;
+import io.millrace.client.NewTopic;
+import io.millrace.client.OffsetReset;
+import io.millrace.client.OffsetSpec;
+import io.millrace.client.Producer;
+import io.millrace.client.TopicPartition;
+import io.millrace.tools.cli.ClusterOptions;
+import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.Console;
+import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.StopSignal;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The surroundings of one measurement: its topic, its clients, and the clean-up after Ctrl-C. */
+final class PerfRun implements AutoCloseable {
+
+  private final ClusterOptions cluster;
+  private final Console console;
+  private final Admin admin;
+  private final StopSignal signal;
+  private volatile boolean isStopped;
+  private @Nullable String created;
+
+  PerfRun(ClusterOptions cluster, Console console) {
+    this.cluster = cluster;
+    this.console = console;
+    this.admin = cluster.admin();
+    this.signal = StopSignal.install(() -> isStopped = true, timeout().multipliedBy(4));
+  }
+
+  /** Finds or creates the topic, and returns its partitions. */
+  List<TopicPartition> openTopic(TopicOptions options) {
+    String existing = options.existing();
+    if (existing != null) {
+      return partitions(existing, cluster.await(admin.describeTopic(existing)).partitions().size());
+    }
+    long live =
+        cluster.await(admin.describeCluster()).brokers().stream()
+            .filter(broker -> !broker.fenced())
+            .count();
+    NewTopic topic = options.temporary((int) live);
+    cluster.await(admin.createTopic(topic));
+    created = topic.name();
+    note(
+        "Created "
+            + created
+            + " (partitions: "
+            + topic.partitions()
+            + ", replicas: "
+            + topic.replicationFactor()
+            + ")");
+    List<TopicPartition> partitions = partitions(topic.name(), topic.partitions());
+    offsets(partitions, OffsetSpec.latest()); // waits for the leaders, which is not to be measured
+    return partitions;
+  }
+
+  private static List<TopicPartition> partitions(String topic, int count) {
+    return IntStream.range(0, count).mapToObj(index -> new TopicPartition(topic, index)).toList();
+  }
+
+  Map<TopicPartition, Long> offsets(List<TopicPartition> partitions, OffsetSpec spec) {
+    Map<TopicPartition, Long> offsets = new HashMap<>();
+    admin
+        .listOffsets(
+            partitions.stream()
+                .collect(Collectors.toMap(partition -> partition, partition -> spec)))
+        .forEach((partition, answer) -> offsets.put(partition, cluster.await(answer).offset()));
+    return offsets;
+  }
+
+  Producer<byte[], byte[]> producer() {
+    return Producer.builder()
+        .maxBlock(timeout())
+        .deliveryTimeout(timeout().multipliedBy(2))
+        .properties(cluster.properties())
+        .build();
+  }
+
+  /**
+   * A consumer that starts at these offsets. It is in no group, so it moves no application's
+   * offsets.
+   */
+  Consumer<byte[], byte[]> consumer(Map<TopicPartition, Long> starts) {
+    Properties properties = cluster.properties();
+    properties
+        .keySet()
+        .removeIf(key -> key.toString().startsWith("group.") || key.equals("enable.auto.commit"));
+    Consumer<byte[], byte[]> consumer =
+        Consumer.builder().offsetReset(OffsetReset.EARLIEST).properties(properties).build();
+    consumer.assign(starts.keySet());
+    starts.forEach(consumer::seek);
+    return consumer;
+  }
+
+  /** How long the cluster may make no progress. */
+  Duration timeout() {
+    return Duration.ofMillis(cluster.timeoutMs());
+  }
+
+  /** The failure of a reader that has waited for {@link #timeout}. */
+  CommandFailure stalled(long received) {
+    return new CommandFailure(
+        ExitCode.FAILED,
+        "after " + received + " records, no more arrived for " + cluster.timeoutMs() + " ms",
+        "Check the cluster with 'millrace doctor', or raise --timeout-ms.");
+  }
+
+  /** Whether the user has pressed Ctrl-C. Any thread. */
+  boolean isStopped() {
+    return isStopped;
+  }
+
+  /** Prints to standard error, which leaves standard output to the result. Any thread. */
+  void note(String line) {
+    console.err().println(line);
+  }
+
+  @Override
+  public void close() {
+    try (admin) {
+      if (created != null) {
+        cluster.await(admin.deleteTopic(created));
+        note("Removed " + created);
+      }
+    } catch (CommandFailure | MillraceException e) {
+      // Printed here, because an earlier failure of the run would suppress this one.
+      note("The temporary topic may still exist. To remove it: millrace topics delete " + created);
+      throw e;
+    } finally {
+      signal.done();
+    }
+  }
+}
