@@ -27,4 +27,13 @@ public final class AdminBuilder extends ClientBuilder<AdminBuilder> {
   public Admin build() {
     return ClusterAdmin.start(clientConfig());
   }
+
+  /**
+   * The settings that {@link #build} would use.
+   *
+   * @throws IllegalArgumentException if a setting is invalid
+   */
+  public ClientConfig config() {
+    return clientConfig();
+  }
 }

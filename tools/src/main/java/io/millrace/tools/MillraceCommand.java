@@ -5,12 +5,15 @@ import io.millrace.tools.broker.BrokerCommand;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cluster.ClusterCommand;
 import io.millrace.tools.configs.ConfigsCommand;
+import io.millrace.tools.doctor.DoctorCommand;
 import io.millrace.tools.groups.GroupsCommand;
 import io.millrace.tools.leaders.LeadersCommand;
 import io.millrace.tools.log.LogCommand;
 import io.millrace.tools.metadata.MetadataCommand;
 import io.millrace.tools.node.NodeCommand;
 import io.millrace.tools.node.QuickstartCommand;
+import io.millrace.tools.perf.PerfCommand;
+import io.millrace.tools.profile.ProfileCommand;
 import io.millrace.tools.queue.QueueCommand;
 import io.millrace.tools.quorum.QuorumCommand;
 import io.millrace.tools.quotas.QuotasCommand;
@@ -63,6 +66,9 @@ final class MillraceCommand implements Callable<Integer> {
           ConsumeCommand.class,
           QueueCommand.class,
           ClusterCommand.class,
+          DoctorCommand.class,
+          PerfCommand.class,
+          ProfileCommand.class,
           BrokerCommand.class,
           QuorumCommand.class,
           ReassignCommand.class,

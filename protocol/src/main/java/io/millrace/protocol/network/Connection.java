@@ -12,11 +12,14 @@ import io.millrace.protocol.network.ConnectionException.Kind;
 import io.millrace.protocol.sasl.LoginFailure;
 import io.millrace.protocol.tls.NodeTrust;
 import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +84,18 @@ public final class Connection {
   /** {@code host:port}, as given by the caller. */
   public String peer() {
     return peer;
+  }
+
+  /** The certificate that the peer has presented; null without TLS, or if it has none. */
+  public @Nullable X509Certificate peerCertificate() {
+    SslHandler tls = channel.pipeline().get(SslHandler.class);
+    try {
+      return tls == null
+          ? null
+          : (X509Certificate) tls.engine().getSession().getPeerCertificates()[0];
+    } catch (SSLPeerUnverifiedException anonymous) {
+      return null;
+    }
   }
 
   /** The API versions of the peer. */
