@@ -137,7 +137,7 @@ class CommandLineTest {
         "consume --topic a --property print.colour=true",
         "node start a.properties --config b.properties",
         "groups delete",
-        "node start --override nonsense.key=1 --override log.dirs=/nowhere",
+        "node start --override node.id=one --override log.dirs=/nowhere",
         "node start --override log.dirs=",
         "produce --topic a --partition -1 -b 127.0.0.1:1",
         "produce --topic a --producer-property lingr.ms=5",
