@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.protocol.security.SecuritySettings;
+import io.millrace.text.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -11,7 +12,6 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URL;
 import java.net.URLEncoder;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Map;
@@ -75,7 +75,7 @@ final class AccessTokens {
   synchronized String get() {
     try {
       if (isFile()) {
-        return Files.readString(Path.of(source)).trim();
+        return TextFiles.read(Path.of(source)).trim();
       }
       if (cached == null || clock.monotonicNanos() - reuseUntilNanos >= 0) {
         cached = fetch();

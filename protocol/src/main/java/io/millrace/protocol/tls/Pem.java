@@ -1,8 +1,8 @@
 package io.millrace.protocol.tls;
 
+import io.millrace.text.Encoding;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.NoSuchAlgorithmException;
@@ -28,7 +28,7 @@ final class Pem {
   private final String text;
 
   Pem(byte[] content) {
-    this.text = new String(content, StandardCharsets.ISO_8859_1);
+    this.text = new String(content, Encoding.of(content).charset());
   }
 
   boolean hasBlocks() {

@@ -1,6 +1,8 @@
 package io.millrace.protocol.tls;
 
 import io.millrace.protocol.security.SecuritySettings;
+import io.millrace.text.Encoding;
+import io.millrace.text.TextFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -83,7 +85,12 @@ final class StoreFiles {
           "set either " + fileKey + " or " + String.join(" and ", textKeys));
     }
     try {
-      return Files.readAllBytes(Path.of(file));
+      byte[] content = Files.readAllBytes(Path.of(file));
+      Encoding encoding = Encoding.of(content);
+      // Only a PEM file can have a mark or be wide; binary stores begin with other bytes.
+      return (encoding.isWide() || encoding.markBytes() > 0) && new Pem(content).hasBlocks()
+          ? TextFiles.decode(content).getBytes(StandardCharsets.UTF_8)
+          : content;
     } catch (IOException e) {
       String reason =
           e instanceof NoSuchFileException

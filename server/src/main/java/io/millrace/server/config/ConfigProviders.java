@@ -1,10 +1,10 @@
 package io.millrace.server.config;
 
 import io.millrace.config.ConfigException;
+import io.millrace.text.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -126,7 +126,7 @@ final class ConfigProviders {
       if (content.length > MAX_FILE_BYTES) {
         throw new IllegalArgumentException(path + " is larger than " + MAX_FILE_BYTES + " bytes");
       }
-      return new String(content, StandardCharsets.UTF_8);
+      return TextFiles.decode(content);
     }
   }
 

@@ -8,10 +8,10 @@ import io.millrace.metadata.request.Result;
 import io.millrace.protocol.sasl.ScramCredential;
 import io.millrace.protocol.sasl.ScramMechanism;
 import io.millrace.protocol.sasl.ScramText;
+import io.millrace.text.TextFiles;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -96,7 +96,7 @@ public record InitialUser(String entryId, String name, List<ScramCredential> cre
     String file = environment.get(PASSWORD_VARIABLE + "_FILE");
     if (file != null) {
       try {
-        password = Files.readString(Path.of(file)).lines().findFirst().orElse("");
+        password = TextFiles.firstLine(Path.of(file.strip()));
       } catch (IOException e) {
         throw new ConfigException("cannot read " + PASSWORD_VARIABLE + "_FILE: " + e);
       }
@@ -104,6 +104,8 @@ public record InitialUser(String entryId, String name, List<ScramCredential> cre
     if (password == null) {
       return Optional.empty();
     }
+    // A file of variables from Windows, or a secret made with echo, adds a line end.
+    password = password.replaceFirst("[\\r\\n]+$", "");
     if (password.isEmpty()) {
       throw new ConfigException(
           "the password in " + (file == null ? PASSWORD_VARIABLE : file) + " is empty");
