@@ -25,7 +25,6 @@ import io.millrace.protocol.record.RecordBatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prefetches records. Each broker has at most one fetch in flight, for all of its partitions with
- * buffer space. {@link #turn} does the work, and runs after every event.
+ * Prefetches records. Each broker gets one fetch for all of its partitions with buffer space.
+ * {@link #turn} does the work, and runs after every event.
  */
 @ConfinedTo("the consumer's loop")
 final class Fetcher {
@@ -52,7 +51,7 @@ final class Fetcher {
   private final PositionFinder positions;
   private final @Nullable GroupPositions groupPositions;
   private final Map<TopicPartition, FetchTarget> targets = new LinkedHashMap<>();
-  private final Set<Integer> fetching = new HashSet<>();
+  private final Map<Integer, FetchesInFlight> fetching = new HashMap<>();
   private Set<String> subscribed = Set.of();
   private long bufferedBytes;
   private EventLoop.@Nullable Timer timer;
@@ -180,6 +179,7 @@ final class Fetcher {
     }
     positions.settle(targets.values(), view, now);
     Map<Integer, List<FetchTarget>> byBroker = new HashMap<>();
+    long nextFetch = Long.MAX_VALUE;
     boolean isLeaderMissing = false;
     boolean hasMemory = hasMemory();
     for (FetchTarget target : targets.values()) {
@@ -191,8 +191,13 @@ final class Fetcher {
         if (broker == null) {
           isLeaderMissing = true;
           failIfRefused(target, view);
-        } else if (!fetching.contains(broker.id())) {
+          continue;
+        }
+        long freeAt = inFlight(broker.id()).freeAt(target, now);
+        if (freeAt <= now) {
           byBroker.computeIfAbsent(broker.id(), id -> new ArrayList<>()).add(target);
+        } else {
+          nextFetch = Math.min(nextFetch, freeAt);
         }
       }
     }
@@ -200,7 +205,11 @@ final class Fetcher {
       cluster.refresh();
     }
     byBroker.forEach((broker, wanted) -> fetch(broker, wanted, view));
-    scheduleNext(now);
+    scheduleNext(now, nextFetch);
+  }
+
+  private FetchesInFlight inFlight(int broker) {
+    return fetching.computeIfAbsent(broker, id -> new FetchesInFlight());
   }
 
   /** A topic without permission has no leaders in the metadata, so no fetch would report it. */
@@ -228,7 +237,7 @@ final class Fetcher {
   }
 
   private void fetch(int broker, List<FetchTarget> wanted, ClusterView view) {
-    fetching.add(broker);
+    LinkUse link = inFlight(broker).add(wanted, cluster.clock().monotonicNanos());
     Map<TopicPartition, FetchTarget> asked = new LinkedHashMap<>();
     Map<TopicPartition, Long> offsets = new HashMap<>();
     for (FetchTarget target : wanted) {
@@ -242,12 +251,12 @@ final class Fetcher {
     cluster
         .send(
             broker,
-            LinkUse.FETCHES,
-            FetchMessages.request(wanted, view, config, maxWait(broker, view)),
+            link,
+            FetchMessages.request(wanted, view, config, maxWait(broker, link, view)),
             timeout)
         .whenComplete(
             (answer, failure) -> {
-              fetching.remove(broker);
+              inFlight(broker).answered(link);
               if (answer instanceof FetchResponse response
                   && response.errorCode() == ErrorCode.NONE.code()) {
                 FetchMessages.answers(response, names)
@@ -267,9 +276,12 @@ final class Fetcher {
    * wait for the long poll of the others. So the poll is no longer than that partition has been
    * left out: short for a fast reader, while a slow one causes few requests.
    */
-  private Duration maxWait(int broker, ClusterView view) {
+  private Duration maxWait(int broker, LinkUse link, ClusterView view) {
     long now = cluster.clock().monotonicNanos();
     long nanos = config.fetchMaxWait().toNanos();
+    if (link == LinkUse.SHORT_FETCHES) {
+      nanos = Math.min(nanos, FetchesInFlight.SHORT_NANOS);
+    }
     for (FetchTarget target : targets.values()) {
       if (!target.paused && (target.state != State.FETCHING || !hasRoom(target))) {
         BrokerInfo source = brokerFor(target, view);
@@ -408,8 +420,8 @@ final class Fetcher {
     events.put(new FetchEvent.Failed(target.partition, target.generation, reason));
   }
 
-  private void scheduleNext(long now) {
-    long next = Long.MAX_VALUE;
+  private void scheduleNext(long now, long nextFetch) {
+    long next = nextFetch;
     for (FetchTarget target : targets.values()) {
       boolean isWaiting =
           target.state == State.FETCHING

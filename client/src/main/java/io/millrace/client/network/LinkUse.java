@@ -7,5 +7,7 @@ package io.millrace.client.network;
 public enum LinkUse {
   REQUESTS,
   FETCHES,
-  COORDINATOR
+  COORDINATOR,
+  /** Fetches that must not wait behind a long poll. */
+  SHORT_FETCHES
 }

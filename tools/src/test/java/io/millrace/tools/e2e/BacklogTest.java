@@ -53,4 +53,37 @@ class BacklogTest {
       }
     }
   }
+
+  @Test
+  @Timeout(120)
+  void seekResumeAndAssign_doNotWaitForARunningLongPoll(@TempDir Path directory) throws Exception {
+    try (CommandNode node = new CommandNode(directory, Map.of());
+        var producer = Producer.builder().bootstrapServers(node.bootstrap()).build();
+        var consumer =
+            Consumer.builder()
+                .bootstrapServers(node.bootstrap())
+                .offsetReset(OffsetReset.EARLIEST)
+                .fetchWait(1, Duration.ofSeconds(30))
+                .build()) {
+      CommandNode.get(node.admin().createTopic(NewTopic.of("backlog", 2, 1)));
+      var filled = new TopicPartition("backlog", 0);
+      var empty = new TopicPartition("backlog", 1);
+      producer
+          .send(ProducerRecord.<byte[], byte[]>of("backlog", new byte[1]).withPartition(0))
+          .join();
+      consumer.assign(List.of(empty));
+      assertThat(consumer.poll(Duration.ofMillis(500)).count()).isZero();
+
+      consumer.assign(List.of(empty, filled));
+      assertThat(consumer.poll(Duration.ofSeconds(15)).count()).as("assign").isOne();
+
+      consumer.seek(filled, 0);
+      assertThat(consumer.poll(Duration.ofSeconds(15)).count()).as("seek").isOne();
+
+      consumer.pause(List.of(filled));
+      consumer.seek(filled, 0);
+      consumer.resume(List.of(filled));
+      assertThat(consumer.poll(Duration.ofSeconds(15)).count()).as("resume").isOne();
+    }
+  }
 }
