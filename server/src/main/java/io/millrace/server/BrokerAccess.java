@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.concurrent.EventLoop;
 import io.millrace.server.acl.AccessControl;
+import io.millrace.server.measure.GroupLags;
 import io.millrace.server.peer.BrokerDialer;
 import io.millrace.server.quota.Quotas;
 import io.millrace.server.sasl.Logins;
@@ -18,4 +19,5 @@ public record BrokerAccess(
     AccessControl acls,
     Quotas quotas,
     BrokerDialer.Security peers,
-    List<EventLoop> networkLoops) {}
+    List<EventLoop> networkLoops,
+    GroupLags lags) {}

@@ -14,6 +14,7 @@ import io.millrace.log.PartitionLog;
 import io.millrace.log.ProducerExpiration;
 import io.millrace.log.directory.DirectoryLogManager;
 import io.millrace.log.storage.FileLogStorage;
+import io.millrace.log.storage.FlushTimer;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
@@ -42,7 +43,9 @@ import io.millrace.server.handler.record.HangingTransactions;
 import io.millrace.server.handler.view.QueueViews;
 import io.millrace.server.handler.view.ViewContext;
 import io.millrace.server.metrics.HeapBudgets;
+import io.millrace.server.measure.GroupLags;
 import io.millrace.server.metrics.HeapShare;
+import io.millrace.server.metrics.Metric;
 import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.server.network.RequestProcessor;
 import io.millrace.server.peer.BrokerDialer;
@@ -216,6 +219,7 @@ final class BrokerRuntime {
         new TopicSettings(config.quorum().nodeId(), metadata::image, config.topicConfigDefaults());
     LogManager logs =
         openLogs(
+node.metrics(),
             config,
             directories,
             settings,
@@ -232,6 +236,7 @@ final class BrokerRuntime {
   }
 
   private static LogManager openLogs(
+      ServerMetrics metrics,
       NodeConfig config,
       DataDirectories dataDirectories,
       TopicSettings settings,
@@ -282,7 +287,7 @@ final class BrokerRuntime {
       }
       served.add(
           new LogDirectory(
-              storage(directories.get(i)),
+              storage(directories.get(i), metrics, clock),
               append,
               flush,
               cleaners,
@@ -300,9 +305,11 @@ final class BrokerRuntime {
     }
   }
 
-  private static LogStorage storage(Path directory) {
+  private static LogStorage storage(Path directory, ServerMetrics metrics, Clock clock) {
+    var flushes =
+        metrics.newHistogram(Metric.DISK_FLUSH_DURATION_SECONDS.with(directory.toString()));
     try {
-      return FileLogStorage.at(directory);
+      return FileLogStorage.at(directory, new FlushTimer(clock, flushes::record));
     } catch (IOException e) {
       throw new NodeStartException(
           "cannot use data directory " + directory + ": " + e.getMessage(), e);
@@ -329,6 +336,10 @@ final class BrokerRuntime {
 
   RequestProcessor dispatcher() {
     return dispatcher;
+  }
+
+  GroupLags newLags() {
+    return new GroupLags(groups.coordinator(), shares.leaders(), brokers, clock);
   }
 
   AccessControl access() {
@@ -358,40 +369,74 @@ final class BrokerRuntime {
 
   /** Adds the metrics of replicas, logs and groups. */
   void publishMetrics(ServerMetrics metrics) {
-    metrics.gauge("partitions", () -> registry.partitions().size());
-    metrics.gauge("partitions-led", () -> count(ReplicatedPartition::role, RoleSnapshot::isLeader));
-    metrics.gauge(
+    metrics.add(Metric.REPLICAS, "partitions", () -> registry.partitions().size());
+    metrics.add(
+        Metric.LED_PARTITIONS,
+        "partitions-led",
+        () -> count(ReplicatedPartition::role, RoleSnapshot::isLeader));
+    metrics.add(
+        Metric.REPLICAS_OFFLINE,
         "partitions-offline-here",
         () -> count(ReplicatedPartition::role, role -> role.role() == RoleSnapshot.Role.OFFLINE));
-    metrics.gauge("log-directories-offline", () -> logs.offlineDirectories().size());
-    metrics.gauge("log-directories-online", () -> logs.onlineDirectories().size());
-    metrics.gauge("disk-reads-waiting", waitingReads);
-    metrics.gauge(
-        "log-bytes", () -> logs.logs().stream().mapToLong(PartitionLog::sizeInBytes).sum());
-    metrics.gauge(
+    metrics.add(
+        Metric.LOG_DIRECTORIES.with("offline"),
+        "log-directories-offline",
+        () -> logs.offlineDirectories().size());
+    metrics.add(
+        Metric.LOG_DIRECTORIES.with("online"),
+        "log-directories-online",
+        () -> logs.onlineDirectories().size());
+    metrics.add(Metric.DISK_READS_WAITING, "disk-reads-waiting", waitingReads);
+    metrics.add(
+        Metric.LOG_SIZE_BYTES,
+        "log-bytes",
+        () -> logs.logs().stream().mapToLong(PartitionLog::sizeInBytes).sum());
+    metrics.add(
+        Metric.LED_UNDER_REPLICATED_PARTITIONS,
         "under-replicated-partitions",
         () -> countLed(partition -> partition.isr().size() < partition.replicationFactor()));
-    metrics.gauge(
-        "reassigning-partitions", () -> countLed(partition -> partition.reassignment() != null));
-    metrics.gauge("log-cleaner-bytes-per-second", () -> logs.cleanerStats().lastBytesPerSecond());
-    metrics.gauge(
+    metrics.add(
+        Metric.LED_REASSIGNING_PARTITIONS,
+        "reassigning-partitions",
+        () -> countLed(partition -> partition.reassignment() != null));
+    metrics.add(
+        Metric.CLEANER_BYTES_PER_SECOND,
+        "log-cleaner-bytes-per-second",
+        () -> logs.cleanerStats().lastBytesPerSecond());
+    metrics.add(
+        Metric.CLEANER_MAX_DIRTY_RATIO,
         "log-cleaner-max-dirty-percent",
         () -> Math.round(100 * logs.cleanerStats().maxDirtyRatio()));
-    metrics.gauge(
-        "log-cleaner-uncleanable-partitions", () -> logs.cleanerStats().uncleanablePartitions());
-    metrics.gauge("log-cleaner-bytes-read", () -> logs.cleanerStats().bytesRead());
-    metrics.gauge("log-cleaner-bytes-written", () -> logs.cleanerStats().bytesWritten());
-    metrics.gauge("log-cleaner-ms-since-last-run", () -> msSince(logs.cleanerStats().lastRunMs()));
-    metrics.gauge("log-scrub-bytes-read", () -> logs.scrubStats().bytesRead());
-    metrics.gauge("log-scrub-percent", () -> logs.scrubStats().percent());
-    metrics.gauge("log-scrub-ms-since-last-round", () -> msSince(logs.scrubStats().lastRoundMs()));
-    metrics.gauge(
+    metrics.add(
+        Metric.CLEANER_UNCLEANABLE_PARTITIONS,
+        "log-cleaner-uncleanable-partitions",
+        () -> logs.cleanerStats().uncleanablePartitions());
+    metrics.add(
+        Metric.CLEANER_READ_BYTES, "log-cleaner-bytes-read", () -> logs.cleanerStats().bytesRead());
+    metrics.add(
+        Metric.CLEANER_WRITTEN_BYTES,
+        "log-cleaner-bytes-written",
+        () -> logs.cleanerStats().bytesWritten());
+    metrics.add(
+        Metric.CLEANER_LAST_RUN_AGE_SECONDS,
+        "log-cleaner-ms-since-last-run",
+        () -> msSince(logs.cleanerStats().lastRunMs()));
+    metrics.add(
+        Metric.SCRUB_READ_BYTES, "log-scrub-bytes-read", () -> logs.scrubStats().bytesRead());
+    metrics.add(
+        Metric.SCRUB_PROGRESS_RATIO, "log-scrub-percent", () -> logs.scrubStats().percent());
+    metrics.add(
+        Metric.SCRUB_LAST_ROUND_AGE_SECONDS,
+        "log-scrub-ms-since-last-round",
+        () -> msSince(logs.scrubStats().lastRoundMs()));
+    metrics.add(
+        Metric.REPLICAS_DAMAGED,
         "partitions-damaged-here",
         () -> count(partition -> partition.log().damage() != null, damaged -> damaged));
 
-    metrics.gauge("acls", () -> metadata.image().acls().size());
-    metrics.gauge("failed-authorization-total", access::refusals);
-    metrics.gauge("metadata-revision", () -> metadata.image().revision());
+    metrics.add(Metric.ACLS, "acls", () -> metadata.image().acls().size());
+    metrics.add(Metric.AUTHORIZATION_FAILURES, "failed-authorization-total", access::refusals);
+    metrics.add(Metric.METADATA_REVISION, "metadata-revision", () -> metadata.image().revision());
     metrics.gauge(
         "last-stable-offset-lag-max",
         () ->
@@ -401,7 +446,8 @@ final class BrokerRuntime {
                 .mapToLong(log -> log.highWatermark() - log.lastStableOffset())
                 .max()
                 .orElse(0));
-    metrics.gauge("transactions-without-coordinator-aborted", hanging::aborted);
+    metrics.add(
+        Metric.TRANSACTIONS_ORPHANED, "transactions-without-coordinator-aborted", hanging::aborted);
     transactions.publishMetrics(metrics);
     shares.publishMetrics(metrics);
     GroupCensus.publish(groups, clock, metrics);

@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.replication.BrokerSettings;
+import io.millrace.server.measure.RebalanceReport;
 import io.millrace.server.network.NettyServer;
 import io.millrace.server.peer.BrokerDialer;
 import java.util.Objects;
@@ -50,7 +51,13 @@ final class BrokerService implements NodeService {
     NettyServer server = listeners.server();
     context.broker(
         new BrokerAccess(
-            listeners.logins(), runtime.access(), server.quotas(), peers, server.loops().all()));
+            listeners.logins(),
+            runtime.access(),
+            server.quotas(),
+            peers,
+            server.loops().all(),
+            runtime.newLags()));
+    RebalanceReport.offer(context.reports(), runtime.groups());
   }
 
   BrokerRuntime runtime() {

@@ -4,6 +4,7 @@ import io.millrace.concurrent.Clock;
 import io.millrace.protocol.message.ListGroupsRequest;
 import io.millrace.protocol.message.ListGroupsResponse.ListedGroup;
 import io.millrace.server.coordinator.group.GroupCoordinator;
+import io.millrace.server.metrics.Metric;
 import io.millrace.server.metrics.ServerMetrics;
 import java.util.HashMap;
 import java.util.List;
@@ -50,20 +51,37 @@ final class GroupCensus {
     GroupCoordinator groups = service.coordinator();
     GroupCensus census = new GroupCensus(groups, clock);
     for (String state : STATES) {
-      metrics.gauge(
+      metrics.add(
+          Metric.GROUPS.with(state),
           "groups-" + state.replaceAll("(?<=[a-z])(?=[A-Z])", "-").toLowerCase(Locale.ROOT),
           () -> census.count(state));
     }
-    metrics.gauge("group-shards-active", groups::activeShards);
-    metrics.gauge("group-shards-loading", groups::loadingShards);
-    metrics.gauge("group-members-lost", service::lostMembers);
-    metrics.gauge("group-offsets-committed", groups::committedOffsets);
-    metrics.gauge("group-batches-committed", () -> groups.stats().batches());
-    metrics.gauge("group-records-committed", () -> groups.stats().records());
-    metrics.gauge("group-commits-stuck", () -> groups.stats().stuckCommits());
-    metrics.gauge("group-loads", () -> groups.stats().loads());
-    metrics.gauge("group-load-ms-total", () -> groups.stats().loadMillis());
-    metrics.gauge("group-load-ms-max", () -> groups.stats().longestLoadMillis());
+    metrics.add(
+        Metric.COORDINATOR_SHARDS.with("group", "active"),
+        "group-shards-active",
+        groups::activeShards);
+    metrics.add(
+        Metric.COORDINATOR_SHARDS.with("group", "loading"),
+        "group-shards-loading",
+        groups::loadingShards);
+    metrics.add(Metric.GROUP_MEMBERS_LOST, "group-members-lost", service::lostMembers);
+    metrics.add(
+        Metric.GROUP_COMMITTED_OFFSETS, "group-offsets-committed", groups::committedOffsets);
+    metrics.add(
+        Metric.GROUP_LOG_BATCHES, "group-batches-committed", () -> groups.stats().batches());
+    metrics.add(
+        Metric.GROUP_LOG_RECORDS, "group-records-committed", () -> groups.stats().records());
+    metrics.add(
+        Metric.COORDINATOR_STUCK_COMMITS.with("group"),
+        "group-commits-stuck",
+        () -> groups.stats().stuckCommits());
+    metrics.add(Metric.GROUP_LOADS, "group-loads", () -> groups.stats().loads());
+    metrics.add(
+        Metric.GROUP_LOAD_SECONDS, "group-load-ms-total", () -> groups.stats().loadMillis());
+    metrics.add(
+        Metric.GROUP_LONGEST_LOAD_SECONDS,
+        "group-load-ms-max",
+        () -> groups.stats().longestLoadMillis());
   }
 
   private synchronized long count(String state) {

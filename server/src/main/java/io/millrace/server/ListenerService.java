@@ -7,6 +7,7 @@ import io.millrace.server.acl.Permissions;
 import io.millrace.server.authority.JoinService;
 import io.millrace.server.config.AuthorityConfig;
 import io.millrace.server.config.Endpoint;
+import io.millrace.server.measure.MeteredRequests;
 import io.millrace.server.network.NettyServer;
 import io.millrace.server.network.PortTakenException;
 import io.millrace.server.network.Reply;
@@ -101,7 +102,7 @@ final class ListenerService implements NodeService {
     for (NodeExtension extension : context.environment().extensions()) {
       outermost = extension.intercept(outermost);
     }
-    processor.set(outermost);
+    processor.set(new MeteredRequests(outermost, context.metrics(), image));
   }
 
   /** Closes the network before the logs, which responses in flight still use. */

@@ -4,6 +4,7 @@ import io.millrace.concurrent.Clock;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.QuorumConfig;
 import io.millrace.server.identity.AuditLog;
+import io.millrace.server.metrics.Metric;
 import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.server.peer.NodeReports;
 import java.security.SecureRandom;
@@ -41,6 +42,7 @@ public final class NodeContext {
     this.beganNanos = clock.monotonicNanos();
     this.auditLog = new AuditLog(clock);
     this.loops = new Loops(config.quorum().nodeId(), clock);
+    metrics.add(Metric.FAILED_TASKS, "failed-tasks", loops::failedTasks);
   }
 
   /** Has the voters instead of the quorum's bootstrap servers once they are found. */

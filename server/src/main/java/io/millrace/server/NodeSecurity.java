@@ -21,6 +21,7 @@ import io.millrace.server.config.Endpoint;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.TlsConfig;
 import io.millrace.server.identity.AuditLog;
+import io.millrace.server.metrics.Metric;
 import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.server.network.ListenerSecurity;
 import io.millrace.server.peer.BrokerDialer;
@@ -150,17 +151,32 @@ final class NodeSecurity {
         new RevocationWatch(
             MetadataSetup.quorumDirectory(config.storage().metadataDir()), all, loop);
     watches.forEach(watch -> watch.start(loop, config.listeners().tls().reloadIntervalMs()));
-    metrics.gauge(
+    metrics.add(
+        Metric.TLS_CERTIFICATE_REMAINING_SECONDS,
         "tls-certificate-seconds-left",
         () ->
             watches.stream().mapToLong(CertificateWatch::millisToExpiry).min().orElseThrow()
                 / 1_000);
-    metrics.gauge(
-        "tls-reloads-failing", () -> watches.stream().filter(CertificateWatch::isFailing).count());
-    metrics.gauge("tls-handshakes-total", () -> sum(ListenerSecurity::handshakes));
-    metrics.gauge("tls-handshakes-failed-total", () -> sum(ListenerSecurity::failedHandshakes));
-    metrics.gauge("tls-handshakes-pending", () -> sum(ListenerSecurity::pendingHandshakes));
-    metrics.gauge("plain-connections", () -> sum(ListenerSecurity::plainConnections));
+    metrics.add(
+        Metric.TLS_RELOADS_FAILING,
+        "tls-reloads-failing",
+        () -> watches.stream().filter(CertificateWatch::isFailing).count());
+    metrics.add(
+        Metric.TLS_HANDSHAKES.with("completed"),
+        "tls-handshakes-total",
+        () -> sum(ListenerSecurity::handshakes));
+    metrics.add(
+        Metric.TLS_HANDSHAKES.with("failed"),
+        "tls-handshakes-failed-total",
+        () -> sum(ListenerSecurity::failedHandshakes));
+    metrics.add(
+        Metric.TLS_HANDSHAKES_PENDING,
+        "tls-handshakes-pending",
+        () -> sum(ListenerSecurity::pendingHandshakes));
+    metrics.add(
+        Metric.CONNECTIONS_PLAIN,
+        "plain-connections",
+        () -> sum(ListenerSecurity::plainConnections));
   }
 
   /** Applies the revocations in the metadata from now on. */

@@ -29,6 +29,8 @@ import io.millrace.server.handler.shareadmin.PartitionLeaders;
 import io.millrace.server.handler.topic.TopicAutoCreator;
 import io.millrace.server.metrics.HeapBudgets;
 import io.millrace.server.metrics.HeapShare;
+import io.millrace.server.measure.QueueMetrics;
+import io.millrace.server.metrics.Metric;
 import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.server.peer.BrokerCalls;
 import io.millrace.server.peer.BrokerDialer;
@@ -164,10 +166,14 @@ final class ShareService implements ImageListener {
 
   void publishMetrics(ServerMetrics metrics) {
     for (ShareMetric metric : ShareMetric.values()) {
-      metrics.gauge(metric.metricName(), () -> values.get(metric));
+      metrics.add(QueueMetrics.seriesOf(metric), metric.metricName(), () -> values.get(metric));
     }
-    metrics.gauge("share-shards-active", runtime::active);
-    metrics.gauge("share-shards-loading", runtime::loading);
+    metrics.add(
+        Metric.COORDINATOR_SHARDS.with("share", "active"), "share-shards-active", runtime::active);
+    metrics.add(
+        Metric.COORDINATOR_SHARDS.with("share", "loading"),
+        "share-shards-loading",
+        runtime::loading);
   }
 
   /** Stops all shards. Share partitions close when leadership of their partitions ends. */

@@ -17,6 +17,7 @@ import io.millrace.server.coordinator.transaction.TransactionShard;
 import io.millrace.server.coordinator.transaction.TransactionStats;
 import io.millrace.server.metrics.HeapBudgets;
 import io.millrace.server.metrics.HeapShare;
+import io.millrace.server.metrics.Metric;
 import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.server.network.Peer;
 import java.util.function.IntSupplier;
@@ -87,12 +88,21 @@ final class TransactionService {
   }
 
   void publishMetrics(ServerMetrics metrics) {
-    metrics.gauge("transactions-committed", stats::committed);
-    metrics.gauge("transactions-aborted", stats::aborted);
-    metrics.gauge("transactions-timed-out", stats::timedOut);
-    metrics.gauge("transaction-shards-active", runtime::active);
-    metrics.gauge("transaction-shards-loading", runtime::loading);
-    metrics.gauge("transaction-commits-stuck", () -> runtime.stats().stuckCommits());
+    metrics.add(Metric.TRANSACTIONS.with("committed"), "transactions-committed", stats::committed);
+    metrics.add(Metric.TRANSACTIONS.with("aborted"), "transactions-aborted", stats::aborted);
+    metrics.add(Metric.TRANSACTIONS_TIMED_OUT, "transactions-timed-out", stats::timedOut);
+    metrics.add(
+        Metric.COORDINATOR_SHARDS.with("transaction", "active"),
+        "transaction-shards-active",
+        runtime::active);
+    metrics.add(
+        Metric.COORDINATOR_SHARDS.with("transaction", "loading"),
+        "transaction-shards-loading",
+        runtime::loading);
+    metrics.add(
+        Metric.COORDINATOR_STUCK_COMMITS.with("transaction"),
+        "transaction-commits-stuck",
+        () -> runtime.stats().stuckCommits());
   }
 
   /** Stops all shards. Waiting clients are sent to the next coordinator. */

@@ -9,8 +9,13 @@ import io.millrace.console.http.HttpLimits;
 import io.millrace.console.http.HttpServer;
 import io.millrace.console.http.Request;
 import io.millrace.console.http.Response;
+import io.millrace.console.monitor.BrokerHistory;
 import io.millrace.console.monitor.ClusterState;
 import io.millrace.console.monitor.Probes;
+import io.millrace.console.monitor.RecentPast;
+import io.millrace.console.monitor.Scrapes;
+import io.millrace.server.BrokerAccess;
+import io.millrace.server.Node;
 import io.millrace.server.NodeContext;
 import io.millrace.server.NodeService;
 import io.millrace.server.NodeStartException;
@@ -119,6 +124,21 @@ final class ConsoleService implements NodeService {
     every(CLEAN_UP_INTERVAL, clients::closeUnused);
   }
 
+  @Override
+  public void ready(Node node) {
+    context.broker().ifPresent(this::keepHistory);
+  }
+
+  private void keepHistory(BrokerAccess broker) {
+    var history =
+        new BrokerHistory(
+            context.metrics(), () -> broker.lags().get(config.maxSeries()), context.clock());
+    context
+        .reports()
+        .offer(BrokerHistory.REPORT, any -> CompletableFuture.completedFuture(history.rows()));
+    every(Duration.ofSeconds(1), history::sample);
+  }
+
   private void every(Duration interval, Runnable task) {
     if (interval.isZero()) {
       return;
@@ -139,8 +159,13 @@ final class ConsoleService implements NodeService {
   private CompletableFuture<Response> answer(Request request) {
     if (dispatcher == null) {
       Authentication authentication = new Authentication(context, cluster, listener);
+      ClusterState state = new ClusterState(context.clock());
       Routes.Parts parts =
-          new Routes.Parts(authentication, new Probes(context, new ClusterState(context.clock())));
+          new Routes.Parts(
+              authentication,
+              new Probes(context, state),
+              new Scrapes(context, cluster, state, config.maxSeries()),
+              new RecentPast(cluster, context.clock()));
       dispatcher =
           new Dispatcher(
               context,
@@ -152,6 +177,11 @@ final class ConsoleService implements NodeService {
               clients);
     }
     return dispatcher.answer(request);
+  }
+
+  @Override
+  public void drain() {
+    timers.shutdownNow();
   }
 
   @Override

@@ -6,13 +6,15 @@ import io.millrace.console.http.Route;
 import io.millrace.console.http.Route.Kind;
 import io.millrace.console.http.Router;
 import io.millrace.console.monitor.Probes;
+import io.millrace.console.monitor.RecentPast;
+import io.millrace.console.monitor.Scrapes;
 import java.util.List;
 import java.util.function.Supplier;
 
 /** All routes of a node. */
 public final class Routes {
   /** The handlers that belong to one node. */
-  record Parts(Authentication sessions, Probes probes) {}
+  record Parts(Authentication sessions, Probes probes, Scrapes scrapes, RecentPast past) {}
 
   private Routes() {}
 
@@ -35,6 +37,10 @@ public final class Routes {
     router.add(
         "POST", "/api/v1/session", Kind.LOGIN, request -> node.get().sessions.logIn(request));
     router.open("DELETE", "/api/v1/session", request -> node.get().sessions.logOut(request));
+    router.add("GET", "/metrics", Kind.SCRAPE, request -> node.get().scrapes.answer(request));
+    router.get("/api/v1/history", request -> node.get().past.charts(request));
+    router.get("/api/v1/decisions", request -> node.get().past.decisions(request));
+    router.get("/api/v1/groups/{group}/rebalance", request -> node.get().past.rebalance(request));
     ApiRoutes.addTo(router);
     return router;
   }

@@ -15,6 +15,7 @@ final class ChannelLogFile implements LogFile {
   private final Path path;
   private final FileChannel channel;
   private final Path root;
+  private final FlushTimer timer;
 
   /** Keeps the file from shrinking while a part of it is being mapped. */
   private final Object sizeLock = new Object();
@@ -25,7 +26,8 @@ final class ChannelLogFile implements LogFile {
   /**
    * @param root queried for free space when a write fails
    */
-  ChannelLogFile(Path path, FileChannel channel, Path root) {
+  ChannelLogFile(Path path, FileChannel channel, Path root, FlushTimer timer) {
+    this.timer = timer;
     this.path = path;
     this.root = root;
     this.channel = channel;
@@ -107,7 +109,7 @@ final class ChannelLogFile implements LogFile {
       throw failedFlush;
     }
     try {
-      channel.force(false);
+      timer.force(channel);
     } catch (IOException e) {
       failedFlush = new IOException("flush of " + path + " failed: " + e.getMessage(), e);
       throw failedFlush;

@@ -43,15 +43,21 @@ public final class FileLogStorage implements LogStorage {
       Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
 
   private final Path root;
+  private final FlushTimer timer;
 
-  private FileLogStorage(Path root) {
+  private FileLogStorage(Path root, FlushTimer timer) {
+    this.timer = timer;
     this.root = root;
   }
 
   /** Uses a directory, and creates it when it is missing. */
   public static FileLogStorage at(Path root) throws IOException {
+    return at(root, FlushTimer.NONE);
+  }
+
+  public static FileLogStorage at(Path root, FlushTimer timer) throws IOException {
     DurableFiles.createDirectories(root);
-    return new FileLogStorage(root.toRealPath());
+    return new FileLogStorage(root.toRealPath(), timer);
   }
 
   private Path resolve(String path) {
@@ -180,7 +186,8 @@ public final class FileLogStorage implements LogStorage {
   public LogFile open(String path, boolean create) throws IOException {
     Path file = resolve(path);
     try {
-      return new ChannelLogFile(file, FileChannel.open(file, create ? CREATE : EXISTING), root);
+      return new ChannelLogFile(
+          file, FileChannel.open(file, create ? CREATE : EXISTING), root, timer);
     } catch (IOException e) {
       IOException known = TooManyOpenFilesException.of(file.toString(), e);
       throw create && known == e ? failed("opening of " + file, e) : known;
@@ -196,7 +203,7 @@ public final class FileLogStorage implements LogStorage {
           (OpenOption)
               Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);
       return new ChannelLogFile(
-          file, FileChannel.open(file, StandardOpenOption.WRITE, direct), root);
+          file, FileChannel.open(file, StandardOpenOption.WRITE, direct), root, timer);
     } catch (IOException | UnsupportedOperationException | ReflectiveOperationException e) {
       LOG.info("using the page cache instead of direct I/O path={} because={}", file, e.toString());
       return null;

@@ -39,8 +39,9 @@ public enum HeapShare {
 
   /** Adds the metrics of a budget that was created earlier. */
   public void publish(HeapBudget budget, ServerMetrics metrics) {
-    metrics.gauge(label + "-memory-bytes", budget::used);
-    metrics.gauge(label + "-memory-limit-bytes", budget::limit);
-    metrics.gauge(label + "-memory-refused", budget::refused);
+    metrics.add(Metric.MEMORY_USED_BYTES.with(label), label + "-memory-bytes", budget::used);
+    metrics.add(
+        Metric.MEMORY_LIMIT_BYTES.with(label), label + "-memory-limit-bytes", budget::limit);
+    metrics.add(Metric.MEMORY_REFUSALS.with(label), label + "-memory-refused", budget::refused);
   }
 }

@@ -3,7 +3,7 @@ package io.millrace.server.metrics;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * A histogram of durations with four buckets per power of two, so that a percentile is at most 19 %
+ * A histogram of durations with four buckets per power of two, so that a percentile is at most 25 %
  * too high. Any thread. A recording is one atomic addition without allocation.
  */
 public final class Histogram {

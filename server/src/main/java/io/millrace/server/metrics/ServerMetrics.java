@@ -1,46 +1,72 @@
 package io.millrace.server.metrics;
 
 import io.millrace.protocol.ApiKey;
+import io.millrace.server.metrics.Metric.Sample;
+import io.millrace.server.metrics.Metric.Series;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** The metrics of a node. Any thread. */
+/**
+ * The metrics of a node, as typed samples and by their names in JMX. Any thread. Reading them may
+ * block.
+ */
 public final class ServerMetrics implements ServerMetricsMXBean {
-  private final Map<ApiKey, LongAdder> requests = new EnumMap<>(ApiKey.class);
+  /** Computes samples when they are read. */
+  public interface Source {
+    void collect(Consumer<Sample> out);
+  }
+
+  private final Map<ApiKey, ApiMetrics> apis = new EnumMap<>(ApiKey.class);
+  private final Traffic traffic = new Traffic();
   private final LongAdder bytesIn = new LongAdder();
   private final LongAdder bytesOut = new LongAdder();
-  private final LongAdder connectionsOpened = new LongAdder();
-  private final LongAdder connectionsClosed = new LongAdder();
+  private final LongAdder connections = new LongAdder();
   private final LongAdder connectionsRefused = new LongAdder();
   private final Histogram produceLatency = new Histogram();
   private final Histogram fetchLatency = new Histogram();
-  private final ConcurrentSkipListMap<String, LongSupplier> gauges = new ConcurrentSkipListMap<>();
+  private final List<Source> sources = new CopyOnWriteArrayList<>();
+  private final Map<String, LongSupplier> gauges = new ConcurrentHashMap<>();
   private final List<Supplier<Map<String, Long>>> gaugeSets = new CopyOnWriteArrayList<>();
 
   public ServerMetrics() {
     for (ApiKey key : ApiKey.values()) {
-      requests.put(key, new LongAdder());
+      ApiMetrics api = new ApiMetrics(key);
+      apis.put(key, api);
+      add(api::collect);
     }
+    add(Metric.NETWORK_RECEIVED_BYTES, "bytes-in", bytesIn::sum);
+    add(Metric.NETWORK_SENT_BYTES, "bytes-out", bytesOut::sum);
+    add(Metric.CONNECTIONS, "connections", connections::sum);
+    add(Metric.CONNECTIONS_REFUSED, "connections-refused", connectionsRefused::sum);
+  }
+
+  public ApiMetrics api(ApiKey key) {
+    return Objects.requireNonNull(apis.get(key));
+  }
+
+  /** Of all topics, including deleted ones. */
+  public Traffic traffic() {
+    return traffic;
   }
 
   public void requestArrived(ApiKey key, long bytes) {
-    LongAdder adder = requests.get(key);
-    if (adder != null) {
-      adder.increment();
-    }
+    api(key).arrived();
     bytesIn.add(bytes);
   }
 
   public void requestAnswered(ApiKey key, long bytes, long nanos) {
     bytesOut.add(bytes);
+    api(key).durations().record(nanos);
     if (key == ApiKey.PRODUCE) {
       produceLatency.record(nanos);
     } else if (key == ApiKey.FETCH) {
@@ -49,11 +75,11 @@ public final class ServerMetrics implements ServerMetricsMXBean {
   }
 
   public void connectionOpened() {
-    connectionsOpened.increment();
+    connections.increment();
   }
 
   public void connectionClosed() {
-    connectionsClosed.increment();
+    connections.decrement();
   }
 
   public void connectionRefused() {
@@ -61,29 +87,51 @@ public final class ServerMetrics implements ServerMetricsMXBean {
   }
 
   /** Adds a metric that is computed when it is read. */
+  public void add(Metric metric, String jmxName, LongSupplier value) {
+    add(metric.with(), jmxName, value);
+  }
+
+  public void add(Series series, String jmxName, LongSupplier value) {
+    gauge(jmxName, value);
+    add(out -> out.accept(series.at(value.getAsLong())));
+  }
+
+  /** Adds samples that JMX does not show. */
+  public void add(Source source) {
+    sources.add(source);
+  }
+
+  public Durations newHistogram(Series series) {
+    Durations durations = new Durations();
+    add(out -> out.accept(durations.sample(series)));
+    return durations;
+  }
+
+  /** Adds a value to JMX only. */
   public void gauge(String name, LongSupplier value) {
     gauges.put(name, value);
   }
 
-  /** Adds metrics whose names change over time. */
+  /** Adds values to JMX only, whose names change over time. */
   public void gauges(Supplier<Map<String, Long>> values) {
     gaugeSets.add(values);
+  }
+
+  public void collect(Consumer<Sample> out) {
+    sources.forEach(source -> source.collect(out));
   }
 
   @Override
   public Map<String, Long> getValues() {
     Map<String, Long> values = new TreeMap<>();
-    values.put("bytes-in", bytesIn.sum());
-    values.put("bytes-out", bytesOut.sum());
-    values.put("connections", connectionsOpened.sum() - connectionsClosed.sum());
-    values.put("connections-refused", connectionsRefused.sum());
     latency(values, "produce", produceLatency);
     latency(values, "fetch", fetchLatency);
-    requests.forEach(
-        (key, count) -> {
-          if (count.sum() > 0) {
+    apis.forEach(
+        (key, api) -> {
+          if (api.requests() > 0) {
             values.put(
-                "requests-" + key.name().toLowerCase(Locale.ROOT).replace('_', '-'), count.sum());
+                "requests-" + key.name().toLowerCase(Locale.ROOT).replace('_', '-'),
+                api.requests());
           }
         });
     gauges.forEach((name, value) -> values.put(name, value.getAsLong()));

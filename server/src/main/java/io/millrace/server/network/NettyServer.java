@@ -13,6 +13,7 @@ import io.millrace.server.config.Endpoint;
 import io.millrace.server.config.NetworkConfig;
 import io.millrace.server.metrics.HeapBudgets;
 import io.millrace.server.metrics.HeapShare;
+import io.millrace.server.metrics.Metric;
 import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.server.quota.Quotas;
 import io.millrace.server.sasl.Logins;
@@ -86,8 +87,9 @@ public final class NettyServer implements AutoCloseable {
     loops.group().forEach(DeferredWakeUps::enableOn);
     this.logins = logins;
     this.pendingLogins = new PendingLogins(logins.config().maxUnauthenticated());
-    metrics.gauge("connections-unauthenticated", pendingLogins::size);
-    metrics.gauge("request-bytes-in-memory", shared.budget()::used);
+    metrics.add(
+        Metric.CONNECTIONS_UNAUTHENTICATED, "connections-unauthenticated", pendingLogins::size);
+    metrics.add(Metric.REQUEST_MEMORY_BYTES, "request-bytes-in-memory", shared.budget()::used);
     metrics.gauges(shared.quotas()::metrics);
   }
 

@@ -9,6 +9,7 @@ import io.millrace.protocol.sasl.ScramText;
 import io.millrace.server.config.SaslConfig;
 import io.millrace.server.identity.AuditLog;
 import io.millrace.server.identity.Identity;
+import io.millrace.server.metrics.Metric;
 import io.millrace.server.metrics.ServerMetrics;
 import java.net.InetAddress;
 import java.util.EnumMap;
@@ -93,7 +94,11 @@ public final class Logins {
     for (Event event : Event.values()) {
       LongAdder count = new LongAdder();
       counts.put(event, count);
-      metrics.gauge(event.name().toLowerCase(Locale.ROOT).replace('_', '-'), count::sum);
+      String name = event.name().toLowerCase(Locale.ROOT);
+      metrics.add(
+          Metric.LOGIN_EVENTS.with(name.substring(0, name.lastIndexOf('_'))),
+          name.replace('_', '-'),
+          count::sum);
     }
   }
 

@@ -19,6 +19,7 @@ import io.millrace.protocol.message.StreamsGroupDescribeResponse;
 import io.millrace.server.coordinator.CoordinatorTurn;
 import io.millrace.server.coordinator.group.membership.Group;
 import io.millrace.server.coordinator.group.membership.GroupConfig;
+import io.millrace.server.coordinator.group.membership.Rebalance;
 import io.millrace.server.coordinator.group.offsets.CommittedOffsets;
 import io.millrace.server.coordinator.group.offsets.CommittedOffsets.Key;
 import io.millrace.server.coordinator.group.offsets.OffsetRetention;
@@ -32,6 +33,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +57,10 @@ public final class GroupAdministration {
   }
 
   // ---- list and describe
+
+  Optional<Rebalance> lastRebalance(String groupId) {
+    return Optional.ofNullable(groups.get(groupId)).map(Group::lastRebalance);
+  }
 
   public List<ListedGroup> list(ListGroupsRequest request) {
     Set<String> states = lowerCase(request.statesFilter());

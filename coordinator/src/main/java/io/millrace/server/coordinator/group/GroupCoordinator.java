@@ -54,6 +54,7 @@ import io.millrace.server.coordinator.group.consumer.ConsumerResponses;
 import io.millrace.server.coordinator.group.membership.GroupClient;
 import io.millrace.server.coordinator.group.membership.HeartbeatRelease;
 import io.millrace.server.coordinator.group.membership.MemberChecks.Refusal;
+import io.millrace.server.coordinator.group.membership.Rebalance;
 import io.millrace.server.coordinator.group.membership.RequestBounds;
 import io.millrace.server.coordinator.group.membership.StreamsHeartbeat;
 import io.millrace.server.coordinator.group.offsets.CommittedOffsets;
@@ -416,6 +417,13 @@ public final class GroupCoordinator {
   }
 
   // ---- administration
+
+  public CompletableFuture<Optional<Rebalance>> lastRebalance(String groupId) {
+    return ask(
+        groupId,
+        (shard, turn) -> shard.administration().lastRebalance(groupId),
+        error -> Optional.empty());
+  }
 
   public CompletableFuture<ListGroupsResponse> listGroups(ListGroupsRequest request) {
     List<CompletableFuture<ListGroupsResponse>> answers = new ArrayList<>();

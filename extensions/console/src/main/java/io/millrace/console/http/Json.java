@@ -67,7 +67,7 @@ public final class Json {
     }
   }
 
-  static <T> T read(byte[] body, Class<T> type) {
+  public static <T> T read(byte[] body, Class<T> type) {
     try {
       T value = MAPPER.readValue(body, type);
       if (value == null) {

@@ -52,7 +52,7 @@ public final class PartitionLeaders {
     return IntStream.range(0, topic.partitions().size()).boxed().toList();
   }
 
-  CompletableFuture<List<DescribeShareGroupOffsetsResponsePartition>> describe(
+  public CompletableFuture<List<DescribeShareGroupOffsetsResponsePartition>> describe(
       String groupId, TopicImage topic, Collection<Integer> partitions) {
     return ask(
         topic,

@@ -24,6 +24,7 @@ import io.millrace.server.coordinator.group.membership.GroupTimer;
 import io.millrace.server.coordinator.group.membership.HeartbeatRelease;
 import io.millrace.server.coordinator.group.membership.Presence;
 import io.millrace.server.coordinator.group.membership.ShardBudget;
+import io.millrace.server.coordinator.group.membership.Rebalance;
 import io.millrace.server.coordinator.group.record.ConsumerProtocol;
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.ClassicGroupRecord;
@@ -65,6 +66,7 @@ public final class ClassicGroup implements Group {
   private static final String KAFKA_STREAMS = "stream";
 
   private final String id;
+  private @Nullable Rebalance lastRebalance;
   private final ClassicGroups rules;
 
   private ClassicGroupState state = ClassicGroupState.EMPTY;
@@ -234,7 +236,13 @@ public final class ClassicGroup implements Group {
   void prepareRebalance(long wallMillis, String reason) {
     vacant.clear();
     pendingSync.clear();
+    lastRebalance = new Rebalance(wallMillis, reason);
     transitionTo(ClassicGroupState.PREPARING_REBALANCE, wallMillis, reason);
+  }
+
+  @Override
+  public @Nullable Rebalance lastRebalance() {
+    return lastRebalance;
   }
 
   /** The rebalance ends without members. */

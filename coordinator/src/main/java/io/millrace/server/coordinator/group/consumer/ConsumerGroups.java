@@ -12,6 +12,7 @@ import io.millrace.server.coordinator.group.membership.GroupTimer;
 import io.millrace.server.coordinator.group.membership.HeartbeatInterval;
 import io.millrace.server.coordinator.group.membership.MemberChecks.Refusal;
 import io.millrace.server.coordinator.group.membership.Presence;
+import io.millrace.server.coordinator.group.membership.Rebalance;
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.ClassicSide;
 import io.millrace.server.coordinator.group.record.GroupRecord.CurrentRecord;
@@ -164,6 +165,9 @@ public final class ConsumerGroups {
       boolean changed,
       @Nullable PartitionSet reported) {
     advanceGroup(turn, group, changed);
+    if (changed) {
+      group.changes().explain(Rebalance.ofMember(turn.wallMillis(), memberId, before.epoch() == 0));
+    }
     return step(turn, group, memberId, before, reported);
   }
 
@@ -186,6 +190,7 @@ public final class ConsumerGroups {
     bump |= hash != group.metadataHash();
     if (bump) {
       nextEpoch(turn, group, hash);
+      group.changes().explain(Rebalance.ofTopics(turn.wallMillis()));
     }
     if (group.assignmentEpoch() < group.epoch()) {
       assign(turn, group);
@@ -317,6 +322,7 @@ public final class ConsumerGroups {
       return;
     }
     LOG.info("member removed group={} member={} reason={}", group.id(), memberId, reason);
+    group.changes().explain(Rebalance.ofRemoval(turn.wallMillis(), memberId, reason));
     forget(turn, group, memberId);
     Subscriptions.dropUnusedRegex(turn, group, member);
     nextEpoch(turn, group, group.metadataHash());

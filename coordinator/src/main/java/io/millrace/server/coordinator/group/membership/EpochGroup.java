@@ -51,6 +51,11 @@ public abstract class EpochGroup<M> implements Group, MemberChecks.Members {
     return changes;
   }
 
+@Override
+public @Nullable Rebalance lastRebalance() {
+return changes.lastRebalance();
+}
+
   @Override
   public String id() {
     return id;

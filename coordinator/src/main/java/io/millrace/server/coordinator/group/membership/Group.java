@@ -54,6 +54,9 @@ public interface Group {
   /** When the last member left, in milliseconds since the epoch; -1 if unknown or not empty. */
   long emptySince();
 
+  /** Null if this coordinator has seen none. */
+  @Nullable Rebalance lastRebalance();
+
   /** The estimated heap of what the group keeps besides the values of its records. */
   default long unstoredBytes() {
     return 0;

@@ -15,6 +15,7 @@ public final class RecentChanges {
   private long checkedMillis;
   private boolean changed;
   private long changedMillis;
+  private @Nullable Rebalance lastRebalance;
 
   /** The time at which the last member left, in milliseconds since the epoch; -1 if unknown. */
   public long emptySince() {
@@ -31,6 +32,14 @@ public final class RecentChanges {
     if (emptySince < 0) {
       emptySince = wallMillis;
     }
+  }
+
+  public void explain(Rebalance rebalance) {
+    lastRebalance = rebalance;
+  }
+
+  public @Nullable Rebalance lastRebalance() {
+    return lastRebalance;
   }
 
   /** The group has a new epoch. */

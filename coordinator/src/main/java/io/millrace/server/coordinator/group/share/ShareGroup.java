@@ -12,6 +12,7 @@ import io.millrace.server.coordinator.group.classic.WithoutClassicMembers;
 import io.millrace.server.coordinator.group.membership.EpochGroup;
 import io.millrace.server.coordinator.group.membership.GroupTimer;
 import io.millrace.server.coordinator.group.membership.MemberChecks.Refusal;
+ 
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import io.millrace.server.coordinator.group.record.GroupType;
 import io.millrace.server.coordinator.group.record.ShareGroupRecord.ShareCurrentRecord;
@@ -173,6 +174,7 @@ public final class ShareGroup extends EpochGroup<ShareMemberValue>
     this.target = target;
   }
 
+ 
   int epoch() {
     return epoch;
   }

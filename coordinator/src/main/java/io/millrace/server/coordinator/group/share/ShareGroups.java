@@ -11,6 +11,7 @@ import io.millrace.server.coordinator.group.membership.GroupTimer;
 import io.millrace.server.coordinator.group.membership.HeartbeatInterval;
 import io.millrace.server.coordinator.group.membership.MemberChecks.Refusal;
 import io.millrace.server.coordinator.group.membership.Presence;
+import io.millrace.server.coordinator.group.membership.Rebalance;
 import io.millrace.server.coordinator.group.membership.RequestBounds;
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import io.millrace.server.coordinator.group.record.PartitionSet;
@@ -173,6 +174,9 @@ public final class ShareGroups {
             client.host(),
             Objects.requireNonNullElse(request.subscribedTopicNames(), oldTopics));
     if (!now.topics().equals(oldTopics)) {
+      group
+          .changes()
+          .explain(Rebalance.ofMember(turn.wallMillis(), request.memberId(), old == null));
       group.nextEpoch(turn);
     }
     if (!now.equals(old)) {
@@ -197,6 +201,9 @@ public final class ShareGroups {
     }
     // One epoch never has two assignments, not even under two coordinators.
     if (group.members().keySet().stream().anyMatch(id -> group.epoch(id) == group.epoch())) {
+      if (isCurrent) {
+        group.changes().explain(Rebalance.ofTopics(turn.wallMillis()));
+      }
       group.nextEpoch(turn);
     }
     group.addTopics(turn, topics);
@@ -215,6 +222,7 @@ public final class ShareGroups {
       return false;
     }
     LOG.info("member removed group={} member={} reason={}", group.id(), memberId, reason);
+    group.changes().explain(Rebalance.ofRemoval(turn.wallMillis(), memberId, reason));
     presence.forget(turn, group.id(), memberId);
     turn.timers().cancel(new GroupTimer.Session(group.id(), memberId));
     turn.append(new ShareCurrentRecord(group.id(), memberId, null));

@@ -14,6 +14,7 @@ import io.millrace.server.coordinator.group.membership.GroupTimer;
 import io.millrace.server.coordinator.group.membership.HeartbeatInterval;
 import io.millrace.server.coordinator.group.membership.MemberChecks.Refusal;
 import io.millrace.server.coordinator.group.membership.Presence;
+import io.millrace.server.coordinator.group.membership.Rebalance;
 import io.millrace.server.coordinator.group.membership.StreamsHeartbeat;
 import io.millrace.server.coordinator.group.membership.StreamsSettings;
 import io.millrace.server.coordinator.group.record.GroupRecord;
@@ -125,6 +126,9 @@ public final class StreamsGroups {
     StreamsCurrentValue before = group.current(memberId);
     boolean changed = storeMember(turn, group, client, request);
     checkTopics(turn, group, settings, changed);
+    if (changed) {
+      group.changes().explain(Rebalance.ofMember(turn.wallMillis(), memberId, before.epoch() == 0));
+    }
     group.memory().takeOffsets(request);
     int delayMs = group.memory().delayMillis(turn.nowMillis());
     if (group.assignmentEpoch() < group.epoch() && delayMs == 0) {
@@ -394,6 +398,7 @@ public final class StreamsGroups {
     long hash = plan == null ? 0 : 31 * plan.hash() + settings.standbyReplicas();
     if (changed || hash != group.metadataHash()) {
       nextEpoch(turn, group, hash);
+      group.changes().explain(Rebalance.ofTopics(turn.wallMillis()));
     }
   }
 
@@ -521,6 +526,7 @@ public final class StreamsGroups {
       return;
     }
     LOG.info("member removed group={} member={} reason={}", group.id(), memberId, reason);
+    group.changes().explain(Rebalance.ofRemoval(turn.wallMillis(), memberId, reason));
     forget(turn, group, memberId);
     nextEpoch(turn, group, group.metadataHash());
     endShutdownIfStopped(group);

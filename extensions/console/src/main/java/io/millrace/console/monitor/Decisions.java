@@ -1,0 +1,219 @@
+package io.millrace.console.monitor;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.console.http.Json;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.record.Actor;
+import io.millrace.metadata.request.ReadMetadata.Entry;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells what the cluster decided by itself, from the history of its metadata. That is replicated,
+ * so all nodes tell the same, also after a restart. It names no topics. Not thread-safe.
+ */
+final class Decisions {
+  static final int MAX = 200;
+
+  /** Equal changes of partitions within this time are one decision. */
+  private static final long MERGE_MILLIS = 5_000;
+
+  private static final Pattern BROKER = Pattern.compile("/brokers/(\\d+)/(state|membership)");
+  private static final Pattern PARTITION = Pattern.compile("/topics/[^/]+/partitions/\\d+");
+
+  record Decision(Instant time, String kind, String summary, String reason) {}
+
+  /**
+   * @param summary has {@code %s} in the place of a number of partitions
+   */
+  private record Event(String kind, String summary, String reason) {}
+
+  private static final class Tally {
+    final Event event;
+    final long timeMs;
+    long revision;
+    int partitions;
+    boolean hasMore;
+
+    Tally(Event event, long timeMs) {
+      this.event = event;
+      this.timeMs = timeMs;
+    }
+
+    Decision decision() {
+      String count =
+          (hasMore ? "at least " : "")
+              + partitions
+              + (partitions == 1 ? " partition" : " partitions");
+      return new Decision(
+          Instant.ofEpochMilli(timeMs),
+          event.kind,
+          event.summary.replace("%s", count),
+          event.reason);
+    }
+  }
+
+  private final Deque<Tally> newestFirst = new ArrayDeque<>();
+
+  List<Decision> newest(int limit) {
+    return newestFirst.stream().limit(limit).map(Tally::decision).toList();
+  }
+
+  /** Takes the changes in the order of their revisions. */
+  void add(Entry change) {
+    Matcher broker = BROKER.matcher(change.key());
+    if (change.key().isEmpty()) { // the history only counted the rest of this revision
+      newestFirst.forEach(tally -> tally.hasMore |= tally.revision == change.revision());
+    } else if (Actor.parse(change.actor()).principal() != null) {
+      return; // a client asked for it
+    } else if (broker.matches()) {
+      count(change, ofBroker("Broker " + broker.group(1), broker.group(2).equals("state"), change));
+    } else if (PARTITION.matcher(change.key()).matches()
+        && change.before() != null
+        && change.value() != null) {
+      count(change, ofPartition(parse(change.before()), parse(change.value()), change.operation()));
+    }
+  }
+
+  private void count(Entry change, @Nullable Event event) {
+    if (event == null) {
+      return;
+    }
+    Tally tally =
+        newestFirst.stream()
+            .takeWhile(one -> change.timeMs() - one.timeMs < MERGE_MILLIS)
+            .filter(one -> one.event.equals(event) && !event.kind.equals("broker"))
+            .findFirst()
+            .orElse(null);
+    if (tally == null) {
+      tally = new Tally(event, change.timeMs());
+      newestFirst.addFirst(tally);
+    }
+    tally.partitions++;
+    tally.revision = change.revision();
+    if (newestFirst.size() > MAX) {
+      newestFirst.removeLast();
+    }
+  }
+
+  private static @Nullable Event ofBroker(String broker, boolean isState, Entry change) {
+    JsonNode before = parse(change.before());
+    JsonNode after = parse(change.value());
+    if (!isState) {
+      if (after.path("lost").asBoolean()) {
+        return new Event(
+            "broker",
+            broker + " counts as lost",
+            "It was down for longer than replica.heal.after.ms.");
+      }
+      return null;
+    }
+    boolean fenced = after.path("fenced").asBoolean();
+    if (change.before() == null
+        || change.value() == null
+        || fenced == before.path("fenced").asBoolean()) {
+      return null;
+    }
+    if (!fenced) {
+      return new Event(
+          "broker", broker + " was put in service", "It is connected and has the newest metadata.");
+    }
+    return new Event(
+        "broker",
+        broker + " was taken out of service",
+        switch (change.operation()) {
+          case "fence" -> "Its heartbeats stopped or its connection broke.";
+          case "RegisterBroker" -> "It restarted.";
+          default -> "It was stopped.";
+        });
+  }
+
+  private static @Nullable Event ofPartition(JsonNode before, JsonNode after, String operation) {
+    String moving = after.path("reassignmentReason").asText("");
+    String moved = before.path("reassignmentReason").asText("");
+    if (!moving.equals(moved)) {
+      String reason = moving.isEmpty() ? moved : moving;
+      return new Event(
+          "move",
+          moving.isEmpty() ? "Ended the move of %s" : "Began to move %s",
+          Character.toUpperCase(reason.charAt(0)) + reason.substring(1) + ".");
+    }
+    if (before.path("leader").asInt() != after.path("leader").asInt()) {
+      return ofLeader(before, after.path("leader").asInt(), operation);
+    }
+    if (!before.path("replicas").equals(after.path("replicas"))
+        || !operation.equals("AlterPartition")) {
+      return null;
+    }
+    List<Integer> was = ids(before, "isr");
+    List<Integer> now = ids(after, "isr");
+    return Stream.concat(
+            was.stream()
+                .filter(id -> !now.contains(id))
+                .map(
+                    id ->
+                        new Event(
+                            "replica",
+                            "Broker " + id + " is out of sync in %s",
+                            "It did not keep up with the leader.")),
+            now.stream()
+                .filter(id -> !was.contains(id))
+                .map(
+                    id ->
+                        new Event(
+                            "replica",
+                            "Broker " + id + " is in sync in %s",
+                            "It caught up with the leader.")))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static Event ofLeader(JsonNode before, int leader, String operation) {
+    int former = before.path("leader").asInt();
+    if (leader == PartitionImage.NO_LEADER) {
+      return new Event(
+          "leader",
+          "Found no leader for %s",
+          "No in-sync replica besides broker " + former + " is available.");
+    }
+    // A move can end in the same step in which its new leader joins the ISR.
+    if (!operation.equals("AlterPartition")
+        && !ids(before, "isr").contains(leader)
+        && !ids(before, "eligibleReplicas").contains(leader)) {
+      return new Event(
+          "leader",
+          "Elected an out-of-sync leader for %s",
+          "No in-sync replica was available. Records may be lost.");
+    }
+    String reason =
+        former == PartitionImage.NO_LEADER
+            ? "A replica is available again."
+            : switch (operation) {
+              case "give back", "rebalance", "settle brokers" ->
+                  "The preferred replica is in sync.";
+              case "ControlledShutdown" -> "Broker " + former + " is stopping.";
+              case "ReportStorage" -> "A disk or a log of broker " + former + " failed.";
+              case "fence", "replace fenced leaders", "Heartbeat", "RegisterBroker" ->
+                  "Broker " + former + " went out of service.";
+              default -> "Broker " + former + " handed over its leadership.";
+            };
+    return new Event("leader", "Elected a new leader for %s", reason);
+  }
+
+  private static List<Integer> ids(JsonNode partition, String field) {
+    return partition.path(field).valueStream().map(JsonNode::asInt).toList();
+  }
+
+  private static JsonNode parse(@Nullable String json) {
+    return Json.read(Objects.requireNonNullElse(json, "{}").getBytes(UTF_8), JsonNode.class);
+  }
+}

@@ -1,0 +1,114 @@
+package io.millrace.console.monitor;
+
+import io.millrace.console.access.ClusterAccess;
+import io.millrace.console.http.Request;
+import io.millrace.console.http.Response;
+import io.millrace.metadata.kv.QuorumStatus;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Resource;
+import io.millrace.server.Node;
+import io.millrace.server.NodeContext;
+import io.millrace.server.measure.GroupLags;
+import io.millrace.server.metrics.Metric;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.instrumentation.jvm.JvmBufferPoolMetrics;
+import io.prometheus.metrics.instrumentation.jvm.JvmGarbageCollectorMetrics;
+import io.prometheus.metrics.instrumentation.jvm.JvmMemoryMetrics;
+import io.prometheus.metrics.instrumentation.jvm.JvmRuntimeInfoMetric;
+import io.prometheus.metrics.instrumentation.jvm.JvmThreadsMetrics;
+import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Answers /metrics. Any thread; blocks. */
+public record Scrapes(
+    NodeContext context, ClusterAccess cluster, ClusterState state, int maxSeries) {
+  /** Loaded by the first scrape, and shared by the nodes of a process. */
+  private static final class Jvm {
+    static final PrometheusRegistry REGISTRY = new PrometheusRegistry();
+
+    static {
+      JvmBufferPoolMetrics.builder().register(REGISTRY);
+      JvmGarbageCollectorMetrics.builder().register(REGISTRY);
+      JvmMemoryMetrics.builder().register(REGISTRY);
+      JvmRuntimeInfoMetric.builder().register(REGISTRY);
+      JvmThreadsMetrics.builder().register(REGISTRY);
+      ProcessMetrics.builder().register(REGISTRY);
+    }
+  }
+
+  public Response answer(Request request) throws IOException {
+    request.caller().require(AclOperation.DESCRIBE, Resource.CLUSTER);
+    Node node = cluster.node();
+    CompletableFuture<Optional<QuorumStatus>> quorum = state.quorum(node);
+    Exposition out = new Exposition(request.caller().permissions(), maxSeries);
+    // Before the traffic of topics, because alerts depend on it.
+    context.broker().ifPresent(broker -> addLags(out, broker.lags().get(maxSeries)));
+    context.metrics().collect(out::add);
+    addDisks(out);
+    addQuorum(out, quorum.join().orElse(null));
+    addCluster(out, state.replicas(node));
+
+    List<MetricSnapshot> all = new ArrayList<>(out.finish());
+    Jvm.REGISTRY.scrape().forEach(all::add);
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    PrometheusTextFormatWriter.create().write(text, new MetricSnapshots(all));
+    return Response.bytes(200, PrometheusTextFormatWriter.CONTENT_TYPE, text.toByteArray());
+  }
+
+  private static void addLags(Exposition out, GroupLags.Lags lags) {
+    lags.samples().forEach(out::add);
+    out.countDropped(lags.dropped());
+    out.add(Metric.GROUP_LAG_COMPLETE.at(lags.complete() ? 1 : 0));
+  }
+
+  private void addDisks(Exposition out) {
+    Set<Path> directories = new LinkedHashSet<>(context.config().storage().logDirs());
+    directories.add(context.config().storage().metadataDir());
+    for (Path directory : directories) {
+      long size = directory.toFile().getTotalSpace();
+      if (size > 0) { // 0 if the disk has failed
+        out.add(Metric.DISK_SIZE_BYTES.with(directory.toString()).at(size));
+        out.add(
+            Metric.DISK_FREE_BYTES
+                .with(directory.toString())
+                .at(directory.toFile().getUsableSpace()));
+      }
+    }
+  }
+
+  private void addQuorum(Exposition out, @Nullable QuorumStatus quorum) {
+    out.add(Metric.QUORUM_HAS_LEADER.at(quorum == null ? 0 : 1));
+    out.add(
+        Metric.QUORUM_IS_LEADER.at(
+            quorum != null && quorum.leaderId() == context.nodeId() ? 1 : 0));
+    if (quorum != null) {
+      out.add(Metric.QUORUM_TERM.at(quorum.term()));
+      out.add(Metric.QUORUM_VOTERS.at(quorum.voters().size()));
+      out.add(Metric.QUORUM_LIVE_VOTERS.at(ClusterState.liveVoters(quorum).size()));
+      out.add(
+          Metric.QUORUM_MAX_LAG_ENTRIES.at(
+              quorum.voters().stream().mapToLong(QuorumStatus.Voter::lag).reduce(0, Math::max)));
+    }
+  }
+
+  private static void addCluster(Exposition out, ReplicaCensus census) {
+    out.add(Metric.CLUSTER_BROKERS.at(census.brokers()));
+    out.add(Metric.CLUSTER_BROKERS_DOWN.at(census.brokersDown()));
+    out.add(Metric.CLUSTER_PARTITIONS.at(census.partitions()));
+    out.add(Metric.CLUSTER_LEADERLESS_PARTITIONS.at(census.leaderless()));
+    out.add(Metric.CLUSTER_UNDER_REPLICATED_PARTITIONS.at(census.underReplicated()));
+    out.add(Metric.CLUSTER_UNDER_MIN_ISR_PARTITIONS.at(census.belowMinIsr()));
+  }
+}

@@ -1,0 +1,157 @@
+package io.millrace.server.measure;
+
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.protocol.ApiKey;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.message.FetchRequest;
+import io.millrace.protocol.message.FetchResponse;
+import io.millrace.protocol.message.ProduceRequest;
+import io.millrace.protocol.message.ProduceResponse;
+import io.millrace.protocol.message.RequestMessage;
+import io.millrace.protocol.message.ResponseMessage;
+import io.millrace.protocol.message.ShareFetchResponse;
+import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.protocol.record.RecordBatch;
+import io.millrace.server.acl.Permissions;
+import io.millrace.server.metrics.ServerMetrics;
+import io.millrace.server.network.Reply;
+import io.millrace.server.network.RequestContext;
+import io.millrace.server.network.RequestProcessor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts errors and the traffic of topics. It runs around the guards, so that refusals count too.
+ * Any thread.
+ */
+public final class MeteredRequests implements RequestProcessor {
+  private final RequestProcessor next;
+  private final ServerMetrics metrics;
+  private final TopicTraffic topics;
+
+  /** The batches of one partition, measured before the handler releases them. */
+  private record Sent(int bytes, int records) {}
+
+  public MeteredRequests(
+      RequestProcessor next, ServerMetrics metrics, Supplier<MetadataImage> image) {
+    this.next = next;
+    this.metrics = metrics;
+    this.topics = new TopicTraffic(image, metrics.traffic());
+    metrics.add(topics);
+  }
+
+  @Override
+  public boolean accepts(ApiKey apiKey, short version) {
+    return next.accepts(apiKey, version);
+  }
+
+  @Override
+  public Permissions permissionsOf(RequestContext context) {
+    return next.permissionsOf(context);
+  }
+
+  // hot
+  @Override
+  public CompletableFuture<Reply> process(RequestContext context, RequestMessage request) {
+    if (request instanceof ProduceRequest produce) {
+      List<Sent> sent = measure(produce);
+      return next.process(context, request)
+          .thenApply(reply -> count(context, reply, produced(produce, sent, reply)));
+    }
+    boolean byReplica =
+        request instanceof FetchRequest fetch
+            && (fetch.replicaId() >= 0 || fetch.replicaState().replicaId() >= 0);
+    return next.process(context, request)
+        .thenApply(reply -> count(context, reply, answered(reply.message(), byReplica)));
+  }
+
+  private Reply count(RequestContext context, Reply reply, short error) {
+    if (error != 0) {
+      metrics.api(context.apiKey()).failed(ErrorCode.forCode(error));
+    }
+    return reply;
+  }
+
+  private static List<Sent> measure(ProduceRequest request) {
+    List<Sent> sent = new ArrayList<>();
+    for (var topic : request.topicData()) {
+      for (var partition : topic.partitionData()) {
+        MemoryRecords records =
+            partition.records() instanceof MemoryRecords some ? some : MemoryRecords.EMPTY;
+        sent.add(new Sent(records.sizeInBytes(), recordsIn(records)));
+      }
+    }
+    return sent;
+  }
+
+  private static int recordsIn(MemoryRecords records) {
+    int count = 0;
+    try {
+      for (RecordBatch batch : records.batches()) {
+        count += batch.recordCount();
+      }
+    } catch (RuntimeException notValidatedYet) {
+      return 0; // the handler refuses them
+    }
+    return count;
+  }
+
+  /** Returns the first error. */
+  private short produced(ProduceRequest request, List<Sent> sent, Reply reply) {
+    short first = 0;
+    int slot = 0;
+    for (int t = 0; t < request.topicData().size() && !reply.closes(); t++) {
+      var topic = request.topicData().get(t);
+      var answers =
+          reply.message() instanceof ProduceResponse response
+              ? answersOf(response, topic, t)
+              : List.<ProduceResponse.PartitionProduceResponse>of();
+      for (int p = 0; p < topic.partitionData().size(); p++, slot++) {
+        short error = p < answers.size() ? answers.get(p).errorCode() : 0;
+        first = first == 0 ? error : first;
+        if (error == 0 && (p < answers.size() || request.acks() == 0)) {
+          topics.produced(
+              topic.name(), topic.topicId(), sent.get(slot).bytes, sent.get(slot).records);
+        }
+      }
+    }
+    return first;
+  }
+
+  /**
+   * Topics are answered in the order of the request, unless some are queue views. Those that moved
+   * are not counted.
+   */
+  private static List<ProduceResponse.PartitionProduceResponse> answersOf(
+      ProduceResponse response, ProduceRequest.TopicProduceData topic, int index) {
+    return index < response.responses().size()
+            && response.responses().get(index).name().equals(topic.name())
+        ? response.responses().get(index).partitionResponses()
+        : List.of();
+  }
+
+  /** Returns the first error. */
+  private short answered(@Nullable ResponseMessage message, boolean byReplica) {
+    if (message instanceof FetchResponse fetch) {
+      short first = fetch.errorCode();
+      for (var topic : fetch.responses()) {
+        for (var partition : topic.partitions()) {
+          first = first == 0 ? partition.errorCode() : first;
+          topics.consumed(topic.topic(), topic.topicId(), byReplica ? null : partition.records());
+        }
+      }
+      return first;
+    }
+    if (message instanceof ShareFetchResponse fetch) {
+      for (var topic : fetch.responses()) {
+        topic
+            .partitions()
+            .forEach(partition -> topics.consumed("", topic.topicId(), partition.records()));
+      }
+    }
+    return ResponseErrors.first(message);
+  }
+}
