@@ -1,0 +1,217 @@
+# Run with: promtool test rules alerts-test.yml
+# Each input is healthy for an hour and then goes bad. Only its own alert may fire, and only then.
+rule_files: [alerts.yml]
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="millrace"}', values: 1x60 0x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceNodeDown"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_cluster_brokers_down{job="millrace"}', values: 0x60 1x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceBrokerDown"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_quorum_has_leader{job="millrace"}', values: 1x60 0x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceNoController"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_quorum_voters{job="millrace"}', values: 3x60 3x60}
+      - {series: 'millrace_quorum_live_voters{job="millrace"}', values: 3x60 2x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceVoterDown"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_quorum_term{job="millrace"}', values: 0x60 1+1x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceFrequentElections"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_cluster_leaderless_partitions{job="millrace"}', values: 0x60 2x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceLeaderlessPartitions"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_cluster_under_min_isr_partitions{job="millrace"}', values: 0x60 2x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceUnderMinIsr"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_cluster_under_replicated_partitions{job="millrace"}', values: 0x60 2x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceUnderReplicated"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_log_directories{job="millrace",state="offline"}', values: 0x60 1x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceDirectoryOffline"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_replicas_damaged{job="millrace"}', values: 0x60 1x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceDamagedReplicas"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_disk_size_bytes{job="millrace"}', values: 1000x60 1000x60}
+      - {series: 'millrace_disk_free_bytes{job="millrace"}', values: 500x60 500-6x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceDiskFilling"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_disk_flush_duration_seconds_bucket{job="millrace",le="0.5"}', values: 0+9x60 540x60}
+      - {series: 'millrace_disk_flush_duration_seconds_bucket{job="millrace",le="1.0"}', values: 0+9x121}
+      - {series: 'millrace_disk_flush_duration_seconds_bucket{job="millrace",le="+Inf"}', values: 0+9x121}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceSlowDisk"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_cleaner_uncleanable_partitions{job="millrace"}', values: 0x60 1x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceCompactionFails"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_request_errors_total{job="millrace",api="Produce",error="X"}', values: 0x60 5+5x60}
+      - {series: 'millrace_requests_total{job="millrace",api="Produce"}', values: 0+100x121}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceRequestErrors"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_group_lag_records{job="millrace",group="g",topic="t"}', values: 90000-1000x60 30000+1000x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceGroupFallingBehind"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_queue_depth_records{job="millrace",group="g",topic="t"}', values: 0x60 2000+2000x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceQueueGrowing"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_queue_stalled_partitions{job="millrace"}', values: 0x60 1x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceQueueStalled"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_queue_events_total{job="millrace",event="records_lost_to_retention"}', values: 0x60 1+1x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceQueueLostMessages"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_memory_used_bytes{job="millrace"}', values: 70x60 90x60}
+      - {series: 'millrace_memory_limit_bytes{job="millrace"}', values: 100x60 100x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceMemoryBudget"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_tls_certificate_remaining_seconds{job="millrace"}', values: 3000000x60 2000000x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceCertificateExpires"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_tls_reloads_failing{job="millrace"}', values: 0x60 1x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceCertificateReloadFails"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_failed_tasks_total{job="millrace"}', values: 0x60 1+1x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceFailedTasks"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_series_dropped{job="millrace"}', values: 0x60 0x60}
+      - {series: 'millrace_group_lag_complete{job="millrace"}', values: 1x60 0x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceMetricsIncomplete"}', value: 1}]

@@ -1,0 +1,235 @@
+# Alert rules for Prometheus. They expect one job for each cluster, with "millrace" in its name.
+groups:
+  - name: millrace
+    rules:
+      - alert: MillraceNodeDown
+        expr: up{job=~".*millrace.*"} == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot be scraped"
+          description: >-
+            Run 'millrace node status' on its machine and read its log. If the node runs, request /metrics with curl. The
+            answer says whether it is still starting, or which login, permission or host name is missing.
+
+      - alert: MillraceBrokerDown
+        expr: max by (job) (millrace_cluster_brokers_down) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} brokers are out of service"
+          description: >-
+            'millrace cluster status' names them. Start them again, or remove those that are gone for good. Stop no other
+            node until /health/safe-to-stop allows it.
+
+      - alert: MillraceNoController
+        expr: millrace_quorum_has_leader == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} reaches no controller"
+          description: >-
+            If all nodes report this, start voters until a majority runs. Until then, no leader is elected and no topic
+            changes. If only one node does, check its connection to the controller ports.
+
+      - alert: MillraceVoterDown
+        expr: max by (job) (millrace_quorum_voters - millrace_quorum_live_voters) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} voters do not answer"
+          description: >-
+            Another failure may cost the quorum its majority. 'millrace cluster status' names the voters. Start or replace
+            them before any other maintenance.
+
+      - alert: MillraceFrequentElections
+        expr: max by (job) (changes(millrace_quorum_term[15m])) > 5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The controller keeps changing"
+          description: >-
+            Voters miss their heartbeats. Look at their flush times, garbage collection and CPU, and for packet loss
+            between them. A separate disk for metadata.log.dir helps if the logs saturate the disk.
+
+      - alert: MillraceLeaderlessPartitions
+        expr: max by (job) (millrace_cluster_leaderless_partitions) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} partitions have no leader"
+          description: >-
+            They can be neither read nor written. 'millrace cluster status' shows which brokers or disks are missing:
+            bring those back. An unclean election is the last resort, because it loses records.
+
+      - alert: MillraceUnderMinIsr
+        expr: max by (job) (millrace_cluster_under_min_isr_partitions) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} partitions refuse writes with acks=all"
+          description: >-
+            They have fewer in-sync replicas than min.insync.replicas. Start the missing brokers or free their disks.
+            Lowering that setting accepts writes with fewer copies.
+
+      - alert: MillraceUnderReplicated
+        expr: max by (job) (millrace_cluster_under_replicated_partitions) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} partitions have a replica out of sync"
+          description: >-
+            If the number falls, a broker is catching up. Otherwise find the broker with 'millrace cluster status', and
+            check its disk, its network and any replication throttle.
+
+      - alert: MillraceDirectoryOffline
+        expr: millrace_log_directories{state="offline"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A log directory of {{ $labels.instance }} is out of service"
+          description: >-
+            The node's log has the reason. A full directory returns by itself when there is space again. Replace a failed
+            disk and restart the node, which then copies its replicas from the others.
+
+      - alert: MillraceDamagedReplicas
+        expr: millrace_replicas_damaged > 0
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has replicas with damaged records"
+          description: >-
+            The node's log names the files. Make sure that the other replicas of these partitions are up, so that they can
+            be copied, and check the disk for errors.
+
+      - alert: MillraceDiskFilling
+        expr: >-
+          millrace_disk_free_bytes / millrace_disk_size_bytes < 0.1
+          or (millrace_disk_free_bytes / millrace_disk_size_bytes < 0.4 and predict_linear(millrace_disk_free_bytes[1h], 4 * 3600) < 0)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.directory }} on {{ $labels.instance }} is running out of space"
+          description: >-
+            It is 90 % full, or will be full within four hours. Lower retention.ms or retention.bytes of the largest
+            topics, enlarge the disk, or add a broker.
+
+      - alert: MillraceSlowDisk
+        expr: histogram_quantile(0.99, rate(millrace_disk_flush_duration_seconds_bucket[5m])) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Flushes of {{ $labels.directory }} on {{ $labels.instance }} are slow"
+          description: >-
+            Producers with acks=all wait for the slowest in-sync replica. Check with iostat whether the disk is saturated,
+            shared or out of burst credits. Throttle partition moves, or drain the broker.
+
+      - alert: MillraceCompactionFails
+        expr: millrace_cleaner_uncleanable_partitions > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot compact some logs"
+          description: >-
+            They grow until this is fixed. The node's log names them with the reason, such as too little free space or a
+            damaged segment.
+
+      - alert: MillraceRequestErrors
+        expr: >-
+          sum without (error) (rate(millrace_request_errors_total{api=~"Produce|Fetch"}[5m]))
+          / rate(millrace_requests_total[5m]) > 0.01
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "More than 1 % of {{ $labels.api }} requests fail on {{ $labels.instance }}"
+          description: >-
+            The error label of millrace_request_errors_total says why. For refused permissions, the audit log names the
+            client. Errors about leaders or replicas point to a broker that is down or slow.
+
+      - alert: MillraceGroupFallingBehind
+        expr: max by (job, group, topic) (millrace_group_lag_records > 10000 and deriv(millrace_group_lag_records[10m]) > 0)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.group }} falls behind on {{ $labels.topic }}"
+          description: >-
+            Run 'millrace groups describe' for the group. Without members, start its consumers or delete it. If one
+            partition lags, look at its consumer. If all do, add consumers.
+
+      - alert: MillraceQueueGrowing
+        expr: max by (job, group, topic) (millrace_queue_depth_records > 10000 and deriv(millrace_queue_depth_records[10m]) > 0)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Queue {{ $labels.topic }} of {{ $labels.group }} keeps growing"
+          description: >-
+            'millrace queues describe' shows whether its messages are waiting, delayed or blocked by a key. If they are
+            waiting, add receivers before retention deletes them.
+
+      - alert: MillraceQueueStalled
+        expr: millrace_queue_stalled_partitions > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A queue on {{ $labels.instance }} makes no progress"
+          description: >-
+            'millrace queues describe' shows the problem. Check that the dead-letter topic accepts writes, and that the
+            broker has memory for delayed messages.
+
+      - alert: MillraceQueueLostMessages
+        expr: increase(millrace_queue_events_total{event="records_lost_to_retention"}[10m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "Retention deleted unprocessed messages on {{ $labels.instance }}"
+          description: >-
+            Find the queues with the oldest messages in millrace_queue_oldest_age_seconds. Raise the retention of their
+            topics, add receivers, or delete groups that are not needed.
+
+      - alert: MillraceMemoryBudget
+        expr: millrace_memory_used_bytes / millrace_memory_limit_bytes > 0.8
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The memory for {{ $labels.budget }} on {{ $labels.instance }} is over 80 % full"
+          description: >-
+            At the limit, the node refuses or evicts such state (docs/limits.md). Look for a client that keeps creating
+            groups, producers or connections. If the use is real, raise MILLRACE_HEAP.
+
+      - alert: MillraceCertificateExpires
+        expr: millrace_tls_certificate_remaining_seconds < 30 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate of {{ $labels.instance }} expires within 30 days"
+          description: >-
+            Renew it as docs/security.md describes, or replace your own files. No restart is needed. After it expires,
+            clients and other nodes cannot connect.
+
+      - alert: MillraceCertificateReloadFails
+        expr: millrace_tls_reloads_failing > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use its changed certificate files"
+          description: >-
+            The node still uses the previous certificates, but may not start with these files. Its log names the file and
+            the problem. Fix that before a restart.
+
+      - alert: MillraceFailedTasks
+        expr: increase(millrace_failed_tasks_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "A task failed on {{ $labels.instance }}"
+          description: >-
+            This is a bug in Millrace. Report the stack trace from the node's log. If clients hang, restart the node when
+            /health/safe-to-stop allows it.
+
+      - alert: MillraceMetricsIncomplete
+        expr: millrace_series_dropped > 0 or millrace_group_lag_complete == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not report all topics and groups"
+          description: >-
+            Alerts on lag can miss them. If millrace_series_dropped is above 0, raise http.metrics.max.series or delete
+            unused groups. Otherwise the leader of a partition is missing or slow.

@@ -1,0 +1,40 @@
+package io.millrace.console.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.concurrent.ManualClock;
+import io.millrace.protocol.acl.Principal;
+import io.millrace.server.sasl.ProvenUser;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class SessionsTest {
+  private final ManualClock clock = new ManualClock(1_000_000);
+  private final Sessions sessions = new Sessions(clock);
+
+  private String logIn(String user) {
+    return sessions.begin(new ProvenUser(Principal.user(user), 1, () -> true));
+  }
+
+  @Test
+  void session_endsAfterItsLifetime() {
+    String token = logIn("alice");
+    clock.advanceMillis(Sessions.LIFETIME.toMillis() - 1);
+    assertThat(sessions.find(token)).isPresent();
+
+    clock.advanceMillis(1);
+    assertThat(sessions.find(token)).isEmpty();
+  }
+
+  @Test
+  void manyLogins_endOnlySessionsOfTheSameUser() {
+    String other = logIn("bob");
+    List<String> tokens = Stream.generate(() -> logIn("alice")).limit(10_000).toList();
+
+    assertThat(tokens)
+        .filteredOn(token -> sessions.find(token).isPresent())
+        .hasSize(Sessions.MAX_PER_USER);
+    assertThat(sessions.find(other)).isPresent();
+  }
+}

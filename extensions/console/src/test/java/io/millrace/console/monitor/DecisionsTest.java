@@ -1,0 +1,49 @@
+package io.millrace.console.monitor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.metadata.request.ReadMetadata;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class DecisionsTest {
+  private final Decisions decisions = new Decisions();
+
+  private void change(long timeMs, String actor, String operation, String after) {
+    decisions.add(
+        new ReadMetadata.Entry(
+            "/topics/t/partitions/000000",
+            after.replace('\'', '"'),
+            "{\"leader\":1,\"isr\":[1,2]}",
+            timeMs,
+            timeMs,
+            actor,
+            operation,
+            ""));
+  }
+
+  @Test
+  void changesOfPartitions_areCountedAndExplained() {
+    change(1, "controller", "begin moves", "{'leader':1,'reassignmentReason':'broker 4 joined'}");
+    change(1, "controller", "begin moves", "{'leader':1,'reassignmentReason':'broker 4 joined'}");
+    decisions.add(new ReadMetadata.Entry("", null, null, 1, 1, "", "", "7 more changes"));
+    change(2, "broker 1", "AlterPartition", "{'leader':1,'isr':[1]}");
+    change(3, "controller", "fence", "{'leader':3,'isr':[3]}");
+    change(4, "127.0.0.1:5 as User:alice", "ElectLeaders", "{'leader':2,'isr':[1,2]}");
+
+    assertThat(decisions.newest(10))
+        .map(one -> one.summary() + ": " + one.reason())
+        .containsExactly(
+            "Elected an out-of-sync leader for 1 partition: No in-sync replica was available. Records may be lost.",
+            "Broker 2 is out of sync in 1 partition: It did not keep up with the leader.",
+            "Began to move at least 2 partitions: Broker 4 joined.");
+  }
+
+  @Test
+  void oldDecisions_areDropped() {
+    IntStream.range(0, 500)
+        .forEach(i -> change(i * 60_000L, "controller", "fence", "{'leader':2}"));
+
+    assertThat(decisions.newest(500)).hasSize(Decisions.MAX);
+  }
+}
