@@ -232,4 +232,5 @@ groups:
           summary: "{{ $labels.instance }} does not report all topics and groups"
           description: >-
             Alerts on lag can miss them. If millrace_series_dropped is above 0, raise http.metrics.max.series or delete
-            unused groups. Otherwise the leader of a partition is missing or slow.
+            unused groups. Otherwise the leader of a partition is missing or slow,
+            or the memory for queues is nearly full.

@@ -42,8 +42,8 @@ import io.millrace.server.handler.RequestDispatcher;
 import io.millrace.server.handler.record.HangingTransactions;
 import io.millrace.server.handler.view.QueueViews;
 import io.millrace.server.handler.view.ViewContext;
-import io.millrace.server.metrics.HeapBudgets;
 import io.millrace.server.measure.GroupLags;
+import io.millrace.server.metrics.HeapBudgets;
 import io.millrace.server.metrics.HeapShare;
 import io.millrace.server.metrics.Metric;
 import io.millrace.server.metrics.ServerMetrics;
@@ -219,7 +219,7 @@ final class BrokerRuntime {
         new TopicSettings(config.quorum().nodeId(), metadata::image, config.topicConfigDefaults());
     LogManager logs =
         openLogs(
-node.metrics(),
+            node.metrics(),
             config,
             directories,
             settings,
@@ -338,8 +338,9 @@ node.metrics(),
     return dispatcher;
   }
 
-  GroupLags newLags() {
-    return new GroupLags(groups.coordinator(), shares.leaders(), brokers, clock);
+  GroupLags newLags(HeapBudgets budgets) {
+    return new GroupLags(
+        groups.coordinator(), shares.leaders(), budgets.of(HeapShare.QUEUES), brokers, clock);
   }
 
   AccessControl access() {
@@ -437,7 +438,8 @@ node.metrics(),
     metrics.add(Metric.ACLS, "acls", () -> metadata.image().acls().size());
     metrics.add(Metric.AUTHORIZATION_FAILURES, "failed-authorization-total", access::refusals);
     metrics.add(Metric.METADATA_REVISION, "metadata-revision", () -> metadata.image().revision());
-    metrics.gauge(
+    metrics.add(
+        Metric.TRANSACTION_MAX_HELD_RECORDS,
         "last-stable-offset-lag-max",
         () ->
             registry.partitions().stream()

@@ -56,7 +56,7 @@ final class BrokerService implements NodeService {
             server.quotas(),
             peers,
             server.loops().all(),
-            runtime.newLags()));
+            runtime.newLags(server.budgets())));
     RebalanceReport.offer(context.reports(), runtime.groups());
   }
 

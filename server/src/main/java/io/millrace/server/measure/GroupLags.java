@@ -1,6 +1,7 @@
 package io.millrace.server.measure;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.ListGroupsRequest;
@@ -59,15 +60,21 @@ public final class GroupLags {
 
   private final GroupCoordinator groups;
   private final PartitionLeaders queues;
+  private final HeapBudget queueMemory;
   private final PartitionEnds leaders;
   private final Clock clock;
   private @Nullable Lags last;
   private long staleNanos;
 
   public GroupLags(
-      GroupCoordinator groups, PartitionLeaders queues, BrokerDialer brokers, Clock clock) {
+      GroupCoordinator groups,
+      PartitionLeaders queues,
+      HeapBudget queueMemory,
+      BrokerDialer brokers,
+      Clock clock) {
     this.groups = groups;
     this.queues = queues;
+    this.queueMemory = queueMemory;
     this.leaders = new PartitionEnds(brokers, LEADER_TIMEOUT);
     this.clock = clock;
   }
@@ -164,6 +171,11 @@ public final class GroupLags {
     }
 
     private void measureQueues(String group) {
+      // Measuring loads idle queues, which must not take the memory of busy ones.
+      if (queueMemory.isNearlyFull()) {
+        complete = false;
+        return;
+      }
       GroupCoordinator.ShareTopics read = await(groups.shareTopics(group));
       complete &= read.error() == ErrorCode.NONE;
       for (TopicImage topic : read.topics()) {
