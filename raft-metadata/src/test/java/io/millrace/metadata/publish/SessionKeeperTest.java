@@ -1,0 +1,90 @@
+package io.millrace.metadata.publish;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.concurrent.EventLoop;
+import io.millrace.metadata.network.ControllerNetwork;
+import io.millrace.metadata.network.proto.Request;
+import io.millrace.metadata.network.proto.Response;
+import io.millrace.metadata.request.ControllerResponse;
+import io.millrace.metadata.request.Heartbeat;
+import io.millrace.metadata.request.Operations;
+import io.millrace.metadata.request.RegisterBroker;
+import io.millrace.metadata.request.Result;
+import io.millrace.metadata.simulation.SimulatedScheduler;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.network.NetworkLoops;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SessionKeeperTest {
+  private static final long SECOND = 1_000_000_000L;
+  private static final RegisterBroker BROKER =
+      new RegisterBroker(1, new Uuid(1, 1), new Uuid(2, 2), null, List.of());
+
+  private final SimulatedScheduler time = new SimulatedScheduler(new SplittableRandom(1));
+  private final EventLoop loop = time.loop("client");
+  private final List<Long> beats = new ArrayList<>();
+
+  @ParameterizedTest
+  @CsvSource({"100,true,100", "1500,true,1500", "1500,false,400"})
+  void heartbeats_followTheInterval_unlessTheLeaderIsSilent(
+      long intervalMs, boolean hearsLeader, long expectedMs) {
+    try (NetworkLoops unused = new NetworkLoops("test", 1)) {
+      SessionKeeper session =
+          new SessionKeeper(
+              new ControllerCalls(new AnsweringVoter(), loop, time, () -> "", () -> 1, voter -> {}),
+              new VoterConnections(
+                  new ControllerNetwork(unused, null),
+                  loop,
+                  1,
+                  List.of(),
+                  voters -> {},
+                  voter -> {}),
+              loop,
+              time,
+              () -> 1,
+              Duration.ofSeconds(6));
+      loop.execute(
+          () -> {
+            session.beatEvery(Duration.ofMillis(intervalMs), () -> hearsLeader);
+            session.register(BROKER);
+          });
+
+      time.runUntil("three heartbeats", () -> beats.size() == 3, 10 * SECOND);
+
+      assertThat(TimeUnit.NANOSECONDS.toMillis(beats.get(2) - beats.get(1)))
+          .isBetween(expectedMs, expectedMs + 10);
+    }
+  }
+
+  private final class AnsweringVoter implements ControllerCalls.Voters {
+    @Override
+    public List<Integer> ids() {
+      return List.of(1);
+    }
+
+    @Override
+    public void disconnect(int voter) {}
+
+    @Override
+    public CompletableFuture<Response> call(int voter, Request.Builder request, long timeoutNanos) {
+      boolean registers = request.getOperation().getNumber() == Operations.number(BROKER);
+      if (!registers) {
+        beats.add(time.monotonicNanos());
+      }
+      ControllerResponse answer =
+          registers
+              ? new RegisterBroker.Response(Result.OK, 1)
+              : new Heartbeat.Response(Result.OK, false);
+      return CompletableFuture.completedFuture(
+          Response.newBuilder().setOperation(Operations.encode(answer)).build());
+    }
+  }
+}
