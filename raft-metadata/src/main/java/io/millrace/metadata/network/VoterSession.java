@@ -209,8 +209,8 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   /**
-   * The answer for a broker that lacks a feature in use; otherwise null. Every release ends its
-   * start with this message. Only the leader answers, because another voter may be behind.
+   * The answer for a broker that lacks a feature in use; otherwise null. Only the leader answers,
+   * because another voter may be behind.
    */
   private @Nullable ControllerResponse admitBroker(ControllerRequest<?> request) {
     if (request instanceof RegisterBroker broker) {
