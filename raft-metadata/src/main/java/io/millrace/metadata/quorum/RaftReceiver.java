@@ -17,6 +17,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.FileUtils;
 
@@ -37,6 +38,7 @@ final class RaftReceiver {
   private final RaftServer server;
   private final MetadataStateMachine machine;
   private final NewVoter newVoter;
+  private final FollowerAppends appends;
   private final Executor log;
   private final Executor heartbeats;
 
@@ -44,6 +46,7 @@ final class RaftReceiver {
     this.server = server;
     this.machine = machine;
     this.newVoter = newVoter;
+    this.appends = new FollowerAppends(server);
     this.log = new IdleThreadExecutor("raft-entries-" + nodeId, 1, MAX_WAITING);
     this.heartbeats = new IdleThreadExecutor("raft-heartbeats-" + nodeId, 1, MAX_WAITING);
   }
@@ -92,7 +95,7 @@ final class RaftReceiver {
    */
   private AppendEntriesReplyProto append(AppendEntriesRequestProto request) throws IOException {
     checkAddressee(request.getServerRequest());
-    AppendEntriesReplyProto reply = server.appendEntries(request);
+    AppendEntriesReplyProto reply = appends.append(request);
     RaftServer.Division division = server.getDivision(RaftNode.GROUP);
     synchronized (division) { // Ratis holds this lock from its decision to vote until the new term
       if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS
@@ -118,7 +121,21 @@ final class RaftReceiver {
       // Ratis never deletes the files left behind by an interrupted transfer.
       FileUtils.deleteFully(division.getRaftStorage().getStorageDir().getTmpDir());
     }
-    return server.installSnapshot(request);
+    return server.installSnapshot(
+        knowsLaterVoters(division, request)
+            ? request.toBuilder().clearLastRaftConfigurationLogEntryProto().build()
+            : request);
+  }
+
+  /** A chunk from a connection that was given up can arrive after its leader's later entries. */
+  private static boolean knowsLaterVoters(
+      RaftServer.Division division, InstallSnapshotRequestProto chunk) {
+    long index = division.getRaftConf().getLogEntryIndex();
+    if (index <= chunk.getLastRaftConfigurationLogEntryProto().getIndex()) {
+      return false;
+    }
+    TermIndex entry = division.getRaftLog().getTermIndex(index);
+    return entry != null && entry.getTerm() == chunk.getLeaderTerm();
   }
 
   /**

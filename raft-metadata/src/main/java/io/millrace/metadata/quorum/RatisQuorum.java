@@ -493,6 +493,10 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
         others.add(member);
       }
     }
+    if (!isMember(self.getSelf())) {
+      // A leader that was elected during this voter's removal goes on sending to it.
+      self = self.toBuilder().setLeaderId(QuorumStatus.NO_LEADER).build();
+    }
     if (!removalCheck.tick(self, isClosed, others)) {
       tellFatal("the Raft server of the metadata quorum has stopped", null);
     }

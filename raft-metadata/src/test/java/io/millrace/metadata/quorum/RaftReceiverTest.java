@@ -14,8 +14,11 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.ProtoUtils;
@@ -101,6 +104,74 @@ class RaftReceiverTest {
       assertThat(voter.status().voters()).hasSize(3);
       assertThat(refusal).hasMessageContaining("has ended");
     }
+  }
+
+  @Test
+  void changeOfTheVoters_survivesTruncationAndLateRequests() throws Exception {
+    try (TestVoters voters = new TestVoters(directory, 3)) {
+      // given a voter with an entry of a former leader
+      RatisQuorum voter = lastVoter(voters);
+      RaftPeerId self = Voters.peerId(voter.voterStatus().getSelf());
+      List<RaftPeer> three = Voters.peers(voter.voterStatus().getMembersList());
+      TermIndex end = lastEntry(voter, self);
+      long term = voter.status().term() + 10;
+      long next = end.getIndex() + 1;
+      voter.receive(entries(self, end, members(term - 1, next, three))).get();
+      LogEntryProto before = members(term, next, three);
+      LogEntryProto change = members(term, next + 1, withoutAnother(three, self));
+
+      voter.receive(entries(self, end, before, change)).get();
+      assertThat(voter.status().voters()).as("after the truncation").hasSize(2);
+
+      voter.receive(entries(self, end, before)).get();
+      assertThat(voter.status().voters()).as("after a late entry").hasSize(2);
+
+      InstallSnapshotRequestProto chunk =
+          InstallSnapshotRequestProto.newBuilder()
+              .setServerRequest(header(self))
+              .setLeaderTerm(term)
+              .setSnapshotChunk(InstallSnapshotRequestProto.SnapshotChunkProto.getDefaultInstance())
+              .setLastRaftConfigurationLogEntryProto(before)
+              .build();
+      voter.receive(call(RaftCall.Kind.SNAPSHOT_CHUNK, chunk)).get();
+      assertThat(voter.status().voters()).as("after a late snapshot").hasSize(2);
+    }
+  }
+
+  /** Asks with a pre-vote, which changes nothing. */
+  private static TermIndex lastEntry(RatisQuorum voter, RaftPeerId self) throws Exception {
+    RequestVoteRequestProto question =
+        RequestVoteRequestProto.newBuilder()
+            .setServerRequest(header(self))
+            .setPreVote(true)
+            .build();
+    ByteString reply = voter.receive(call(RaftCall.Kind.VOTE, question)).get();
+    return TermIndex.valueOf(RequestVoteReplyProto.parseFrom(reply.toByteArray()).getLastEntry());
+  }
+
+  private static List<RaftPeer> withoutAnother(List<RaftPeer> three, RaftPeerId self) {
+    return three.get(0).getId().equals(self) ? three.subList(0, 2) : three.subList(1, 3);
+  }
+
+  private static LogEntryProto members(long term, long index, List<RaftPeer> peers) {
+    return LogEntryProto.newBuilder()
+        .setTerm(term)
+        .setIndex(index)
+        .setConfigurationEntry(
+            RaftConfigurationProto.newBuilder().addAllPeers(ProtoUtils.toRaftPeerProtos(peers)))
+        .build();
+  }
+
+  private static RaftCall entries(RaftPeerId to, TermIndex previous, LogEntryProto... entries) {
+    return call(
+        RaftCall.Kind.ENTRIES,
+        AppendEntriesRequestProto.newBuilder()
+            .setServerRequest(header(to))
+            .setLeaderTerm(entries[0].getTerm())
+            .setLeaderCommit(previous.getIndex())
+            .setPreviousLog(previous.toProto())
+            .addAllEntries(List.of(entries))
+            .build());
   }
 
   private static RatisQuorum lastVoter(TestVoters voters) {
