@@ -46,6 +46,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,7 @@ final class TestVoters implements AutoCloseable, VoterDirectory {
   private final Map<Integer, RatisQuorum> running = new ConcurrentHashMap<>();
   private final Map<Integer, RaftDirectory.Force> disks = new ConcurrentHashMap<>();
   private UnaryOperator<QuorumConfig> tuning = config -> config;
+  private IntFunction<VoterDirectory> directories = nodeId -> this;
 
   TestVoters(Path root, int count) {
     this.root = root;
@@ -106,6 +108,15 @@ final class TestVoters implements AutoCloseable, VoterDirectory {
     return this;
   }
 
+  /** Gives each voter its own way to the others, from its next start on. */
+  void connectThrough(IntFunction<VoterDirectory> newDirectories) {
+    directories = newDirectories;
+  }
+
+  List<RatisQuorum> running() {
+    return List.copyOf(running.values());
+  }
+
   /** Gives a voter another disk, from its next start on. */
   void disk(int nodeId, RaftDirectory.Force disk) {
     disks.put(nodeId, disk);
@@ -122,7 +133,7 @@ final class TestVoters implements AutoCloseable, VoterDirectory {
     RatisQuorum quorum =
         new RatisQuorum(
             tuning.apply(config),
-            this,
+            directories.apply(nodeId),
             (what, cause) -> fatal.add(nodeId + ": " + what),
             disks.getOrDefault(nodeId, DurableFiles::forceDirectory));
     running.put(nodeId, quorum);
