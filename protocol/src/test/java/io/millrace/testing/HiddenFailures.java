@@ -2,10 +2,15 @@ package io.millrace.testing;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
+import io.millrace.concurrent.LoopFailureHandler;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import java.io.IOException;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -33,6 +38,21 @@ public final class HiddenFailures
   /** Returns what would fail the current test. For tests that provoke such a failure. */
   public static List<AssertionError> take() {
     return REPORTS.take();
+  }
+
+  /** Fails the current test at its end, if another process has logged a failed task. */
+  public static void searchOutput(Path file) {
+    String output;
+    try {
+      output = Files.readString(file, StandardCharsets.ISO_8859_1);
+    } catch (IOException deletedByTheTest) {
+      return;
+    }
+    int at = output.indexOf("LoopFailureHandler - a task failed");
+    if (at >= 0) {
+      LoggerFactory.getLogger(LoopFailureHandler.class)
+          .error("{}: {}", file, output.substring(at, Math.min(output.length(), at + 3_000)));
+    }
   }
 
   @Override

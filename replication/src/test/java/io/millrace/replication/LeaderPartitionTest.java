@@ -496,7 +496,7 @@ class LeaderPartitionTest {
     assertThat(node.consume(0).error()).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
 
     node.fetch(2, 0, 0, -1);
-    assertThat(node.consume(0).error()).isEqualTo(ErrorCode.NONE);
+    assertThat(Batches.values(node.consume(0).records())).containsExactly("a");
 
     // when: replica 2 stops fetching, perhaps because an operator had it elected
     node.clock.advanceMillis(2_001);

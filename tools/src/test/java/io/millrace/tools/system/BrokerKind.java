@@ -1,6 +1,7 @@
 package io.millrace.tools.system;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,37 @@ enum BrokerKind {
 
     @Override
     void prepare(Path config) {}
+  },
+
+  /** Ours with the JVM options that users get: G1 and the optimizing compiler. Slower to start. */
+  LAUNCHED {
+    @Override
+    Map<String, String> settings(int clusterSize) {
+      return MILLRACE.settings(clusterSize);
+    }
+
+    @Override
+    ProcessBuilder process(Path config) {
+      ProcessBuilder launcher =
+          new ProcessBuilder("bash", config.resolveSibling("millrace").toString());
+      launcher.command().addAll(command(config));
+      launcher.environment().put("JAVA_HOME", System.getProperty("java.home"));
+      launcher.environment().put("MILLRACE_JVM_OPTS", "-ea");
+      return launcher;
+    }
+
+    @Override
+    List<String> command(Path config) {
+      return List.of("node", "start", "--config", config.toString());
+    }
+
+    /** The layout of an unpacked archive, where the launcher builds nothing. */
+    @Override
+    void prepare(Path config) throws IOException {
+      Files.copy(Path.of("../millrace"), config.resolveSibling("millrace"));
+      Files.createSymbolicLink(
+          config.resolveSibling("lib"), Path.of("target/dist/lib").toAbsolutePath());
+    }
   },
 
   /** An earlier Millrace, from the directory of jars that {@link #RELEASE_LIBRARY} names. */
@@ -105,7 +137,21 @@ enum BrokerKind {
   /** The settings needed in addition to those that both kinds share. */
   abstract Map<String, String> settings(int clusterSize);
 
-  /** The JVM's arguments that run a node. */
+  /** A JVM that starts quickly. */
+  ProcessBuilder process(Path config) {
+    ProcessBuilder java =
+        new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-ea",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+HeapDumpOnOutOfMemoryError",
+            "-XX:HeapDumpPath=" + config.getParent());
+    java.command().addAll(command(config));
+    return java;
+  }
+
+  /** The arguments that make the process run a node. */
   abstract List<String> command(Path config);
 
   /** What must be done before the first start. */

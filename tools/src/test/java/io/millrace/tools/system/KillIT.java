@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,7 +43,11 @@ class KillIT {
    * replicas.
    */
   private void losesNothing(Trouble trouble) throws Exception {
-    try (ProcessCluster cluster = ProcessCluster.start(directory, 3)) {
+    losesNothing(BrokerKind.chosen(), trouble);
+  }
+
+  private void losesNothing(BrokerKind kind, Trouble trouble) throws Exception {
+    try (ProcessCluster cluster = ProcessCluster.start(kind, directory, 3, Map.of())) {
       cluster.createTopic(TOPIC, PARTITIONS, 3);
       try (Workload load =
           new Workload(cluster.bootstrap(), TOPIC, PARTITIONS, RECORDS_PER_SECOND)) {
@@ -85,6 +90,22 @@ class KillIT {
             }
             load.awaitProgress(400);
           }
+        });
+  }
+
+  @Test
+  void killsWithTheLaunchersJvmOptions_loseNothing() throws Exception {
+    losesNothing(
+        BrokerKind.LAUNCHED,
+        (cluster, load) -> {
+          load.awaitProgress(1_000);
+          cluster.node(Victim.LEADER.id(cluster)).kill();
+          load.awaitProgress(500);
+          cluster.nodes().forEach(NodeProcess::kill);
+          for (NodeProcess node : cluster.nodes()) {
+            node.restart();
+          }
+          load.awaitProgress(500);
         });
   }
 

@@ -1,13 +1,12 @@
 package io.millrace.tools.system;
 
+import io.millrace.testing.HiddenFailures;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
@@ -20,9 +19,11 @@ final class NodeProcess implements AutoCloseable {
   private final int id;
   private final Path directory;
   private final Path config;
+  private final BrokerKind restartKind;
   private Process process;
 
-  private NodeProcess(int id, Path directory, Path config, Process process) {
+  private NodeProcess(BrokerKind kind, int id, Path directory, Path config, Process process) {
+    this.restartKind = kind == BrokerKind.LAUNCHED ? kind : BrokerKind.chosen();
     this.id = id;
     this.directory = directory;
     this.config = config;
@@ -45,22 +46,12 @@ final class NodeProcess implements AutoCloseable {
       properties.store(writer, null);
     }
     kind.prepare(config);
-    return new NodeProcess(id, directory, config, launch(kind, directory, config));
+    return new NodeProcess(kind, id, directory, config, launch(kind, directory, config));
   }
 
   private static Process launch(BrokerKind kind, Path directory, Path config) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(
-        List.of(
-            "-ea",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+HeapDumpOnOutOfMemoryError"));
-    command.add("-XX:HeapDumpPath=" + directory);
-    command.addAll(kind.command(config));
     File output = directory.resolve("output.log").toFile();
-    return new ProcessBuilder(command)
+    return kind.process(config)
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(output))
         .start();
@@ -126,7 +117,7 @@ final class NodeProcess implements AutoCloseable {
 
   /** Starts the process again on the same configuration and data. */
   void restart() throws IOException {
-    restartAs(BrokerKind.chosen());
+    restartAs(restartKind);
   }
 
   void restartAs(BrokerKind kind) throws IOException {
@@ -139,5 +130,6 @@ final class NodeProcess implements AutoCloseable {
   @Override
   public void close() {
     process.destroyForcibly();
+    HiddenFailures.searchOutput(directory.resolve("output.log"));
   }
 }

@@ -27,12 +27,14 @@ import io.millrace.server.network.Peer;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import java.lang.ref.WeakReference;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +50,7 @@ class IncrementalFetchTest {
   private final ManualLoop connection = new ManualLoop("connection", clock);
   private final Peer peer = new Peer("test", connection);
   private final FetchSessions sessions = new FetchSessions(2, clock, new SplittableRandom(1));
+  private final List<Reply> replies = new ArrayList<>();
 
   private PartitionLookup partitions;
   private FetchHandler handler;
@@ -75,6 +78,11 @@ class IncrementalFetchTest {
             .partitions();
     handler = new FetchHandler(partitions, sessions, clock, 1 << 20);
     run();
+  }
+
+  @AfterEach
+  void releaseReplies() {
+    replies.forEach(reply -> reply.message().release());
   }
 
   @Test
@@ -337,6 +345,7 @@ class IncrementalFetchTest {
         new RequestContext(ApiKey.FETCH, (short) 12, false, 1, "test", "PLAINTEXT", peer);
     CompletableFuture<Reply> answer =
         handler.handle(context, request.sessionId(sessionId).sessionEpoch(epoch++).build());
+    answer.thenAccept(replies::add);
     run();
     return answer;
   }

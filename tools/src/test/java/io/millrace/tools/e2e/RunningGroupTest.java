@@ -1,8 +1,23 @@
-package io.millrace.client;
+package io.millrace.tools.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.client.Admin;
+import io.millrace.client.Consumer;
+import io.millrace.client.ConsumerBuilder;
+import io.millrace.client.ConsumerRecord;
+import io.millrace.client.Deserializers;
+import io.millrace.client.MillraceException;
+import io.millrace.client.NewTopic;
+import io.millrace.client.OffsetAndMetadata;
+import io.millrace.client.OffsetReset;
+import io.millrace.client.Processing;
+import io.millrace.client.Producer;
+import io.millrace.client.ProducerRecord;
+import io.millrace.client.RebalanceListener;
+import io.millrace.client.Serializers;
+import io.millrace.client.TopicPartition;
 import io.millrace.protocol.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,17 +43,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/**
- * Groups against an already running broker, Apache Kafka or Millrace: {@code
- * -Dmillrace.bootstrap=host:port}. Not part of an ordinary build.
- */
-@EnabledIfSystemProperty(named = "millrace.bootstrap", matches = ".+")
+/** Group members against a real broker. */
 @Timeout(90)
-class RunningGroupTest {
+class RunningGroupTest extends AnyBroker {
 
-  private final String bootstrap = System.getProperty("millrace.bootstrap", "");
   private final String topic = "group-client-" + UUID.randomUUID();
   private final String group = "g-" + UUID.randomUUID();
   private final Admin admin = Admin.builder().bootstrapServers(bootstrap).build();

@@ -1,13 +1,32 @@
-package io.millrace.client;
+package io.millrace.tools.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.client.Admin;
+import io.millrace.client.CompressionType;
+import io.millrace.client.ConfigChange;
+import io.millrace.client.ConfigResource;
+import io.millrace.client.Consumer;
+import io.millrace.client.ConsumerRecord;
+import io.millrace.client.Deserializers;
+import io.millrace.client.MillraceException;
+import io.millrace.client.NewTopic;
+import io.millrace.client.OffsetReset;
+import io.millrace.client.PartitionDescription;
+import io.millrace.client.Producer;
+import io.millrace.client.ProducerRecord;
+import io.millrace.client.RecordMetadata;
+import io.millrace.client.Serializers;
+import io.millrace.client.TopicDescription;
+import io.millrace.client.TopicListing;
+import io.millrace.client.TopicPartition;
 import io.millrace.protocol.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
@@ -17,20 +36,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * The client against an already running broker, Apache Kafka or Millrace: {@code
- * -Dmillrace.bootstrap=host:port}. Not part of an ordinary build; the same cases run against our
- * own node in tools.
- */
-@EnabledIfSystemProperty(named = "millrace.bootstrap", matches = ".+")
+/** Producer, consumer and admin client against a real broker. */
 @Timeout(60)
-class RunningBrokerTest {
+class RunningBrokerTest extends AnyBroker {
 
-  private final String bootstrap = System.getProperty("millrace.bootstrap", "");
   private final String topic = "client-" + UUID.randomUUID();
   private Admin admin = open();
 
@@ -78,14 +90,14 @@ class RunningBrokerTest {
     // when
     ConfigResource resource = ConfigResource.topic(topic);
     get(
-        Results.only(
+        only(
             admin.alterConfigs(
                 Map.of(resource, List.of(ConfigChange.set("retention.ms", "12345"))), false),
             resource));
-    get(Results.only(admin.createPartitions(Map.of(topic, 5), false), topic));
+    get(only(admin.createPartitions(Map.of(topic, 5), false), topic));
 
     // then
-    assertThat(get(Results.only(admin.describeConfigs(List.of(resource)), resource)))
+    assertThat(get(only(admin.describeConfigs(List.of(resource)), resource)))
         .anyMatch(entry -> entry.name().equals("retention.ms") && "12345".equals(entry.value()));
   }
 
@@ -292,5 +304,9 @@ class RunningBrokerTest {
     } catch (Exception failed) {
       throw new AssertionError(failed.getMessage(), failed);
     }
+  }
+
+  private static <K, V> V only(Map<K, V> results, K key) {
+    return Objects.requireNonNull(results.get(key));
   }
 }

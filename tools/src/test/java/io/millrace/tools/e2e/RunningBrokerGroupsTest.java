@@ -1,8 +1,23 @@
-package io.millrace.client;
+package io.millrace.tools.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.client.Admin;
+import io.millrace.client.CompressionType;
+import io.millrace.client.GroupDescription;
+import io.millrace.client.GroupListing;
+import io.millrace.client.GroupListings;
+import io.millrace.client.GroupMember;
+import io.millrace.client.GroupState;
+import io.millrace.client.GroupType;
+import io.millrace.client.MemberToRemove;
+import io.millrace.client.NewTopic;
+import io.millrace.client.OffsetAndMetadata;
+import io.millrace.client.Producer;
+import io.millrace.client.ProducerRecord;
+import io.millrace.client.Serializers;
+import io.millrace.client.TopicPartition;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -19,21 +34,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * The administration of groups against an already running broker, Apache Kafka or Millrace: {@code
- * -Dmillrace.bootstrap=host:port}, with Kafka's own consumers as members. Not part of an ordinary
- * build.
- */
-@EnabledIfSystemProperty(named = "millrace.bootstrap", matches = ".+")
+/** The administration of groups against a real broker, with Kafka's consumers as members. */
 @Timeout(60)
-class RunningBrokerGroupsTest {
+class RunningBrokerGroupsTest extends AnyBroker {
 
-  private final String bootstrap = System.getProperty("millrace.bootstrap", "");
   private final String topic = "groups-" + UUID.randomUUID();
   private final String group = "g-" + UUID.randomUUID();
   private final TopicPartition first = new TopicPartition(topic, 0);
