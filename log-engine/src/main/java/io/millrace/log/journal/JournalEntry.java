@@ -1,5 +1,6 @@
 package io.millrace.log.journal;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
@@ -30,14 +31,28 @@ public record JournalEntry(String directory, long segment, long position, int si
     return new JournalEntry(directory, CREATION, 0, 2 * Long.BYTES);
   }
 
-  static JournalEntry read(ByteBuffer frame) {
-    byte[] name = new byte[frame.getShort()];
+  /** Leaves the frame at the entry's bytes. */
+  static JournalEntry read(ByteBuffer frame) throws IOException {
+    int available = frame.remaining() - FIXED_BYTES;
+    int nameLength = available < 0 ? -1 : frame.getShort();
+    if (nameLength < 0 || nameLength > available) {
+      throw new IOException("a frame of the journal ends within the header of an entry");
+    }
+    byte[] name = new byte[nameLength];
     frame.get(name);
-    return new JournalEntry(
-        new String(name, StandardCharsets.US_ASCII),
-        frame.getLong(),
-        frame.getLong(),
-        frame.getInt());
+    JournalEntry entry =
+        new JournalEntry(
+            new String(name, StandardCharsets.US_ASCII),
+            frame.getLong(),
+            frame.getLong(),
+            frame.getInt());
+    if (entry.segment < CREATION
+        || entry.position < 0
+        || entry.size < (entry.segment == CREATION ? 2 * Long.BYTES : 0)
+        || entry.size > frame.remaining()) {
+      throw new IOException("the journal has an invalid entry: " + entry);
+    }
+    return entry;
   }
 
   void write(ByteBuffer frame) {

@@ -8,6 +8,7 @@ import io.millrace.log.storage.DiskFullException;
 import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.record.CorruptRecordsException;
 import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.RecordBatch;
 import java.io.Closeable;
@@ -120,6 +121,10 @@ final class JournalReplay implements Closeable {
     } catch (IOException e) {
       restored.remove(entry.directory());
       failures.put(entry.directory(), e);
+    } catch (CorruptRecordsException | IllegalArgumentException e) {
+      restored.remove(entry.directory());
+      failures.put(
+          entry.directory(), new IOException("the journal has an invalid entry: " + entry, e));
     }
   }
 
