@@ -424,6 +424,23 @@
         </plugins>
       </build>
     </profile>
+    <!-- -Dmillrace.fuzz=SECONDS runs Jazzer on each *FuzzTest. -->
+    <profile>
+      <id>fuzz</id>
+      <activation>
+        <property>
+          <name>millrace.fuzz</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>com.code-intelligence</groupId>
+          <artifactId>jazzer</artifactId>
+          <version>0.30.0</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <!-- All checks. -Dquickly turns them off. -->
     <profile>
       <id>gates</id>

@@ -1,0 +1,49 @@
+package io.millrace.protocol.record;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.testing.FuzzTarget;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import net.jpountz.lz4.LZ4Exception;
+
+/** The frames of LZ4 and Snappy. A refusal must come from a check, not from a wrong index. */
+class FrameFuzzTest implements FuzzTarget {
+  private static final List<Compression> CODECS = List.of(Compression.LZ4, Compression.SNAPPY);
+  private static final int MAX_BYTES = 1 << 16;
+
+  @Override
+  public List<byte[]> examples() throws IOException {
+    List<byte[]> examples = new ArrayList<>();
+    for (Compression codec : CODECS) {
+      ByteArrayOutputStream frames = new ByteArrayOutputStream();
+      for (String text : List.of("abc".repeat(50), "stored")) {
+        try (OutputStream out =
+            codec.compressing(frames, codec.checkLevel(Compression.DEFAULT_LEVEL))) {
+          out.write(text.getBytes(StandardCharsets.UTF_8));
+        }
+        examples.add(frames.toByteArray());
+      }
+    }
+    return examples;
+  }
+
+  @Override
+  public void parse(byte[] input) {
+    for (Compression codec : CODECS) {
+      try {
+        assertThat(codec.decompress(ByteBuffer.wrap(input), MAX_BYTES).remaining())
+            .isLessThanOrEqualTo(MAX_BYTES);
+      } catch (CorruptRecordsException refused) {
+        if (refused.getCause() != null) {
+          assertThat(refused.getCause()).isInstanceOfAny(IOException.class, LZ4Exception.class);
+        }
+      }
+    }
+  }
+}
