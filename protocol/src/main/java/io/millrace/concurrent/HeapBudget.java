@@ -17,7 +17,6 @@ import org.slf4j.LoggerFactory;
  * the limit. Threads that check at the same time can exceed the limit by one addition each.
  */
 public final class HeapBudget {
-  private static final Logger LOG = LoggerFactory.getLogger(HeapBudget.class);
 
   /** Every budget may use this percentage of its pool, whatever the others use. */
   private static final int GUARANTEED_PERCENT = 2;
@@ -122,10 +121,11 @@ public final class HeapBudget {
       // Far below the warning level, so that use around that level does not fill the log.
       warned.set(false);
     } else if (total >= limit - limit / 5 && warned.compareAndSet(false, true)) {
-      LOG.warn(
-          "memory budget is at least 80% full: budget={} usedBytes={} limitBytes={};"
-              + " raise MILLRACE_HEAP or see docs/limits.md",
-          name, total, limit);
+      log()
+          .warn(
+              "memory budget is at least 80% full: budget={} usedBytes={} limitBytes={};"
+                  + " raise MILLRACE_HEAP or see docs/limits.md",
+              name, total, limit);
     }
   }
 
@@ -133,11 +133,12 @@ public final class HeapBudget {
     long count = refused.incrementAndGet();
     // Many error codes carry no message, so the log has to name the cause, but ever more rarely.
     if (Long.bitCount(count) == 1) {
-      LOG.warn(
-          "memory budget is full: budget={} usedBytes={} refused={}; raise MILLRACE_HEAP or see docs/limits.md",
-          name,
-          used(),
-          count);
+      log()
+          .warn(
+              "memory budget is full: budget={} usedBytes={} refused={}; raise MILLRACE_HEAP or see docs/limits.md",
+              name,
+              used(),
+              count);
     }
   }
 
@@ -151,5 +152,10 @@ public final class HeapBudget {
 
   public long refused() {
     return refused.get();
+  }
+
+  /** Not a constant: reading the configuration loads this class before logging is set up. */
+  private static Logger log() {
+    return LoggerFactory.getLogger(HeapBudget.class);
   }
 }

@@ -57,7 +57,7 @@ class MemoryTrialsTest {
   void createNode() throws Exception {
     Files.writeString(
         directory.resolve("node.properties"),
-        "node.id=1\nlog.dirs=data\nlisteners=PLAINTEXT://127.0.0.1:"
+        "node.id=1\nhttp.listener=off\nlog.dirs=data\nlisteners=PLAINTEXT://127.0.0.1:"
             + ports.get(0)
             + ",CONTROLLER://127.0.0.1:"
             + ports.get(1)
@@ -399,7 +399,16 @@ class MemoryTrialsTest {
             .directory(directory.toFile())
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("node.log").toFile());
-    command.environment().putAll(Map.of("MILLRACE_HEAP", heap, "MILLRACE_NO_BUILD", "1"));
+    command
+        .environment()
+        .putAll(
+            Map.of(
+                "MILLRACE_HEAP",
+                heap,
+                "MILLRACE_NO_BUILD",
+                "1",
+                "MILLRACE_JVM_OPTS",
+                "-XX:TieredStopAtLevel=1"));
     node = command.start();
     TestNodes.awaitTrue(() -> log().contains("Ready for clients") || !node.isAlive());
     client = connect();
