@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KvHistory {
 
-  static final long MAX_BYTES = 32L << 20;
+  static final long MAX_BYTES = Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 32);
 
   private final int limit;
   private final Deque<KvDelta> deltas = new ArrayDeque<>();

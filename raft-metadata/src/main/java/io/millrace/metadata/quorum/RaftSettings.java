@@ -61,11 +61,14 @@ final class RaftSettings {
     RaftServerConfigKeys.Log.setForceSyncNum(properties, StorageGuard.FLUSH_GROUP);
     // Otherwise each commit writes a second entry.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
-    RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("16MB"));
+    // The open segment and the cached ones are on the heap.
+    long segmentBytes = Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
+    RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segmentBytes));
     RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("1MB"));
     RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("5MB"));
     RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
-    RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("32MB"));
+    RaftServerConfigKeys.Log.setSegmentCacheSizeMax(
+        properties, SizeInBytes.valueOf(2 * segmentBytes));
     RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, true);
     // Entries and snapshot chunks must fit in a request to the controller port.
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf("4MB"));
