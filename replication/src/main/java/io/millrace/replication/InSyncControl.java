@@ -159,9 +159,8 @@ final class InSyncControl {
         || !InSyncRules.mayJoin(
             replica.durableEnd(), log.highWatermark(), leader.epochStartOffset())
         || context.clock().monotonicNanos() - quietUntilNanos < 0
-        // Once elected, it would serve deleted records again.
-        || replica.logStart() < log.logStartOffset()
-        || !isEligible(replica)) {
+        || !isEligible(replica)
+        || !leader.deletions().admits(replica.logStart())) {
       return;
     }
     List<Integer> wanted = new ArrayList<>(isr.accepted());

@@ -8,6 +8,7 @@ import io.millrace.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +23,8 @@ final class RecordDeletions {
 
   private static final Logger LOG = LoggerFactory.getLogger(RecordDeletions.class);
 
+  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private record Pending(long offset, CompletableFuture<DeleteRecordsResult> done) {}
 
   private final PartitionLog log;
@@ -32,6 +35,11 @@ final class RecordDeletions {
   private volatile boolean empty = true;
   private long storedStart;
 
+  /** Clients may have been told that the records before it are deleted. */
+  private long confirmedStart;
+
+  private boolean paused;
+
   /**
    * @param startsEverywhere whether the logs of all in-sync followers start at the offset or later
    */
@@ -41,6 +49,7 @@ final class RecordDeletions {
       PartitionWaiters waiters,
       LongPredicate startsEverywhere) {
     this.log = log;
+    this.confirmedStart = log.logStartOffset();
     this.context = context;
     this.waiters = waiters;
     this.startsEverywhere = startsEverywhere;
@@ -90,9 +99,31 @@ final class RecordDeletions {
     }
   }
 
+  /**
+   * Whether a follower with this log start may join the ISR: once elected, it must not serve
+   * deleted records. If not, answers pause briefly, so that frequent deletions cannot keep it out.
+   */
+  boolean admits(long logStart) {
+    if (logStart >= confirmedStart) {
+      paused = false;
+      return true;
+    }
+    if (!paused) {
+      paused = true;
+      log.appendLoop()
+          .schedule(
+              () -> {
+                paused = false;
+                onProgress();
+              },
+              PAUSE_NANOS);
+    }
+    return false;
+  }
+
   /** Called when a follower's log start has advanced, or the in-sync set has changed. */
   void onProgress() {
-    if (empty) {
+    if (empty || paused) {
       return;
     }
     pending.removeIf(
@@ -100,6 +131,7 @@ final class RecordDeletions {
           if (!one.done.isDone()
               && one.offset <= storedStart
               && startsEverywhere.test(one.offset)) {
+            confirmedStart = Math.max(confirmedStart, one.offset);
             one.done.complete(new DeleteRecordsResult(ErrorCode.NONE, log.logStartOffset()));
           }
           return one.done.isDone();

@@ -34,8 +34,14 @@ class LeaderPartitionTest {
     node.fetch(2, 2, 0, 0, 0, 0);
     assertThat(node.proposals).isEmpty();
 
+    // A later deletion waits for it instead of keeping it out.
+    var later = node.partition.deleteRecords(2, 1_000);
+    node.runAll();
     node.fetch(2, 2, 0, 0, 0, 1);
     assertThat(node.proposals).hasSize(1);
+    assertThat(later).isNotDone();
+    node.fetch(2, 2, 0, 0, 0, 2);
+    assertThat(later).isCompletedWithValue(new DeleteRecordsResult(ErrorCode.NONE, 2));
   }
 
   @Test
