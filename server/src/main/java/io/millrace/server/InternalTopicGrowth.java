@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,10 +75,27 @@ final class InternalTopicGrowth {
     if (!moves.isEmpty()) {
       LOG.info("adding replicas to internal topics, partitions={}", moves.size());
       asking = true;
-      // The next check repeats what has failed.
       metadata
           .send(new AlterPartitionReassignments(moves, true), TIMEOUT_NANOS)
-          .whenComplete((answer, failure) -> asking = false);
+          .whenComplete(this::onAnswer);
+    }
+  }
+
+  private void onAnswer(
+      AlterPartitionReassignments.@Nullable Response answer, @Nullable Throwable failure) {
+    Object problem =
+        answer == null
+            ? failure
+            : answer.partitions().stream()
+                .filter(one -> !one.result().isOk())
+                .findFirst()
+                .orElse(null);
+    if (problem == null) {
+      asking = false;
+    } else {
+      LOG.warn(
+          "cannot add replicas to internal topics, trying again later: {}", problem.toString());
+      loop.schedule(() -> asking = false, TIMEOUT_NANOS);
     }
   }
 

@@ -26,6 +26,9 @@ final class ConfigProviders {
       Pattern.compile("\\$\\{([^}:]*):(?:([^}:]*):)?([^}]*)}");
   private static final int MAX_FILE_BYTES = 1 << 20;
 
+  /** Shorter values, such as a node id, also occur in addresses and limits. */
+  private static final int MIN_HIDDEN_LENGTH = 4;
+
   private final Properties file;
   private final Map<String, String> environment;
   private final Map<String, String> placeholderByValue = new HashMap<>();
@@ -47,7 +50,7 @@ final class ConfigProviders {
               String problem = key + " has a placeholder " + match.group();
               try {
                 String value = lookUp(KEY + "." + match.group(1), match.group(2), match.group(3));
-                if (!value.isBlank()) {
+                if (value.trim().length() >= MIN_HIDDEN_LENGTH) {
                   placeholderByValue.put(value.trim(), match.group());
                 }
                 return Matcher.quoteReplacement(value);
