@@ -17,11 +17,11 @@ import io.millrace.console.http.Router;
 import io.millrace.protocol.acl.Principal;
 import io.millrace.server.NodeContext;
 import io.millrace.server.identity.Identity;
+import java.net.InetAddress;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -34,6 +34,7 @@ final class Dispatcher {
   /** Fewer than the workers, so that a user who is being throttled cannot hold them all. */
   private static final int MAX_REQUESTS_PER_USER = 8;
 
+  private static final int MAX_LOGINS_PER_ADDRESS = 16;
   private static final int MAX_WAITING = 64;
   private static final long TIMEOUT_SECONDS = 30;
 
@@ -45,7 +46,10 @@ final class Dispatcher {
   private final UserClients clients;
   private final long loginDelayMs;
   private final Map<Kind, Executor> workers = new EnumMap<>(Kind.class);
-  private final Map<Principal, Integer> requestsByUser = new ConcurrentHashMap<>();
+  private final InProgress<Principal> requests =
+      new InProgress<>(MAX_REQUESTS_PER_USER, "requests of a user");
+  private final InProgress<InetAddress> logins =
+      new InProgress<>(MAX_LOGINS_PER_ADDRESS, "logins from an address");
 
   Dispatcher(
       NodeContext context,
@@ -105,16 +109,9 @@ final class Dispatcher {
   }
 
   private CompletableFuture<Response> callAs(Identity user, Route route, Request request) {
-    int running = requestsByUser.merge(user.principal(), 1, Integer::sum);
-    CompletableFuture<Response> answer =
-        running > MAX_REQUESTS_PER_USER && !user.isAnonymous() && route.kind() == Kind.API
-            ? CompletableFuture.failedFuture(
-                new HttpException(
-                    429,
-                    "A user may have "
-                        + MAX_REQUESTS_PER_USER
-                        + " requests in progress on a node. Try again."))
-            : on(
+    Supplier<CompletableFuture<Response>> work =
+        () ->
+            on(
                 route.kind(),
                 request,
                 () ->
@@ -124,13 +121,18 @@ final class Dispatcher {
                           request.admit(caller);
                           return response(call(route, request).join());
                         }));
-    return answer.whenComplete(
-        (response, failure) ->
-            requestsByUser.computeIfPresent(
-                user.principal(), (same, count) -> count == 1 ? null : count - 1));
+    return user.isAnonymous() || route.kind() != Kind.API
+        ? work.get()
+        : requests.run(user.principal(), work);
   }
 
   private <T> CompletableFuture<T> on(Kind kind, Request request, Supplier<T> work) {
+    return kind == Kind.LOGIN
+        ? logins.run(request.remote().address(), () -> enqueue(kind, request, work))
+        : enqueue(kind, request, work);
+  }
+
+  private <T> CompletableFuture<T> enqueue(Kind kind, Request request, Supplier<T> work) {
     // Unlike supplyAsync, this reports a full queue in the future.
     return CompletableFuture.completedFuture(request)
         .thenApplyAsync(

@@ -2,6 +2,7 @@ package io.millrace.server.config;
 
 import io.millrace.config.ConfigKey;
 import io.millrace.protocol.security.SecurityProtocol;
+import io.millrace.protocol.tls.TlsKeys;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -95,7 +96,12 @@ public record HttpConfig(
   private static int rank(ListenerConfig listeners, Endpoint one) {
     SecurityProtocol protocol = listeners.protocol(one.listener());
     TlsConfig.Listener tls = listeners.tls().listeners().get(one.listener());
-    return (protocol.usesSasl() ? 8 : 0)
+    return (protocol.usesSasl() ? 16 : 0)
+        + (protocol.usesTls()
+                && tls != null
+                && tls.settings().get(TlsKeys.CLIENT_AUTH, "").equalsIgnoreCase("required")
+            ? 8
+            : 0)
         + (protocol == SecurityProtocol.SSL && tls != null && tls.asksForCertificates() ? 4 : 0)
         + (protocol.usesTls() ? 2 : 0)
         + (one.bindHost().equals("0.0.0.0") ? 1 : 0);

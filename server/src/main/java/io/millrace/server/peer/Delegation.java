@@ -8,6 +8,7 @@ import io.millrace.protocol.message.AlterConfigsRequest.AlterableConfig;
 import io.millrace.protocol.message.AlterConfigsResponse;
 import io.millrace.protocol.message.AlterConfigsResponse.AlterConfigsResourceResponse;
 import io.millrace.protocol.network.Connection;
+import io.millrace.server.identity.AuditLog;
 import io.millrace.server.identity.Identity;
 import io.millrace.server.network.Peer;
 import java.net.InetAddress;
@@ -63,6 +64,10 @@ public final class Delegation {
     try {
       InetAddress address =
           InetAddress.getByAddress(HexFormat.of().parseHex(values.getOrDefault(ADDRESS, "")));
+      if (!peer.identity().isNode()) {
+        // Later lines of the audit log name only the user.
+        AuditLog.changed(peer.identity(), "AlterConfigs", "acts for " + resource.resourceName());
+      }
       peer.actFor(
           Identity.anonymous(address)
               .asUser(

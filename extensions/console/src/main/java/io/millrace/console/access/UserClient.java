@@ -62,7 +62,7 @@ final class UserClient implements Caller {
   }
 
   private UserLinks links() {
-    return new UserLinks(cluster.dialer(), user, cluster.enforcesAcls());
+    return new UserLinks(cluster.dialer(), user, cluster.enforcesAcls() || !user.isAnonymous());
   }
 
   private static ProducerConfig config(UserLinks links) {

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionException;
 /**
  * Connects as the node, and hands each connection to a user before a client sees it.
  *
- * @param required whether a broker that refuses this must not be used, because ACLs are on
+ * @param required whether a broker that refuses this must not be used
  */
 record UserLinks(BrokerDialer brokers, Identity user, boolean required) implements BrokerLinks {
   static final String CLIENT_ID = "millrace-console";
