@@ -67,6 +67,10 @@ final class NodeSecurity {
     this.clock = clock;
     TlsConfig tls = config.listeners().tls();
     this.trust = tls.nodes() == null ? null : loadTrust(tls.nodes());
+    if (trust != null && config.settings().containsKey("sasl.mechanism.controller.protocol")) {
+      LOG.warn(
+          "sasl.mechanism.controller.protocol has no effect: on a controller listener with TLS, nodes need a certificate instead of a password");
+    }
     ControllerLoginConfig passwords = config.sasl().controller();
     this.login = passwords == null ? null : new ControllerLogin(passwords, audit, clock);
     boolean secured =

@@ -76,7 +76,7 @@ public final class ControllerLogin implements NodeLogin {
                         + voter.port()
                         + ": "
                         + refused.reason()
-                        + ". Compare the protocol and the sasl.jaas.config of the controller listener on both nodes");
+                        + ". Compare the protocol and the sasl.jaas.config of the controller listener on both nodes. With ACLs, a user other than its own must be in super.users");
               }
             });
   }
