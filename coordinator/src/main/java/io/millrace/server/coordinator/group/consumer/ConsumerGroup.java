@@ -24,7 +24,6 @@ import io.millrace.server.coordinator.group.classic.ClassicResponses;
 import io.millrace.server.coordinator.group.membership.EpochGroup;
 import io.millrace.server.coordinator.group.membership.GroupClient;
 import io.millrace.server.coordinator.group.membership.GroupTimer;
- 
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.CurrentRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.CurrentValue;
@@ -295,7 +294,6 @@ final class ConsumerGroup extends EpochGroup<MemberValue> {
   }
 
   @Override
- 
   public ErrorCode checkCommit(short version, OffsetCommitRequest request, MetadataImage image) {
     if (request.generationIdOrMemberEpoch() < 0 && members().isEmpty()) {
       return ErrorCode.NONE;

@@ -51,10 +51,10 @@ public abstract class EpochGroup<M> implements Group, MemberChecks.Members {
     return changes;
   }
 
-@Override
-public @Nullable Rebalance lastRebalance() {
-return changes.lastRebalance();
-}
+  @Override
+  public @Nullable Rebalance lastRebalance() {
+    return changes.lastRebalance();
+  }
 
   @Override
   public String id() {

@@ -12,7 +12,6 @@ import io.millrace.server.coordinator.group.classic.WithoutClassicMembers;
 import io.millrace.server.coordinator.group.membership.EpochGroup;
 import io.millrace.server.coordinator.group.membership.GroupTimer;
 import io.millrace.server.coordinator.group.membership.MemberChecks.Refusal;
- 
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import io.millrace.server.coordinator.group.record.GroupType;
 import io.millrace.server.coordinator.group.record.ShareGroupRecord.ShareCurrentRecord;
@@ -174,7 +173,6 @@ public final class ShareGroup extends EpochGroup<ShareMemberValue>
     this.target = target;
   }
 
- 
   int epoch() {
     return epoch;
   }

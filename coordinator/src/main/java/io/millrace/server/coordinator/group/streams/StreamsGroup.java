@@ -18,7 +18,6 @@ import io.millrace.server.coordinator.group.classic.WithoutClassicMembers;
 import io.millrace.server.coordinator.group.membership.EpochGroup;
 import io.millrace.server.coordinator.group.membership.GroupClient;
 import io.millrace.server.coordinator.group.membership.GroupTimer;
- 
 import io.millrace.server.coordinator.group.membership.StreamsHeartbeat;
 import io.millrace.server.coordinator.group.record.GroupRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.EpochValue;
@@ -153,7 +152,6 @@ final class StreamsGroup extends EpochGroup<StreamsMemberValue> implements Witho
     return targets.containsKey(memberId);
   }
 
- 
   GroupMemory memory() {
     return memory;
   }
