@@ -40,6 +40,7 @@ final class QueueUpkeep {
   private final EventLoop loop;
   private final long intervalMs;
   private final AtomicLong dueInMs = new AtomicLong();
+  private final AtomicLong retryMs = new AtomicLong();
   private volatile boolean stopped;
 
   QueueUpkeep(
@@ -113,8 +114,11 @@ final class QueueUpkeep {
           .log()
           .keepUnfinishedFrom(survey.unfinishedFrom(queue.id().topicId(), queue.id().partition()));
     }
-    if (!survey.isComplete()) {
-      hurry();
+    if (survey.isComplete()) {
+      retryMs.set(0);
+    } else {
+      // With a growing pause, because nodes of an earlier release never answer.
+      dueInMs.accumulateAndGet(retryMs.addAndGet(TICK_MS), Math::min);
     }
   }
 

@@ -170,7 +170,7 @@ class MemoryTrialsTest {
       TrialConnection stalled = connect();
       stalled.send(wait, 4);
       for (int j = 0; j < 400; j++) {
-        stalled.send(i < 50 ? ListGroupsRequest.builder().build() : wait, 4);
+        stalled.send(i < 150 ? ListGroupsRequest.builder().build() : wait, 4);
       }
     }
     TestNodes.awaitTrue(() -> log().contains("does not read"));

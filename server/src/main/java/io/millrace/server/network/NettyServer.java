@@ -237,7 +237,10 @@ public final class NettyServer implements AutoCloseable {
       if (!admitByQuota(channel)) {
         return;
       }
-      if (!budgets.of(HeapShare.CONNECTIONS).admitsNew(CONNECTION_BYTES)) {
+      // Stored state that fills the pool must not lock out followers, or the operator who deletes
+      // it.
+      HeapBudget budget = budgets.of(HeapShare.CONNECTIONS);
+      if (budget.used() > budget.limit() / 2 && !budget.admitsNew(CONNECTION_BYTES)) {
         shared.metrics().connectionRefused();
         channel.close();
         return;

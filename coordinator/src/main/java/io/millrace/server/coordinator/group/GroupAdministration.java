@@ -228,7 +228,9 @@ public final class GroupAdministration {
     Set<String> unread = new HashSet<>();
     Set<Group> asked = new LinkedHashSet<>();
     // Abandoned groups must not keep new ones out for longer than their retention.
-    boolean keepUnread = config.offsets().keepUnread() && !groups.heap().isNearlyFull();
+    // Other kinds of state that fill the pool are no reason to delete offsets.
+    boolean keepUnread =
+        config.offsets().keepUnread() && groups.heap().used() < groups.heap().limit() / 5 * 4;
     for (Expiring candidate : due) {
       Group group = groups.get(candidate.group());
       CommittedOffset offset = offsets.of(candidate.group()).get(key(candidate));

@@ -371,4 +371,15 @@ class OffsetsTest {
     assertThat(commitAlone(1, 2)).isEqualTo(ErrorCode.INVALID_COMMIT_OFFSET_SIZE.code());
     assertThat(fixture.heap.used()).isEqualTo(used + 2 * fixture.heap.limit());
   }
+
+  @Test
+  void unreadOffsets_expireOnlyWhenGroupsFillTheirOwnBudget() {
+    commitAlone(0, 5);
+    fixture.loop.advanceMillis(RETENTION_MILLIS);
+    fixture.pool.add(fixture.pool.limit());
+    fixture.heap.add(fixture.heap.limit() / 2);
+    assertThat(expire(0, Map.of(0, 9L))).isZero();
+    fixture.heap.add(fixture.heap.limit() / 2);
+    assertThat(expire(0, Map.of(0, 9L))).isOne();
+  }
 }
