@@ -11,6 +11,7 @@ import io.millrace.tools.logging.LogSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -102,6 +103,11 @@ final class NodeStartCommand implements Callable<Integer> {
         tell(news);
       }
       return code;
+    }
+    if (config.environment().isPresent()) {
+      // Containers come back with new addresses. The JVM would keep an old one for 30 seconds.
+      Security.setProperty("networkaddress.cache.ttl", "2");
+      Security.setProperty("networkaddress.cache.negative.ttl", "1");
     }
     LogSettings.node(logLevel(), logFile).apply();
     try {
