@@ -12,6 +12,8 @@
 
   <properties>
     <proto.sources>${project.build.directory}/generated-sources/protoc</proto.sources>
+    <!-- For Javadoc. -->
+    <sourcepath>${project.basedir}/src/main/java;${proto.sources}</sourcepath>
   </properties>
 
   <dependencies>
