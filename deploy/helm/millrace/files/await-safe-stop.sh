@@ -2,8 +2,8 @@
 # await-safe-stop.sh URL SECONDS: delays the stop of a pod while the cluster cannot do without it.
 set -euo pipefail
 
-# The certificate does not name localhost. A node that does not answer is of no use to the cluster, so it may stop.
-while [ "$(curl --silent --insecure --noproxy '*' --max-time 10 --output /tmp/safe-to-stop --write-out '%{http_code}' "$1")" = 503 ]; do
+# A node that does not answer is of no use to the cluster, so it may stop.
+while [ "$(curl --silent --noproxy '*' --max-time 10 --output /tmp/safe-to-stop --write-out '%{http_code}' "$1")" = 503 ]; do
   if ((SECONDS >= $2)); then
     echo "Stopping after $2 s, although it is not safe: $(cat /tmp/safe-to-stop)" >&2
     exit 1

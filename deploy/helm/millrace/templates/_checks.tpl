@@ -16,7 +16,7 @@
 {{- end }}
 {{- range .Values.drainedBrokers }}
   {{- if lt (int .) (int $.Values.replicas) }}
-    {{- fail (printf "drainedBrokers has %v, but replicas=%v keeps that broker. Lower replicas, or clear the list with --set drainedBrokers=null." . $.Values.replicas) }}
+    {{- fail (printf "drainedBrokers has %v, but replicas=%v keeps that broker. Lower replicas, or clear the list with --set-json 'drainedBrokers=[]'." . $.Values.replicas) }}
   {{- end }}
 {{- end }}
 {{- end }}

@@ -1,7 +1,6 @@
 {{- include "millrace.checkValues" . }}
 {{- include "millrace.checkUpgrade" . }}
 {{- $name := include "millrace.name" . }}
-{{- $scheme := empty .Values.tls.existingSecret | ternary "HTTP" "HTTPS" }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -96,17 +95,17 @@ spec:
             - {name: external, containerPort: 9094}
             - {name: http, containerPort: 8092}
           startupProbe:
-            httpGet: {path: /health/live, port: http, scheme: {{ $scheme }}}
+            httpGet: {path: /health/live, port: http}
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 150
           livenessProbe:
-            httpGet: {path: /health/live, port: http, scheme: {{ $scheme }}}
+            httpGet: {path: /health/live, port: http}
             timeoutSeconds: 5
             failureThreshold: 6
           # Ready means that the node has caught up, so an update waits for that before it stops the next pod.
           readinessProbe:
-            httpGet: {path: /health/ready, port: http, scheme: {{ $scheme }}}
+            httpGet: {path: /health/ready, port: http}
             periodSeconds: 2
             timeoutSeconds: 5
           {{- /* The only voter can never stop safely. */}}
@@ -117,7 +116,7 @@ spec:
                 command:
                   - bash
                   - /etc/millrace/chart/await-safe-stop.sh
-                  - {{ lower $scheme }}://localhost:8092/health/safe-to-stop
+                  - http://localhost:8092/health/safe-to-stop
                   - {{ int .Values.safeStopSeconds | quote }}
           {{- end }}
           volumeMounts:
