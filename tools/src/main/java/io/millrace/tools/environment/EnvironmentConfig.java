@@ -2,6 +2,7 @@ package io.millrace.tools.environment;
 
 import io.millrace.config.ConfigException;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.tools.input.TypedPaths;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,6 +44,7 @@ public final class EnvironmentConfig {
     KeyVariables keys = new KeyVariables(variables, settings);
     keys.apply();
     ContainerDefaults.applyListeners(settings);
+    cleanDirectories();
     ContainerDefaults.applyDataDirectory(settings, root);
     new TlsVariables(variables, settings, root).apply();
     LoginVariables logins = new LoginVariables(variables, settings);
@@ -87,10 +89,23 @@ public final class EnvironmentConfig {
     try {
       return NodeConfig.from(settings.properties());
     } catch (ConfigException e) {
-      String message = String.valueOf(e.getMessage());
-      String sources = sourcesOf(message);
-      throw sources.isEmpty() ? e : new ConfigException(message + ". " + sources);
+      throw withSources(e);
     }
+  }
+
+  /** {@code docker --env-file} keeps the quotes around a value. */
+  private void cleanDirectories() {
+    try {
+      TypedPaths.cleanDirectories(settings.properties(), Path.of(""));
+    } catch (ConfigException e) {
+      throw withSources(e);
+    }
+  }
+
+  private ConfigException withSources(ConfigException failure) {
+    String message = String.valueOf(failure.getMessage());
+    String sources = sourcesOf(message);
+    return sources.isEmpty() ? failure : new ConfigException(message + ". " + sources);
   }
 
   /** Variables for Kafka without an authorizer come without ACLs: every user would be refused. */

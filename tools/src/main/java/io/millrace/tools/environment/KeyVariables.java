@@ -28,7 +28,7 @@ final class KeyVariables {
   /** Settings of clients and of other programs. They do not protect a broker in Kafka either. */
   private static final Pattern FOREIGN =
       Pattern.compile(
-          "security\\.protocol|sasl\\.mechanism|client\\.listener\\.name|controller\\.password|(zookeeper|confluent|jmx|log4j|rest|kafka\\.rest|schema\\.registry)\\..*");
+          "security\\.protocol|sasl\\.mechanism|client\\.listener\\.name|(zookeeper|confluent|jmx|log4j|rest|kafka\\.rest|schema\\.registry)\\..*");
 
   private final Variables variables;
   private final Settings settings;

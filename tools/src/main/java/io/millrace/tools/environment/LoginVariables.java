@@ -8,6 +8,7 @@ import java.security.GeneralSecurityException;
 import java.security.URIParameter;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.function.Function;
@@ -100,14 +101,21 @@ final class LoginVariables {
         users("KAFKA_INTER_BROKER_USER", "KAFKA_INTER_BROKER_PASSWORD", List::of);
     String variable = users.isEmpty() ? "KAFKA_INTER_BROKER_USER" : "KAFKA_CLIENT_USERS";
     users.putAll(broker);
+    Map<String, String> controller =
+        users("KAFKA_CONTROLLER_USER", "KAFKA_CONTROLLER_PASSWORD", List::of);
+    // Without an entry of its own, the controller's listener would accept the clients' passwords.
+    String mechanism = settings.get("sasl.mechanism.controller.protocol").toLowerCase(Locale.ROOT);
+    if (!mechanism.isEmpty() && (!controller.isEmpty() || !users.isEmpty())) {
+      for (String listener : settings.controllerListeners()) {
+        settings.setDefault(
+            "listener.name." + listener + "." + mechanism + ".sasl.jaas.config",
+            new Value("KAFKA_CONTROLLER_USER", plainText(controller, controller)));
+      }
+    }
     if (users.isEmpty()) {
       return;
     }
-    Map<String, String> options = new LinkedHashMap<>();
-    broker.forEach(
-        (name, password) -> options.putAll(Map.of("username", name, "password", password)));
-    users.forEach((name, password) -> options.put("user_" + name, password));
-    settings.setDefault("sasl.jaas.config", new Value(variable, jaasText(PLAIN, options)));
+    settings.setDefault("sasl.jaas.config", new Value(variable, plainText(broker, users)));
     settings.setDefault("sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512");
     if (isNewNode) {
       StringJoiner entries = new StringJoiner(",");
@@ -138,6 +146,13 @@ final class LoginVariables {
       users.put(names.get(i), passwords.get(i));
     }
     return users;
+  }
+
+  private static String plainText(Map<String, String> own, Map<String, String> accepted) {
+    Map<String, String> options = new LinkedHashMap<>();
+    own.forEach((name, password) -> options.putAll(Map.of("username", name, "password", password)));
+    accepted.forEach((name, password) -> options.put("user_" + name, password));
+    return jaasText(PLAIN, options);
   }
 
   private static String jaasText(String module, Map<String, ?> options) {

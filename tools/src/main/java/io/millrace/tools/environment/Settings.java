@@ -70,6 +70,12 @@ final class Settings {
         .toList();
   }
 
+  /** Those of controllers, in lower case. */
+  List<String> controllerListeners() {
+    String names = properties.getProperty("controller.listener.names", "controller");
+    return List.of(names.strip().toLowerCase(Locale.ROOT).split("\\s*,\\s*"));
+  }
+
   /** Says which variables set the keys that a message mentions; empty if none did. */
   String sourcesOf(String message) {
     return variableByKey.entrySet().stream()

@@ -1,9 +1,8 @@
 package io.millrace.tools.environment;
 
 import io.millrace.config.ConfigException;
+import io.millrace.text.TextFiles;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,12 +15,10 @@ import java.util.regex.Pattern;
 final class Variables {
   static final String FILE_SUFFIX = "_FILE";
 
-  private static final int MAX_FILE_BYTES = 1 << 20;
-
   /** Read by the launcher or by other commands, or without meaning for a node. */
   private static final Pattern NOT_A_SETTING =
       Pattern.compile(
-          "MILLRACE_(HEAP|JVM_OPTS|CLASSPATH|NO_BUILD|TRAIN|BOOTSTRAP_SERVER|CLIENT_CONFIG|ADMIN_PASSWORD(_FILE)?)"
+          "MILLRACE_(HEAP|JVM_OPTS|CLASSPATH|NO_BUILD|TRAIN|PROFILE|BOOTSTRAP_SERVER|CLIENT_CONFIG|ADMIN_PASSWORD(_FILE)?)"
               + "|KAFKA_(HEAP_OPTS|ENABLE_KRAFT)|(MILLRACE|KAFKA)_(VERSION|HOME)");
 
   /** Kubernetes sets these for each Service, whose name may well begin with kafka or millrace. */
@@ -57,16 +54,16 @@ final class Variables {
 
   /** The content of a file that a variable refers to. */
   static Value read(String variable, Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
-      byte[] content = in.readNBytes(MAX_FILE_BYTES + 1);
-      if (content.length > MAX_FILE_BYTES) {
-        throw new ConfigException(
-            variable + ": " + file + " is larger than " + MAX_FILE_BYTES + " bytes");
-      }
-      return new Value(variable, new String(content, StandardCharsets.UTF_8).strip());
+    try {
+      return new Value(variable, TextFiles.read(file).strip());
     } catch (IOException e) {
       throw new ConfigException(
-          variable + ": cannot read " + file + ". Is it mounted, and may this user read it?");
+          variable
+              + ": cannot read "
+              + file
+              + (Files.isReadable(file)
+                  ? ": " + e.getMessage()
+                  : ". Is it mounted, and may this user read it?"));
     }
   }
 }

@@ -123,6 +123,25 @@ final class EnvironmentConfigTest {
   }
 
   @Test
+  void controllerListener_doesNotInheritTheUsersOfClients() {
+    assertThatThrownBy(
+            () ->
+                read(
+                    SASL + ",CONTROLLER://:9093",
+                    "KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP=CONTROLLER:SASL_PLAINTEXT",
+                    "KAFKA_CFG_SASL_MECHANISM_CONTROLLER_PROTOCOL=PLAIN",
+                    "KAFKA_INTER_BROKER_USER=a",
+                    "KAFKA_INTER_BROKER_PASSWORD=b"))
+        .hasMessageContaining("KAFKA_CONTROLLER_USER");
+  }
+
+  @Test
+  void quotesAroundADirectory_areRemoved() {
+    assertThat(read("KAFKA_LOG_DIRS='" + root + "'").config().storage().logDirs())
+        .containsExactly(root);
+  }
+
+  @Test
   void jaasFile_givesUsersAndIsNeverQuoted() throws IOException {
     String module = "KafkaServer { org.apache.kafka.common.security.plain.PlainLoginModule ";
     Path jaas = write("jaas", module + "required user_a=\"hunter2\"; };");
