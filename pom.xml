@@ -378,6 +378,9 @@
                 <excludes>
                   <exclude>**/module-info.class</exclude>
                   <exclude>**/*.proto</exclude>
+                  <exclude>android/**</exclude>
+                  <exclude>org/jspecify/**</exclude>
+                  <exclude>META-INF/maven/**</exclude>
                   <exclude>META-INF/MANIFEST.MF</exclude>
                   <exclude>META-INF/*.properties</exclude>
                   <exclude>META-INF/native*/**</exclude>

@@ -94,10 +94,6 @@
               <pattern>org.jctools.</pattern>
               <shadedPattern>io.millrace.testkit.shaded.jctools.</shadedPattern>
             </relocation>
-            <relocation>
-              <pattern>org.HdrHistogram.</pattern>
-              <shadedPattern>io.millrace.testkit.shaded.HdrHistogram.</shadedPattern>
-            </relocation>
           </relocations>
         </configuration>
       </plugin>
