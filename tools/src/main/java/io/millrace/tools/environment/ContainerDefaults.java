@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -12,6 +13,10 @@ import java.util.stream.Stream;
 final class ContainerDefaults {
   private static final Pattern BITNAMI_VOLUME =
       Pattern.compile("(?m)^\\S+ /bitnami(/kafka(/data)?)? ");
+
+  /** Where Apache's image writes unless log.dirs is set. */
+  private static final Pattern APACHE_VOLUME =
+      Pattern.compile("(?m)^\\S+ /(tmp/(kafka|kraft-combined)-logs) ");
 
   private ContainerDefaults() {}
 
@@ -39,7 +44,11 @@ final class ContainerDefaults {
       return;
     }
     Path usual = root.resolve("var/lib/kafka/data");
-    if (BITNAMI_VOLUME.matcher(readIfPresent(root.resolve("proc/self/mounts"))).find()) {
+    String mounts = readIfPresent(root.resolve("proc/self/mounts"));
+    Matcher apache = APACHE_VOLUME.matcher(mounts);
+    if (apache.find()) {
+      settings.setDefault("log.dirs", root.resolve(apache.group(1)).toString());
+    } else if (BITNAMI_VOLUME.matcher(mounts).find()) {
       settings.setDefault("log.dirs", root.resolve("bitnami/kafka/data").toString());
     } else if (Files.isDirectory(usual)) {
       settings.setDefault("log.dirs", usual.toString());

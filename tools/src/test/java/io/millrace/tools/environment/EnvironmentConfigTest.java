@@ -106,6 +106,9 @@ final class EnvironmentConfigTest {
     write("proc/self/mounts", "/dev/vda /bitnami/kafka/config ext4 ro 0 0\n");
     assertThat(read().config().storage().logDirs()).containsExactly(usual);
 
+    write("proc/self/mounts", "/dev/vda /tmp/kafka-logs ext4 rw 0 0\n");
+    assertThat(read().config().storage().logDirs()).containsExactly(root.resolve("tmp/kafka-logs"));
+
     write("proc/self/mounts", "/dev/vda /bitnami ext4 rw 0 0\n");
     assertThat(read().config().storage().logDirs())
         .containsExactly(root.resolve("bitnami/kafka/data"));
