@@ -42,7 +42,7 @@ auth:
   # A Secret whose key "password" becomes the password of the super user admin. Turns on logins and ACLs, and needs TLS.
   existingSecret: ""
 
-# A Service for each broker, for clients outside Kubernetes.
+# A Service for each broker, for clients outside Kubernetes. Without tls and auth, whoever reaches it has full access.
 external:
   enabled: false
   type: NodePort # or LoadBalancer

@@ -2,8 +2,9 @@
 # await-safe-stop.sh URL SECONDS: delays the stop of a pod while the cluster cannot do without it.
 set -euo pipefail
 
-# A node that does not answer is of no use to the cluster, so it may stop.
-while [ "$(curl --silent --noproxy '*' --max-time 10 --output /tmp/safe-to-stop --write-out '%{http_code}' "$1")" = 503 ]; do
+# A node whose port is closed is of no use to the cluster, so it may stop. One that answers slowly may not.
+port_closed=7
+until curl --silent --fail-with-body --noproxy '*' --max-time 10 --output /tmp/safe-to-stop "$1" || (($? == port_closed)); do
   if ((SECONDS >= $2)); then
     echo "Stopping after $2 s, although it is not safe: $(cat /tmp/safe-to-stop)" >&2
     exit 1

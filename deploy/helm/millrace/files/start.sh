@@ -12,6 +12,7 @@ if ((id < VOTERS)); then
   roles+=,controller
 fi
 if [ -n "${EXTERNAL_HOST:-}" ]; then
+  [[ $EXTERNAL_HOST != *:* ]] || EXTERNAL_HOST=[$EXTERNAL_HOST]
   port=9094
   [ -z "${FIRST_NODE_PORT:-}" ] || port=$((FIRST_NODE_PORT + id))
   listeners+=,EXTERNAL://:9094
