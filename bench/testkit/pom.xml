@@ -31,6 +31,11 @@
       <version>4.4.0</version>
       <classifier>test-fixtures</classifier>
     </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <version>1.87</version>
+    </dependency>
   </dependencies>
   <build>
     <plugins>
