@@ -1,0 +1,11 @@
+# shellcheck shell=bash
+# Lints and runs the image, the chart and the Debian package.
+tools=${XDG_CACHE_HOME:-$HOME/.cache}/millrace/tools/bin
+git grep -lE '^#!.*sh$' millrace deploy bench/testkit extensions/testkit examples/move-from-kafka | xargs shellcheck
+(cd deploy/tests && "$tools/ruff" check --no-cache && "$tools/mypy" --cache-dir=/dev/null .)
+"$tools/helm" lint --strict deploy/helm/millrace
+
+# Tells the launcher that Maven has just built the jars.
+touch tools/target/dist/built
+# Like the other system tests, these run a second time if they fail.
+deploy/tests/run || { echo 'FLAKE OR FAILURE: running the deployment tests again' && deploy/tests/run; }

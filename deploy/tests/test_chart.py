@@ -1,0 +1,165 @@
+"""The Helm chart, installed in a real API server whose StatefulSet controller replaces the pods."""
+
+import json
+import signal
+import unittest
+from typing import Any
+
+from containers import image
+from control_plane import ControlPlane
+from kubelet import ZONE_LABEL, Kubelet
+from load import Load
+from support import CLONE, new_certificate, new_directory, run, wait_for
+
+CHART = CLONE / "deploy/helm/millrace"
+DOMAIN = "millrace-nodes.default.svc.cluster.local"
+PODS = [f"millrace-{ordinal}" for ordinal in range(3)]
+PASSWORD = 'a "pass\\word"'
+
+
+def helm(values: str, code: int = 0) -> str:
+    return run("helm", "upgrade", "--install", "--reuse-values", "millrace", CHART, "--set", values, code=code)
+
+
+class ValuesTest(unittest.TestCase):
+    def test_wrong_value_is_named(self) -> None:
+        for value, name in {
+            "replica=3": "replica",
+            "replicas=2": "replicas=2",
+            "persistence.size=20GB": "20GB",
+            "auth.existingSecret=a": "tls.existingSecret",
+            "config.listeners=a": "listeners",
+            "external.enabled=true,external.type=LoadBalancer": "external.domain",
+        }.items():
+            self.assertIn(name, run("helm", "template", CHART, "--set", value, code=1))
+
+    def test_settings_keep_their_values(self) -> None:
+        values = new_directory({"values": json.dumps({"config": {"log.retention.ms": 604800000, "a": 'x\\y\n"z"'}})}) / "values"
+        rendered = run("helm", "template", CHART, "-f", values)
+        self.assertIn("log.retention.ms=604800000\n", rendered)
+        self.assertIn(r"a=x\\y\n\"z\"" + "\n", rendered)
+
+
+class ClusterTest(unittest.TestCase):
+    def setUp(self) -> None:
+        image()
+        self.api = ControlPlane()
+        self.addCleanup(self.api.close)
+        run("kubectl", "label", "namespace", "default", "pod-security.kubernetes.io/enforce=restricted")
+        wait_for("the controllers", lambda: self.api.call("GET", "configmaps")["items"])
+        self.kubelet = Kubelet(self.api)
+        self.addCleanup(self.kubelet.close)
+
+    def test_default_cluster_loses_nothing_in_updates_crashes_and_scaling(self) -> None:
+        helm("replicas=3")
+        self.await_rollout()
+        self.millrace("topics create orders --partitions 8 --replication-factor 3")
+        self.assertIn("cannot be changed", helm("voters=1", code=1))
+        self.assertIn("could not reach", helm("tls.existingSecret=tls", code=1))
+        load = Load("orders", {"bootstrap.servers": ",".join(PODS)})
+        self.addCleanup(load.stop)
+        wait_for("the first records", lambda: load.acknowledged)
+
+        self.update_all_pods()
+        self.stop_a_pod_while_another_is_down()
+        self.scale_up_and_down()
+        load.stop()
+        self.assertEqual(load.errors, [])
+        self.assertEqual(min(load.in_sync_counts), 2)
+
+        self.crash(*PODS)
+        self.kubelet.held.clear()
+        self.await_rollout()
+        self.assertEqual(load.stored(), sorted(load.acknowledged))
+
+    def test_cluster_with_tls_logins_racks_and_external_access(self) -> None:
+        balanced = run(
+            "helm",
+            "template",
+            CHART,
+            "--set",
+            "external.enabled=true,external.type=LoadBalancer,external.domain=example.com,antiAffinity=required",
+        )
+        run("kubectl", "apply", "--dry-run=server", "-f", "-", stdin=balanced)
+        tls = new_certificate(f"DNS:*.{DOMAIN}")
+        run("kubectl", "create", "secret", "generic", "tls", f"--from-file={tls}")
+        run("kubectl", "create", "secret", "generic", "admin", f"--from-literal=password={PASSWORD}")
+
+        helm(f"tls.existingSecret=tls,auth.existingSecret=admin,rack.nodeLabel={ZONE_LABEL},external.enabled=true")
+        self.await_rollout()
+
+        self.assertEqual([broker["rack"] for broker in self.brokers()], ["zone-0", "zone-1", "zone-2"])
+        kcat = ["kcat", "-m", "60", "-Xsecurity.protocol=SASL_SSL", f"-Xssl.ca.location={tls}/ca.crt"]
+        kcat += ["-Xsasl.mechanism=SCRAM-SHA-256", "-Xsasl.username=admin", f"-Xsasl.password={PASSWORD}"]
+        run(*kcat, "-b", f"millrace-0.{DOMAIN}", "-P", "-t", "orders", stdin="replicated")
+        self.assertEqual(self.millrace("consume orders --from-beginning --max-messages 1"), "replicated\n")
+        port = self.api.call("GET", "services/millrace-1-external")["spec"]["ports"][0]
+        seen_from_outside = run(*kcat, "-b", f"millrace-0.{DOMAIN}:{port['targetPort']}", "-L")
+        self.assertIn(f"broker 1 at {self.kubelet.containers['millrace-1'].host.address}:{port['nodePort']}", seen_from_outside)
+        budget = "/apis/policy/v1/namespaces/default/poddisruptionbudgets/millrace"
+        wait_for("a budget of one pod", lambda: self.api.call("GET", budget)["status"]["disruptionsAllowed"] == 1)
+
+    def update_all_pods(self) -> None:
+        before = self.addresses()
+        helm(r"config.log\.retention\.hours=72")
+        self.await_rollout()
+        self.assertFalse(before & self.addresses())
+
+    def stop_a_pod_while_another_is_down(self) -> None:
+        needed = self.kubelet.containers["millrace-1"]
+        self.crash("millrace-2")
+        wait_for("the crash to be noticed", lambda: needed.exec("curl", "-sf", "localhost:8092/health/safe-to-stop", code=None) == "")
+        self.api.call("DELETE", "pods/millrace-1")
+        wait_for("the hook to ask", lambda: needed.exec("cat", "/tmp/safe-to-stop", code=None))
+        self.kubelet.held.clear()
+        wait_for("the delayed stop", lambda: self.kubelet.containers["millrace-1"] is not needed, self.kubelet.logs)
+        self.await_rollout()
+
+    def scale_up_and_down(self) -> None:
+        before = self.addresses()
+        helm("replicas=4")
+        self.await_rollout()
+        wait_for("the new broker's share", lambda: self.brokers()[3]["replicas"] >= 6, self.kubelet.logs)
+        self.assertIn("broker drain 3", helm("replicas=3", code=1))
+        self.millrace("broker drain 3")
+        helm("replicas=3,drainedBrokers={3}")
+        self.await_rollout()
+        wait_for("the broker to be fenced", lambda: self.brokers()[3]["fenced"])
+        self.millrace("broker remove 3")
+        run("helm", "upgrade", "millrace", CHART, "--reuse-values", "--set-json", "drainedBrokers=[]")
+        self.assertEqual(json.loads(run("helm", "get", "values", "millrace", "-o", "json"))["drainedBrokers"], [])
+        self.assertEqual(before, self.addresses())
+
+    def crash(self, *pods: str) -> None:
+        """Kills pods, and holds back their replacements."""
+        self.kubelet.held.update(pods)
+        for pod in pods:
+            self.kubelet.containers[pod].stop(signal.SIGKILL)
+            self.api.call("DELETE", f"pods/{pod}")
+
+    def await_rollout(self) -> None:
+        def is_complete() -> bool:
+            self.kubelet.check()
+            state = self.api.call("GET", "/apis/apps/v1/namespaces/default/statefulsets/millrace")
+            pods = self.api.call("GET", "pods")["items"]
+            return (
+                state["status"].get("observedGeneration") == state["metadata"]["generation"]
+                and len(pods) == state["spec"]["replicas"]
+                and all(
+                    "deletionTimestamp" not in pod["metadata"]
+                    and pod["metadata"]["labels"]["controller-revision-hash"] == state["status"]["updateRevision"]
+                    and any((one["type"], one["status"]) == ("Ready", "True") for one in pod["status"].get("conditions", []))
+                    for pod in pods
+                )
+            )
+
+        wait_for("the rollout", is_complete, self.kubelet.logs)
+
+    def addresses(self) -> set[str]:
+        return {self.kubelet.containers[pod].host.address for pod in PODS}
+
+    def brokers(self) -> list[Any]:
+        return list(json.loads(self.millrace("broker list --json")))
+
+    def millrace(self, command: str) -> str:
+        return self.kubelet.containers["millrace-0"].exec("millrace", *command.split(), "--timeout-ms=60000")

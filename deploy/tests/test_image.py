@@ -1,0 +1,164 @@
+"""The image, with the variables that compose files give to Kafka's images."""
+
+import json
+import signal
+import unittest
+import urllib.request
+from collections.abc import Sequence
+from pathlib import Path
+
+from containers import Container, Host, image
+from support import CLONE, new_certificate, new_directory, run
+
+READY = "Transitioning from RECOVERY to RUNNING"
+CLUSTER_ID = "4L6g3nShT-eMCtK--X86sw"
+DATA = "/var/lib/kafka/data"
+KRAFT = {
+    "CLUSTER_ID": CLUSTER_ID,
+    "KAFKA_NODE_ID": "1",
+    "KAFKA_PROCESS_ROLES": "broker,controller",
+    "KAFKA_LISTENERS": "PLAINTEXT://:9092,CONTROLLER://:9093",
+    "KAFKA_ADVERTISED_LISTENERS": "PLAINTEXT://kafka:9092",
+    "KAFKA_CONTROLLER_LISTENER_NAMES": "CONTROLLER",
+    "KAFKA_CONTROLLER_QUORUM_VOTERS": "1@kafka:9093",
+    "KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR": "1",
+    "KAFKA_TRANSACTION_STATE_LOG_MIN_ISR": "1",
+    "KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS": "0",
+}
+
+
+class ImageTest(unittest.TestCase):
+    def start(
+        self, variables: dict[str, str], mounts: dict[str, Path] | None = None, command: Sequence[str] = (), name: str = "kafka"
+    ) -> Container:
+        host = Host(name)
+        self.addCleanup(host.remove)
+        container = Container(host, variables, mounts or {}, command)
+        self.addCleanup(container.stop, signal.SIGKILL)
+        return container
+
+    def assert_serves(self, topic: str, *settings: str, address: str = "kafka:9092") -> None:
+        kcat = ["kcat", "-m", "60", "-b", address, "-t", topic, *(f"-X{setting}" for setting in settings)]
+        record = "compressible " * 50 + "\n"
+        run(*kcat, "-P", stdin=record)
+        self.assertEqual(run(*kcat, "-C", "-c", "1"), record)
+
+    def test_apache_variables_with_a_setup_container(self) -> None:
+        script = "kafka-topics --bootstrap-server kafka:9092 --create --if-not-exists --topic orders --partitions 3"
+        setup = self.start({}, command=["sh", "-c", script], name="setup")
+        node = self.start(KRAFT, {"/sys/fs/cgroup": new_directory({"memory.max": str(2 << 30)})})
+        node.await_log(READY)
+
+        self.assertEqual(setup.wait(), 0, setup.log())
+        self.assertEqual(node.exec("/opt/kafka/bin/kafka-topics.sh", "--bootstrap-server=localhost:9092", "--list"), "orders\n")
+        node.exec("kafka-broker-api-versions", "--bootstrap-server", "localhost:9092")
+        node.exec("nc", "-z", "localhost", "9092")
+        node.exec(*image()[1]["Healthcheck"]["Test"][1:])
+        self.assertIn(CLUSTER_ID, node.exec("millrace", "cluster", "status", "--json"))
+        self.assertRegex(node.exec("cat", "/proc/1/cmdline"), "-Xmx742m.*SharedArchiveFile")
+        self.assertRegex(node.exec("cat", "/proc/1/status"), r"(?s)Uid:\t1000.*CapEff:\t0+\n")
+        for codec in "snappy", "zstd", "lz4":
+            self.assert_serves(codec, f"compression.codec={codec}")
+        self.assertRegex(node.exec("cat", "/proc/1/maps"), "(?s)(?=.*native/libzstd)(?=.*native/libsnappy)")
+        self.assertEqual(node.stop(), 0, node.log())
+
+    def test_confluent_variables_with_tls(self) -> None:
+        secrets = new_certificate("DNS:kafka")
+        (secrets / "password").write_text("hunter2\n")
+        pair = ["-in", secrets / "tls.crt", "-inkey", secrets / "tls.key"]
+        run("openssl", "pkcs12", "-export", *pair, "-passout", "pass:hunter2", "-out", secrets / "kafka.p12")
+        (secrets / "kafka.p12").chmod(0o644)
+        variables = {
+            "KAFKA_BROKER_ID": "1",
+            "KAFKA_ZOOKEEPER_CONNECT": "zookeeper:2181",
+            "KAFKA_ADVERTISED_LISTENERS": "PLAINTEXT://kafka:29092,SSL_HOST://kafka:9092",
+            "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP": "PLAINTEXT:PLAINTEXT,SSL_HOST:SSL",
+            "KAFKA_SSL_KEYSTORE_FILENAME": "kafka.p12",
+            "KAFKA_SSL_KEYSTORE_CREDENTIALS": "password",
+            "KAFKA_SSL_KEY_CREDENTIALS": "password",
+            "KAFKA_CONFLUENT_LICENSE_TOPIC_REPLICATION_FACTOR": "1",
+            "KAFKA_JMX_PORT": "9101",
+            "KAFKA_HEAP_OPTS": "-Xms256M -Xmx256M",
+        }
+        node = self.start(variables, {"/etc/kafka/secrets": secrets})
+        node.await_log(READY)
+
+        self.assert_serves("orders", "security.protocol=SSL", f"ssl.ca.location={secrets}/ca.crt")
+        self.assertIn("-Xmx256M", node.exec("cat", "/proc/1/cmdline"))
+        self.assertIn("KAFKA_JMX_PORT", node.log())
+        self.assertIn("zookeeper.connect", node.log())
+        self.assertNotIn("hunter2", node.log())
+
+    def test_bitnami_variables_with_logins_and_a_crash(self) -> None:
+        variables = {
+            "ALLOW_PLAINTEXT_LISTENER": "yes",
+            "KAFKA_ENABLE_KRAFT": "yes",
+            "KAFKA_KRAFT_CLUSTER_ID": CLUSTER_ID,
+            "KAFKA_CFG_NODE_ID": "0",
+            "KAFKA_CFG_PROCESS_ROLES": "controller,broker",
+            "KAFKA_CFG_CONTROLLER_QUORUM_VOTERS": "0@kafka:9093",
+            "KAFKA_CFG_LISTENERS": "SASL_PLAINTEXT://:9092,CONTROLLER://:9093",
+            "KAFKA_CFG_ADVERTISED_LISTENERS": "SASL_PLAINTEXT://:9092",
+            "KAFKA_CFG_SASL_MECHANISM_INTER_BROKER_PROTOCOL": "PLAIN",
+            "KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP": "CONTROLLER:SASL_PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT",
+            "KAFKA_CFG_SASL_MECHANISM_CONTROLLER_PROTOCOL": "PLAIN",
+            "KAFKA_CONTROLLER_USER": "controller",
+            "KAFKA_CONTROLLER_PASSWORD": "private",
+            "KAFKA_INTER_BROKER_USER": "broker",
+            "KAFKA_INTER_BROKER_PASSWORD": "secret",
+            "KAFKA_CLIENT_USERS": "alice",
+            "KAFKA_CLIENT_PASSWORDS": "hunter2",
+        }
+        login = ["security.protocol=SASL_PLAINTEXT", "sasl.username=alice", "sasl.password=hunter2"]
+        volume = new_directory()
+        for mechanism in "PLAIN", "SCRAM-SHA-512":
+            self.start(variables, {"/bitnami": volume}).await_log(READY)
+            self.assert_serves(mechanism, *login, f"sasl.mechanism={mechanism}")
+            self.doCleanups()
+        self.assertIn(CLUSTER_ID, (volume / "kafka/data/meta.properties").read_text())
+
+    def test_start_as_by_testcontainers(self) -> None:
+        variables = KRAFT | {
+            "KAFKA_LISTENERS": "CONTROLLER://0.0.0.0:9094,BROKER://0.0.0.0:9093,PLAINTEXT://0.0.0.0:9092",
+            "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP": "BROKER:PLAINTEXT,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
+            "KAFKA_INTER_BROKER_LISTENER_NAME": "BROKER",
+            "KAFKA_CONTROLLER_QUORUM_VOTERS": "1@localhost:9094",
+            "KAFKA_OFFSETS_TOPIC_NUM_PARTITIONS": "1",
+            "KAFKA_LOG_FLUSH_INTERVAL_MESSAGES": str(2**63 - 1),
+        }
+        script = "export KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://kafka:9092,BROKER://kafka:9093\n/etc/kafka/docker/run\n"
+        node = self.start(variables, {"/tmp": new_directory({"start.sh": script})}, ["sh", "-c", "/bin/bash /tmp/start.sh"])
+        node.await_log(READY)
+
+        self.assert_serves("orders")
+        self.assertFalse(image()[1].get("Entrypoint"))
+        node.exec("cmp", "/etc/kafka/docker/run", "/etc/confluent/docker/run")
+
+    def test_volume_with_kafka_data_is_refused_untouched(self) -> None:
+        files = {"meta.properties": f"version=1\nnode.id=1\ncluster.id={CLUSTER_ID}\n"}
+        volume = new_directory(files)
+        modified = volume.stat().st_mtime_ns
+        node = self.start(KRAFT, {DATA: volume})
+
+        self.assertEqual(node.wait(), 1)
+        self.assertRegex(node.log(), "Apache Kafka data.*new volume")
+        self.assertEqual({file.name: file.read_text() for file in volume.iterdir()}, files)
+        self.assertEqual(volume.stat().st_mtime_ns, modified)
+
+    def test_wrong_value_is_reported_with_its_variable(self) -> None:
+        for name, value in {"KAFKA_CFG_NODE_ID": "one", "KAFKA_HEAP_OPTS": "-Xmx1GB", "KAFKA_SSL_KEYSTORE_FILENAME": "missing"}.items():
+            node = self.start({"KAFKA_LISTENERS": "SSL://:9092", "KAFKA_SSL_KEYSTORE_FILENAME": "missing", name: value})
+            self.assertNotEqual(node.wait(), 0)
+            self.assertIn(name, node.log())
+
+    def test_compose_files_start_their_nodes(self) -> None:
+        for file, count in ("single.yml", 1), ("cluster.yml", 3):
+            services = json.loads(run("docker-compose", "-f", CLONE / "deploy/compose" / file, "config", "--format=json"))["services"]
+            nodes = [self.start(service["environment"], name=name) for name, service in services.items() if "build" in service]
+            for node in nodes:
+                node.await_log(READY)
+                with urllib.request.urlopen(f"http://{node.host.name}:8092/metrics", timeout=60) as metrics:
+                    self.assertIn(b"millrace_", metrics.read())
+            self.assertEqual(len(json.loads(nodes[-1].exec("millrace", "broker", "list", "--json"))), count)
+            self.assert_serves("orders", address=f"{nodes[0].host.name}:19092")
+            self.doCleanups()
