@@ -6,6 +6,7 @@ import io.millrace.client.GroupDescription;
 import io.millrace.client.GroupListing;
 import io.millrace.client.GroupListings;
 import io.millrace.client.GroupType;
+import io.millrace.client.PeekedMessage;
 import io.millrace.client.Producer;
 import io.millrace.client.QueuePartition;
 import io.millrace.client.RedriveResult;
@@ -22,6 +23,7 @@ import io.millrace.metadata.image.TopicImage;
 import io.millrace.protocol.acl.AclOperation;
 import io.millrace.protocol.acl.Resource;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,7 +36,9 @@ import org.jspecify.annotations.Nullable;
 /** Queues: a topic as one share group sees it. */
 final class QueueRoutes {
   private static final String QUEUE = "/api/v1/queues/{group}/{topic}";
-  private static final int PEEKED_MESSAGES = 20;
+  private static final int PEEKED_MESSAGES = 10;
+  private static final int PEEKED_AT_ONCE = 2;
+  private static final int ENOUGH_READ_BYTES = 2 << 20;
   private static final int PEEKED_BYTES = 1024;
 
   record Queue(
@@ -143,21 +147,28 @@ final class QueueRoutes {
     int index =
         VisibleTopics.partition(topic, request.intQuery("partition", 0, 0, Integer.MAX_VALUE))
             .partition();
-    return request
-        .caller()
-        .admin()
-        .peekQueue(
-            new TopicPartition(topic.name(), index), request.path("group"), 0, PEEKED_MESSAGES)
-        .join()
-        .stream()
-        .map(
-            one ->
-                new Message(
-                    RecordView.of(one.record(), PEEKED_BYTES),
-                    Inputs.name(one.state()),
-                    one.deliveryCount(),
-                    one.due()))
-        .toList();
+    TopicPartition partition = new TopicPartition(topic.name(), index);
+    Admin admin = request.caller().admin();
+    List<Message> messages = new ArrayList<>();
+    long offset = 0;
+    long bytes = 0;
+    boolean hasMore = true;
+    // A peek holds whole messages in memory, so it asks for few at a time.
+    while (hasMore && messages.size() < PEEKED_MESSAGES && bytes < ENOUGH_READ_BYTES) {
+      var part = admin.peekQueue(partition, request.path("group"), offset, PEEKED_AT_ONCE).join();
+      for (PeekedMessage one : part) {
+        messages.add(
+            new Message(
+                RecordView.of(one.record(), PEEKED_BYTES),
+                Inputs.name(one.state()),
+                one.deliveryCount(),
+                one.due()));
+        offset = one.record().offset() + 1;
+        bytes += one.record().serializedValueSize();
+      }
+      hasMore = part.size() == PEEKED_AT_ONCE;
+    }
+    return messages;
   }
 
   private static CompletableFuture<RedriveResult> redrive(Request request) {

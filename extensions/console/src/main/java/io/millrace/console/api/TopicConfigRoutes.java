@@ -3,6 +3,7 @@ package io.millrace.console.api;
 import io.millrace.client.ConfigChange;
 import io.millrace.client.ConfigEntry;
 import io.millrace.client.ConfigResource;
+import io.millrace.config.TopicConfigs;
 import io.millrace.console.http.Request;
 import io.millrace.console.http.Router;
 import java.util.ArrayList;
@@ -40,9 +41,14 @@ final class TopicConfigRoutes {
                     entry.value(),
                     entry.source() == ConfigEntry.Source.TOPIC,
                     entry.readOnly(),
-                    entry.documentation()))
+                    description(entry.name())))
         .sorted(Comparator.comparing(Config::overridden).reversed().thenComparing(Config::name))
         .toList();
+  }
+
+  private static @Nullable String description(String name) {
+    var known = TopicConfigs.find(name);
+    return known == null ? null : known.key().sentence();
   }
 
   private static Void alter(Request request) {

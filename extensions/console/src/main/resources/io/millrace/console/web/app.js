@@ -71,12 +71,16 @@ function focusContent() {
 }
 
 function logOut() {
-  send("DELETE", "/session").then(loadSession, (error) => toast(asError(error).message));
+  view?.close();
+  send("DELETE", "/session")
+    .catch((error) => toast(asError(error).message))
+    .then(loadSession);
 }
 
 /** @param {unknown} content */
 function shell(content) {
   const current = view?.path.split("/")[1] || "overview";
+  const canLogOut = session?.user && !session.methods.includes("certificate");
   const links = SECTIONS.map(
     (name) => html`<a href="#/${name === "overview" ? "" : name}" aria-current=${name === current && "page"}>
       ${icon(name)}${sentence(name)}
@@ -90,7 +94,7 @@ function shell(content) {
       <footer>
         <a href="openapi.yaml" download>${icon("code")}<span>OpenAPI file</span></a>
         <button @click=${toggleTheme}>${icon("theme")}<span>${isDark() ? "Light" : "Dark"} theme</span></button>
-        ${session?.loginRequired ? html`<button @click=${logOut}>${icon("logout")}<span>Log out ${session.user}</span></button>` : null}
+        ${canLogOut ? html`<button @click=${logOut}>${icon("logout")}<span>Log out ${session.user}</span></button>` : null}
       </footer>
     </aside>
     <main tabindex="-1">${content}</main>

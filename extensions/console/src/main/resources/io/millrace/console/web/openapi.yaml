@@ -490,7 +490,7 @@ paths:
     get:
       operationId: peekQueue
       tags: [Queues]
-      summary: Look at the 20 oldest messages of a partition without receiving them
+      summary: Look at up to ten of the oldest messages of a partition without receiving them
       parameters: [{ name: partition, in: query, schema: { type: integer, default: 0 } }]
       responses:
         "200":

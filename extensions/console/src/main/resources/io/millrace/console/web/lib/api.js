@@ -63,5 +63,7 @@ export async function send(method, route, body, signal) {
     dispatchEvent(new Event("sessionend"));
   }
   const failure = await response.json().catch(() => ({}));
-  throw new ApiError(response.status, failure.message ?? `The request failed with HTTP status ${response.status}.`);
+  // The explanation follows the name of the call and the error code.
+  const explanation = failure.message?.split(`${failure.error}: `).at(-1);
+  throw new ApiError(response.status, explanation ?? `The request failed with HTTP status ${response.status}.`);
 }

@@ -63,7 +63,10 @@ export function words(name) {
   );
 }
 
-/** @param {string} text */
+/**
+ * Capitalizes the first word, unless it looks like a name, such as `retention.ms`.
+ * @param {string} text
+ */
 export function sentence(text) {
-  return text.charAt(0).toUpperCase() + text.slice(1);
+  return text.replace(/^[a-z](?=[a-z]*( |$))/, (first) => first.toUpperCase());
 }

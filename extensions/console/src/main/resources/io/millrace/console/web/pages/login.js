@@ -38,11 +38,11 @@ export function loginPage(view, session, onLogin) {
     ${methods[1] && button(`Use a ${methods[1]} instead`, switchMethod, "link")}`;
 
   return () => html`<main class="login">
-    <form class="card" @submit=${logIn}>
+    <div class="card"><form @submit=${logIn}>
       <div class="brand"><img src="logo.svg" alt="" width="28" height="28" />Millrace</div>
       ${heading("Log in", { about: "Use the same login as your Kafka clients." })}
       ${methods.length > 0 ? fields() : notice("info", "This cluster needs a client certificate", "Install yours in the browser, then reload.")}
-    </form>
+    </form></div>
   </main>`;
 }
 

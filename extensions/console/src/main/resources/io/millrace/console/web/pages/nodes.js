@@ -21,22 +21,39 @@ export function nodesCard(view, { nodes, quorum }) {
     `Quorum: ${quorum.voters.filter((voter) => voter.up).length} of ${plural(quorum.voters.length, "voter")} up, term ${quorum.term}`;
   return card(
     "Nodes",
-    table(nodes, [
-      [
-        "Node",
-        (node) =>
-          html`<strong>Node ${node.id}</strong><small class="optional">${node.address}${node.rack && ` · ${node.rack}`}</small>`,
-        "nowrap",
-      ],
-      ["State", state],
-      ["Quorum", (node) => (quorum ? role(node.id, quorum) : "–"), "optional"],
-      ["Leaders", (node) => count(node.leaders), "number optional"],
-      ["Replicas", (node) => count(node.replicas), "number optional"],
-      ["Disks", (node) => (node.disks.length > 0 ? node.disks.map(disk) : "–")],
-      ["Actions", (node) => (nodes.length > 1 ? drainButton(view, node) : null), "controls"],
-    ]),
+    [
+      table(nodes, [
+        [
+          "Node",
+          (node) =>
+            html`<strong>Node ${node.id}</strong><small class="optional">${node.address}${node.rack && ` · ${node.rack}`}</small>`,
+          "nowrap",
+        ],
+        ["State", state],
+        ["Quorum", (node) => (quorum ? role(node.id, quorum) : "–"), "optional"],
+        ["Leaders", (node) => count(node.leaders), "number optional"],
+        ["Replicas", (node) => count(node.replicas), "number optional"],
+        ["Disks", (node) => (node.disks.length > 0 ? node.disks.map(disk) : "–")],
+        ["Actions", (node) => (nodes.length > 1 ? drainButton(view, node) : null), "controls"],
+      ]),
+      quorum && dedicatedVoters(nodes, quorum),
+    ],
     voters ?? "The quorum does not answer",
   );
+}
+
+/**
+ * The voters that are not brokers.
+ * @param {Api["Node"][]} brokers
+ * @param {Api["Quorum"]} quorum
+ */
+function dedicatedVoters(brokers, quorum) {
+  const badges = quorum.voters
+    .filter(({ id }) => !brokers.some((broker) => broker.id === id))
+    .map(({ id, up }) => badge(`Node ${id}: ${role(id, quorum)}`, up ? "good" : "bad"));
+  return badges.length > 0
+    ? html`<footer><div class="actions muted">Only in the quorum: ${badges}</div></footer>`
+    : null;
 }
 
 /** @param {Api["Node"]} node */

@@ -31,9 +31,9 @@ export function permissionsPage(view) {
     ["Principal", (acl) => html`<span class="name">${acl.principal}</span>`],
     [
       "Permission",
-      (acl) => badge(words(`${acl.permission} ${acl.operation}`), acl.permission === "deny" ? "bad" : "good"),
+      (acl) => [badge(rule(acl), acl.permission === "deny" ? "bad" : "good"), ` on ${resource(acl)}`],
+      "wrap",
     ],
-    ["Resource", (acl) => sentence(resource(acl)), "wrap"],
     ["From", (acl) => (acl.host === "*" ? "Anywhere" : acl.host), "muted optional"],
     ["Actions", (acl) => button("Remove", () => remove(view, acl), "small danger"), "controls"],
   ];
@@ -58,11 +58,16 @@ export function permissionsPage(view) {
 }
 
 /** @param {Api["Acl"]} acl */
+function rule({ permission, operation }) {
+  return words(`${permission} ${operation}`);
+}
+
+/** @param {Api["Acl"]} acl */
 function resource({ resourceType, patternType, name }) {
   const type = resourceType.replace("_", " ");
   if (type === "cluster") return "the cluster";
-  if (patternType === "prefixed") return `${type}s starting with ${name}`;
-  return name === "*" ? `all ${type}s` : `${type} ${name}`;
+  if (patternType === "prefixed") return `${type}s starting with “${name}”`;
+  return name === "*" ? `all ${type}s` : `${type} “${name}”`;
 }
 
 /** @param {View} view */
@@ -89,9 +94,9 @@ function add(view) {
           ),
       input("From address", "host", { placeholder: "Anywhere" }),
     ],
-    async submit({ user, host, ...rule }) {
+    async submit({ user, host, ...rest }) {
       const principal = user.startsWith("User:") ? user : `User:${user}`;
-      await send("POST", "/acls", { name: "kafka-cluster", ...rule, principal, host: host || "*" });
+      await send("POST", "/acls", { name: "kafka-cluster", ...rest, principal, host: host || "*" });
       return "Added the permission.";
     },
   });
@@ -104,7 +109,7 @@ function add(view) {
 function remove(view, acl) {
   confirmAction(view, {
     title: "Remove this permission?",
-    effect: `${words(`${acl.permission} ${acl.operation}`)} on ${resource(acl)} for ${acl.principal}. The change applies to running clients at once.`,
+    effect: `${rule(acl)} on ${resource(acl)} for ${acl.principal}. The change applies to running clients at once.`,
     action: "Remove",
     run: () => send("DELETE", withQuery("/acls", acl)),
     done: "Removed the permission.",

@@ -4,21 +4,23 @@ import { badge } from "../ui/parts.js";
 import { html } from "../vendor/lit-html.js";
 
 const PREVIEW_CHARACTERS = 200;
+const CONTEXT_CHARACTERS = 40;
 const HEX_ROW_BYTES = 16;
 
 /**
  * One line of a key or a value.
  * @param {Api["Content"] | null} content
+ * @param {string} [search] a text to highlight
  */
-export function preview(content) {
+export function preview(content, search = "") {
   if (content === null || content.size === 0) return html`<i class="muted">${content ? "empty" : "null"}</i>`;
-  return (
-    content.text?.slice(0, PREVIEW_CHARACTERS) ?? [
-      badge(`binary, ${bytes(content.size)}`),
-      " ",
-      hex(bytesOf(content).slice(0, 32)),
-    ]
-  );
+  const { text } = content;
+  if (text === undefined) return [badge(`binary, ${bytes(content.size)}`), " ", hex(bytesOf(content).slice(0, 32))];
+  const at = search ? text.toLowerCase().indexOf(search.toLowerCase()) : -1;
+  if (at < 0) return text.slice(0, PREVIEW_CHARACTERS);
+  const end = at + search.length;
+  const before = at > CONTEXT_CHARACTERS ? `…${text.slice(at - CONTEXT_CHARACTERS, at)}` : text.slice(0, at);
+  return html`${before}<mark>${text.slice(at, end)}</mark>${text.slice(end, end + PREVIEW_CHARACTERS)}`;
 }
 
 /**

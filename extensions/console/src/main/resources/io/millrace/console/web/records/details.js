@@ -22,8 +22,8 @@ export function recordColumns(view, topic) {
     ["Time", (record) => time(record.timestamp), "mono nowrap muted optional"],
     ["Partition", (record) => record.partition, "number optional"],
     ["Offset", (record) => button(record.offset, () => openRecord(view, topic, record), "link opens-row"), "number"],
-    ["Key", (record) => preview(record.key), "mono clip"],
-    ["Value", (record) => preview(record.value), "mono clip fill"],
+    ["Key", (record) => preview(record.key, view.query.search), "mono clip"],
+    ["Value", (record) => preview(record.value, view.query.search), "mono clip fill"],
   ];
 }
 
