@@ -2,7 +2,7 @@
 /** @import { Column } from "../ui/table.js" */
 
 import { get, send } from "../lib/api.js";
-import { sentence, words } from "../lib/format.js";
+import { words } from "../lib/format.js";
 import { withQuery } from "../lib/urls.js";
 import { confirmAction, openForm } from "../ui/dialog.js";
 import { input, row, select } from "../ui/forms.js";

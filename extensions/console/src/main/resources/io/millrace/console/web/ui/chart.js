@@ -3,7 +3,7 @@ import { html, render } from "../vendor/lit-html.js";
 import uPlot from "../vendor/uPlot.esm.js";
 
 const HEIGHT = 150;
-const MIN_SPAN_SECONDS = 300;
+const MIN_SPAN_SECONDS = 60;
 
 /**
  * @typedef {object} ChartData
