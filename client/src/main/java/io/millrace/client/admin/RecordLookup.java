@@ -50,12 +50,22 @@ final class RecordLookup {
   private static final RecordDecoder<byte[], byte[]> BYTES =
       new RecordDecoder<>(Deserializers.bytes(), Deserializers.bytes());
 
+  /** Keeps a lookup of timestamps from holding a value of each partition until it ends. */
+  private static final RecordDecoder<byte[], byte[]> NO_CONTENT =
+      new RecordDecoder<>((topic, data) -> new byte[0], (topic, data) -> new byte[0]);
+
+  private final RecordDecoder<byte[], byte[]> decoder;
   private final ClusterClient cluster;
   private final int maxRecords;
   private final Map<TopicPartition, Long> offsets = new HashMap<>();
   private final Map<Integer, Integer> partitionBytes = new HashMap<>();
 
-  private RecordLookup(ClusterClient cluster, Map<TopicPartition, Long> offsets, int maxRecords) {
+  private RecordLookup(
+      ClusterClient cluster,
+      Map<TopicPartition, Long> offsets,
+      int maxRecords,
+      RecordDecoder<byte[], byte[]> decoder) {
+    this.decoder = decoder;
     this.maxRecords = maxRecords;
     this.cluster = cluster;
     this.offsets.putAll(offsets);
@@ -68,7 +78,8 @@ final class RecordLookup {
   static Map<TopicPartition, CompletableFuture<Long>> timestamps(
       ClusterClient cluster, Map<TopicPartition, Long> offsets, long timeoutNanos) {
     Map<TopicPartition, CompletableFuture<Long>> times = new HashMap<>();
-    find(cluster, offsets, 1, timeoutNanos)
+    new RecordLookup(cluster, offsets, 1, NO_CONTENT)
+        .start(timeoutNanos)
         .forEach(
             (partition, found) ->
                 times.put(
@@ -84,9 +95,13 @@ final class RecordLookup {
    */
   static Map<TopicPartition, CompletableFuture<List<ConsumerRecord<byte[], byte[]>>>> find(
       ClusterClient cluster, Map<TopicPartition, Long> offsets, int maxRecords, long timeoutNanos) {
-    RecordLookup lookup = new RecordLookup(cluster, offsets, maxRecords);
+    return new RecordLookup(cluster, offsets, maxRecords, BYTES).start(timeoutNanos);
+  }
+
+  private Map<TopicPartition, CompletableFuture<List<ConsumerRecord<byte[], byte[]>>>> start(
+      long timeoutNanos) {
     return LeaderRounds.run(
-        cluster, offsets.keySet().stream().sorted().toList(), timeoutNanos, lookup::ask);
+        cluster, offsets.keySet().stream().sorted().toList(), timeoutNanos, this::ask);
   }
 
   private CompletableFuture<Boolean> ask(
@@ -208,7 +223,7 @@ final class RecordLookup {
       if (!batch.isControl() && batch.lastOffset() >= offset) {
         for (Record record : batch.records()) {
           if (record.offset() >= offset) {
-            ConsumerRecord<byte[], byte[]> decoded = BYTES.decode(partition, batch, record);
+            ConsumerRecord<byte[], byte[]> decoded = decoder.decode(partition, batch, record);
             found.add(decoded);
             bytes += sizeOf(decoded);
           }
