@@ -16,7 +16,6 @@ import io.millrace.console.http.Router;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.acl.AclOperation;
 import io.millrace.protocol.acl.Resource;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -84,11 +83,11 @@ final class ClusterRoutes {
     ClusterHealth health =
         ClusterHealth.of(cluster, quorum.orElse(NO_QUORUM), topics, disks.join());
 
-    List<ClusterHealth.Problem> problems = new ArrayList<>(health.problems());
+    // Without a quorum, even running brokers count as fenced, so any other advice would mislead.
+    List<ClusterHealth.Problem> problems =
+        quorum.isEmpty() ? List.of(QUORUM_IS_DOWN) : health.problems();
     String status = problems.isEmpty() ? "healthy" : "degraded";
-    if (quorum.isEmpty()) {
-      problems.add(0, QUORUM_IS_DOWN);
-    }
+
     return new Cluster(
         cluster.clusterId(),
         quorum.isEmpty() || !health.leaderless().isEmpty() ? "critical" : status,

@@ -72,7 +72,7 @@ final class QueueRoutes {
   static void addTo(Router router) {
     router.get("/api/v1/queues", QueueRoutes::list);
     router.get(QUEUE, QueueRoutes::describe);
-    router.get(QUEUE + "/messages", QueueRoutes::peek);
+    router.get(QUEUE + "/messages", request -> RecordReaders.inTurn(() -> peek(request)));
     router.delete(
         QUEUE + "/messages",
         request ->
@@ -171,7 +171,8 @@ final class QueueRoutes {
     return messages;
   }
 
-  private static CompletableFuture<RedriveResult> redrive(Request request) {
+  /** Waits here, which keeps the caller's clients open for a long redrive. */
+  private static RedriveResult redrive(Request request) {
     Admin admin = request.caller().admin();
     String group = request.path("group");
     Deleted deleted =
@@ -181,7 +182,9 @@ final class QueueRoutes {
             .join()
             .orElseThrow(
                 () -> new HttpException(409, "group '" + group + "' has no dead-letter topic"));
-    return admin.redriveQueue(request.path("topic"), group, source, onDeleted(request, deleted));
+    return admin
+        .redriveQueue(request.path("topic"), group, source, onDeleted(request, deleted))
+        .join();
   }
 
   private static Function<ConsumerRecord<byte[], byte[]>, CompletableFuture<?>> onDeleted(

@@ -1,5 +1,6 @@
 package io.millrace.console.api;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.millrace.client.Admin;
 import io.millrace.console.http.Request;
 import io.millrace.console.http.Router;
@@ -21,7 +22,7 @@ final class QuotaRoutes {
       @Nullable String clientId,
       @Nullable String ip,
       @Nullable String type,
-      @Nullable Double limit) {
+      @JsonProperty(required = true) @Nullable Double limit) {
     QuotaEntity entity() {
       return new QuotaEntity(user, clientId, ip);
     }

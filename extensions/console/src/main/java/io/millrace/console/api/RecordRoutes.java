@@ -1,5 +1,6 @@
 package io.millrace.console.api;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.MillraceException;
 import io.millrace.client.ProducerRecord;
@@ -32,7 +33,7 @@ final class RecordRoutes {
 
   record NewRecord(
       @Nullable String key,
-      @Nullable String value,
+      @Nullable JsonNode value,
       @Nullable List<NewHeader> headers,
       @Nullable Integer partition,
       @Nullable String encoding) {}
@@ -67,9 +68,12 @@ final class RecordRoutes {
 
   static void addTo(Router router) {
     router.post("/api/v1/topics/{topic}/records", RecordRoutes::send);
-    router.get(RECORD, request -> RecordView.of(read(request), maxBytes(request)));
-    router.get(RECORD + "/key", request -> download(request, "key"));
-    router.get(RECORD + "/value", request -> download(request, "value"));
+    router.get(
+        RECORD,
+        request -> RecordReaders.inTurn(() -> RecordView.of(read(request), maxBytes(request))));
+    router.get(RECORD + "/key", request -> RecordReaders.inTurn(() -> download(request, "key")));
+    router.get(
+        RECORD + "/value", request -> RecordReaders.inTurn(() -> download(request, "value")));
   }
 
   static int maxBytes(Request request) {
@@ -92,13 +96,16 @@ final class RecordRoutes {
           new RecordHeader(
               name, encoding.decode("a header", Objects.requireNonNull(header).value())));
     }
+    // Null deletes a key in a compacted topic, so it must be explicit.
+    JsonNode value = Inputs.required("value", body.value());
+    String text = value.isTextual() || value.isNull() ? value.textValue() : value.toString();
     ProducerRecord<byte[], byte[]> record =
         new ProducerRecord<>(
             topic.name(),
             body.partition(),
             null,
             encoding.decode("the key", body.key()),
-            encoding.decode("the value", body.value()),
+            encoding.decode("the value", text),
             headers);
     RecordMetadata sent = request.caller().producer().send(record).join();
     return Response.json(201, new Sent(sent.partition(), sent.offset(), sent.timestamp()));

@@ -4,6 +4,7 @@ import io.millrace.client.Admin;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.TopicPartition;
 import io.millrace.concurrent.Clock;
+import io.millrace.console.http.HttpException;
 import io.millrace.console.http.Request;
 import io.millrace.console.http.Router;
 import io.millrace.console.records.OffsetRange;
@@ -18,11 +19,15 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Browses, searches and follows a topic, one short step per request. */
 final class SearchRoutes {
-  private static final long STEP_NANOS = Duration.ofMillis(500).toNanos();
+  private static final Duration STEP = Duration.ofMillis(500);
+
+  /** Also covers the first read of each partition, without which a step has no result. */
+  private static final Duration LONGEST_STEP = Duration.ofSeconds(15);
 
   /**
    * @param next continues this search; null if it is complete
@@ -51,22 +56,16 @@ final class SearchRoutes {
         request -> search(request, request.body(Continuation.class).cursor()));
   }
 
-  private static Records search(Request request, @Nullable String cursor) {
+  private static Records search(Request request, @Nullable String cursor)
+      throws InterruptedException {
     TopicImage topic = VisibleTopics.named(request);
     request.caller().require(AclOperation.READ, Resource.topic(topic.name()));
     RecordQuery query = query(request);
     SearchScope scope = new SearchScope(request, topic, cursor);
-    Admin admin = request.caller().admin();
-    TopicScan scan =
-        new TopicScan(
-            (offsets, maxRecords) -> read(admin, topic.name(), offsets, maxRecords),
-            query,
-            scope.ranges(query.newestFirst()));
-
-    long start = Clock.system().monotonicNanos();
+    List<OffsetRange> ranges = scope.ranges(query.newestFirst());
     TopicScan.Result result =
-        scan.run(
-            () -> request.isCancelled() || Clock.system().monotonicNanos() - start > STEP_NANOS);
+        RecordReaders.inTurn(
+            () -> new TopicScan(reader(request, topic.name()), query, ranges).run(elapsed(STEP)));
     long remaining = result.remaining().stream().mapToLong(OffsetRange::size).sum();
     return new Records(
         result.records(),
@@ -85,6 +84,25 @@ final class SearchRoutes {
         Inputs.choiceOr("order", request.query("order").orElse(null), RecordQuery.Order.NEWEST),
         request.intQuery("limit", 50, 1, 1_000),
         RecordRoutes.maxBytes(request));
+  }
+
+  private static BooleanSupplier elapsed(Duration time) {
+    long start = Clock.system().monotonicNanos();
+    return () -> Clock.system().monotonicNanos() - start > time.toNanos();
+  }
+
+  private static TopicScan.Reader reader(Request request, String topic) {
+    BooleanSupplier tooSlow = elapsed(LONGEST_STEP);
+    return (offsets, maxRecords) -> {
+      if (request.isCancelled() || tooSlow.getAsBoolean()) {
+        throw new HttpException(
+            503,
+            "reading took more than "
+                + LONGEST_STEP.toSeconds()
+                + " seconds; choose a partition, or check this user's quota");
+      }
+      return read(request.caller().admin(), topic, offsets, maxRecords);
+    };
   }
 
   private static Map<Integer, List<ConsumerRecord<byte[], byte[]>>> read(

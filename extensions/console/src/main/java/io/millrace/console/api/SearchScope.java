@@ -4,6 +4,7 @@ import io.millrace.client.TopicPartition;
 import io.millrace.client.report.OffsetResets;
 import io.millrace.client.report.PartitionOffsets;
 import io.millrace.client.report.ResetRule;
+import io.millrace.console.http.HttpException;
 import io.millrace.console.http.Request;
 import io.millrace.console.records.OffsetRange;
 import io.millrace.metadata.image.PartitionImage;
@@ -48,6 +49,11 @@ final class SearchScope {
     this.logs =
         PartitionOffsets.read(request.caller().admin(), VisibleTopics.withLeader(topic, partitions))
             .join();
+    if (!fixesEnds && logs.size() < wanted.size()) {
+      throw new HttpException(
+          503,
+          "a leader does not answer, so the search would miss records; try to continue it later");
+    }
   }
 
   private static IntStream chosenPartitions(Request request, TopicImage topic) {

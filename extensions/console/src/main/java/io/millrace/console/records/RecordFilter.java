@@ -10,6 +10,9 @@ public record RecordFilter(String text, Part part) {
   /** Bounds the comparisons for each byte of a record. */
   private static final int MAX_LENGTH = 256;
 
+  private static final int CHUNK_BYTES = 64 << 10;
+  private static final int OVERLAP_BYTES = 4 * MAX_LENGTH;
+
   /** Where to look. */
   public enum Part {
     ALL,
@@ -28,11 +31,11 @@ public record RecordFilter(String text, Part part) {
 
   boolean matches(ConsumerRecord<byte[], byte[]> record) {
     return text.isEmpty()
-        || (covers(Part.KEY) && occursIn(decode(record.key())))
-        || (covers(Part.VALUE) && occursIn(decode(record.value())))
+        || (covers(Part.KEY) && occursIn("", record.key()))
+        || (covers(Part.VALUE) && occursIn("", record.value()))
         || (covers(Part.HEADERS)
             && record.headers().stream()
-                .anyMatch(header -> occursIn(header.key() + "=" + decode(header.value()))));
+                .anyMatch(header -> occursIn(header.key() + "=", header.value())));
   }
 
   private boolean covers(Part wanted) {
@@ -43,7 +46,19 @@ public record RecordFilter(String text, Part part) {
     return content.toLowerCase(Locale.ROOT).contains(text);
   }
 
-  private static String decode(byte @Nullable [] bytes) {
-    return bytes == null ? "" : new String(bytes, StandardCharsets.UTF_8);
+  /** Decodes in overlapping chunks, so that a large value is not copied whole. */
+  private boolean occursIn(String prefix, byte @Nullable [] bytes) {
+    for (int at = 0; bytes != null && at < bytes.length; at += CHUNK_BYTES) {
+      String chunk =
+          new String(
+              bytes,
+              at,
+              Math.min(CHUNK_BYTES + OVERLAP_BYTES, bytes.length - at),
+              StandardCharsets.UTF_8);
+      if (occursIn(at == 0 ? prefix + chunk : chunk)) {
+        return true;
+      }
+    }
+    return occursIn(prefix);
   }
 }

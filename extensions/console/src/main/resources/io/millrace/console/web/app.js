@@ -94,7 +94,7 @@ function shell(content) {
       <footer>
         <a href="openapi.yaml" download>${icon("code")}<span>OpenAPI file</span></a>
         <button @click=${toggleTheme}>${icon("theme")}<span>${isDark() ? "Light" : "Dark"} theme</span></button>
-        ${canLogOut ? html`<button @click=${logOut}>${icon("logout")}<span>Log out ${session.user}</span></button>` : null}
+        ${canLogOut ? html`<button @click=${logOut}>${icon("logout")}<span>Log out ${session?.user}</span></button>` : null}
       </footer>
     </aside>
     <main tabindex="-1">${content}</main>

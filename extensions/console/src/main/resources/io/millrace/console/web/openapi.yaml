@@ -1021,9 +1021,10 @@ components:
         warnings: { type: array, items: { type: string } }
     NewRecord:
       type: object
+      required: [value]
       properties:
         key: { type: [string, "null"] }
-        value: { type: [string, "null"] }
+        value: { description: "A string, null, or other JSON, which is stored without whitespace" }
         headers: { type: array, items: { $ref: "#/components/schemas/NewHeader" } }
         partition: { type: integer }
         encoding:

@@ -79,6 +79,21 @@ class TopicScanTest {
   }
 
   @Test
+  void text_isFoundAcrossTheChunksOfALargeValue_andIsNoPattern() {
+    IntStream.range(0, 10)
+        .forEach(
+            i ->
+                append(
+                    0, i, i, ("x".repeat(65_530 + i) + "É.*€").getBytes(StandardCharsets.UTF_8)));
+    append(0, 10, 10, "é and €".getBytes(StandardCharsets.UTF_8));
+    RecordQuery query = new RecordQuery(new RecordFilter("é.*€", Part.ALL), Order.OLDEST, 50, 1);
+
+    assertThat(new TopicScan(reader(5), query, ranges()).run(() -> false).records())
+        .hasSize(10)
+        .allMatch(record -> record.offset() < 10);
+  }
+
+  @Test
   void emptyPartitions_areNotRead() {
     var ranges = IntStream.range(0, 10_000).mapToObj(i -> new OffsetRange(i, 7, 7)).toList();
 

@@ -29,7 +29,7 @@ export function nodesCard(view, { nodes, quorum }) {
             html`<strong>Node ${node.id}</strong><small class="optional">${node.address}${node.rack && ` · ${node.rack}`}</small>`,
           "nowrap",
         ],
-        ["State", state],
+        ["State", (node) => (quorum ? state(node) : badge("Unknown"))],
         ["Quorum", (node) => (quorum ? role(node.id, quorum) : "–"), "optional"],
         ["Leaders", (node) => count(node.leaders), "number optional"],
         ["Replicas", (node) => count(node.replicas), "number optional"],

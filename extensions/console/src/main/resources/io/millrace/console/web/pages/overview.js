@@ -60,27 +60,28 @@ function health({ status, problems, leaderless, underReplicated }) {
 function totals(cluster) {
   const stored = cluster.nodes.flatMap((node) => node.disks).reduce((sum, disk) => sum + Number(disk.logBytes), 0);
   return stats({
-    "Nodes up": `${cluster.nodes.filter((node) => node.up).length} of ${cluster.nodes.length}`,
+    "Nodes up": cluster.quorum ? `${cluster.nodes.filter((node) => node.up).length} of ${cluster.nodes.length}` : "–",
     Topics: count(cluster.topics),
     Partitions: count(cluster.partitions),
-    "Under-replicated": count(cluster.underReplicated),
-    "Without leader": count(cluster.leaderless),
-    Stored: bytes(stored),
+    "Under-replicated": count(cluster.quorum && cluster.underReplicated),
+    "Without leader": count(cluster.quorum && cluster.leaderless),
+    Stored: bytes(cluster.quorum && stored),
   });
 }
 
 /** @param {Api["History"]} history */
-function charts({ times: seconds, series, missingNodes }) {
-  const times = seconds.map(Number);
+function charts({ times, series, missingNodes }) {
+  // A cluster that started less than an hour ago still fills the charts.
+  const start = times[series.bytesIn.findIndex((value) => value !== null)];
   /** @param {(number | null)[]} values */
   const millis = (values) => values.map((value) => value && value * 1000);
   const traffic = { Produced: series.bytesIn, Consumed: series.bytesOut };
   const latency = { Median: millis(series.produceP50), "99th percentile": millis(series.produceP99) };
   const backlog = { "Group lag": series.lag, "Queue depth": series.queueDepth };
   return html`<div class="columns">
-      ${chart("Traffic", { times, lines: traffic, format: (value) => `${bytes(value)}/s`, steps: BYTE_STEPS })}
-      ${chart("Produce latency", { times, lines: latency, format: duration })}
-      ${chart("Unread records", { times, lines: backlog, format: compact })}
+      ${chart("Traffic", { times, start, lines: traffic, format: (value) => `${bytes(value)}/s`, steps: BYTE_STEPS })}
+      ${chart("Produce latency", { times, start, lines: latency, format: duration })}
+      ${chart("Unread records", { times, start, lines: backlog, format: compact })}
     </div>
     ${missingNodes.length > 0 ? html`<small>The charts leave out nodes that do not answer: ${missingNodes.join(", ")}.</small>` : null}`;
 }

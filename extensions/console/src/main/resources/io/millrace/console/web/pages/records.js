@@ -47,7 +47,12 @@ export function recordsPage(view, topic) {
     ${search.canContinue ? html`<footer>${button("Load more", () => search.more(), "small")}</footer>` : null}
   </section>`;
 
-  return topicFrame(view, topic, (data) => [filters(data), results()], restart);
+  return topicFrame(
+    view,
+    topic,
+    (data) => [filters(data), results(), html`<small>Records of open and aborted transactions are included.</small>`],
+    restart,
+  );
 }
 
 /** @param {RecordSearch} search */

@@ -8,6 +8,7 @@ const MIN_SPAN_SECONDS = 60;
 /**
  * @typedef {object} ChartData
  * @property {number[]} times in seconds since the epoch
+ * @property {number} [start] the first time to show
  * @property {Record<string, (number | null)[]>} lines by label; one or two
  * @property {(value: number) => string} format
  * @property {number[]} [steps] the allowed distances between grid lines
@@ -60,7 +61,7 @@ class TimeChart extends HTMLElement {
       legend: { show: false },
       cursor: { y: false, drag: { x: false } },
       scales: {
-        x: { range: (_, min) => [Math.min(min, this.#end() - MIN_SPAN_SECONDS), this.#end()] },
+        x: { range: () => [Math.min(this.#data.start ?? Infinity, this.#end() - MIN_SPAN_SECONDS), this.#end()] },
         y: { range: (_, __, max) => [0, Math.max(max * 1.15, 4)] },
       },
       axes: [
@@ -85,7 +86,7 @@ class TimeChart extends HTMLElement {
           stroke: colors[i],
           fill: `${colors[i]}18`,
           width: 2,
-          points: { show: false },
+          points: { show: false, filter: isolatedPoints, fill: colors[i] },
         })),
       ],
       hooks: { setCursor: [() => this.#drawLegend()] },
@@ -105,6 +106,17 @@ class TimeChart extends HTMLElement {
     });
     render(entries, this.#legend);
   }
+}
+
+/**
+ * A value without neighbors makes no line, so it is drawn as a dot.
+ * @param {uPlot} plot
+ * @param {number} series
+ */
+function isolatedPoints(plot, series) {
+  return [...plot.data[series]].flatMap((value, i, all) =>
+    value != null && all[i - 1] == null && all[i + 1] == null ? [i] : [],
+  );
 }
 
 customElements.define("time-chart", TimeChart);
