@@ -1,0 +1,342 @@
+package io.millrace.console.api;
+
+import static io.millrace.console.HttpNodes.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.client.NewTopic;
+import io.millrace.client.ProducerRecord;
+import io.millrace.client.TopicPartition;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ApiIT {
+  private static SampleCluster cluster;
+  private static ApiClient api;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) {
+    cluster = new SampleCluster(directory);
+    api = cluster.api();
+    cluster.createTopic("numbers", 3, 30);
+    cluster.commit("idle", "numbers", 1);
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void overview_hasNodesDisksQuorumAndHistory() {
+    eventually(
+        () -> {
+          JsonNode state = api.get("/cluster");
+          assertThat(state.get("status").asText()).isEqualTo("healthy");
+          assertThat(state.at("/quorum/voters")).hasSize(3);
+          assertThat(state.at("/nodes/2/disks/0/logBytes").asLong()).isPositive();
+          assertThat(api.get("/history").get("times")).isNotEmpty();
+        });
+    assertThat(api.get("/decisions?limit=1").get("decisions")).hasSizeLessThan(2);
+    assertThat(api.get("/session").get("node").asInt()).isEqualTo(1);
+  }
+
+  @Test
+  void topic_isCreatedChangedAndDeleted() {
+    api.call(
+        201,
+        "POST",
+        "/topics",
+        "{name: 'brief', partitions: 1, replicationFactor: 2, configs: {'retention.ms': '5000'}}");
+    api.call(204, "PATCH", "/topics/brief", "{partitions: 3}");
+    api.call(
+        204,
+        "PATCH",
+        "/topics/brief/configs",
+        "{configs: {'retention.ms': null, 'segment.ms': '700000'}}");
+
+    assertThat(api.get("/topics/brief/configs"))
+        .filteredOn(config -> config.get("overridden").asBoolean())
+        .extracting(config -> config.get("value").asText())
+        .containsExactly("700000");
+    assertThat(api.get("/topics/brief/partitions").at("/items/2/replicas")).hasSize(2);
+    assertThat(api.get("/topics/brief/configs").at("/0/description").textValue()).isNotBlank();
+    assertThat(api.get("/topics/brief/brokers")).hasSize(3);
+
+    api.call(204, "DELETE", "/topics/brief", "");
+    api.call(404, "GET", "/topics/brief", "");
+  }
+
+  @Test
+  void list_isFilteredBeforeItIsPaged_andEndsAtItsLastPage() {
+    List.of("page-c", "page-a", "page-b").forEach(name -> cluster.createTopic(name, 1, 2));
+
+    assertThat(api.get("/topics?search=PAGE&pageSize=2").findValuesAsText("name"))
+        .containsExactly("page-a", "page-b");
+    JsonNode last = api.get("/topics?search=PAGE&pageSize=2&page=2147483647");
+    assertThat(last.findValuesAsText("name")).containsExactly("page-c");
+    assertThat(last.get("total").asInt()).isEqualTo(3);
+    assertThat(last.at("/items/0/records").asInt()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "limit=3, 29 28 27",
+    "limit=3&order=oldest, 0 1 2",
+    "partition=1&offset=2, 7 4 1",
+    "partition=1&offset=8&order=oldest, 25 28",
+    "time=1970-01-01T00:00:02Z, 2 1 0",
+    "time=1970-01-01T00:00:28Z&order=oldest, 28 29",
+    "time=2100-01-01T00:00:00Z&order=oldest, ''",
+    "search=7, 27 17 7",
+    "search=KEY-7&in=key, 7",
+    "search=key-7&in=value, ''"
+  })
+  void records_areSelectedAndOrdered(String query, String expected) {
+    // A step that runs out of time returns only the first of them.
+    eventually(
+        () ->
+            assertThat(values(api.get("/topics/numbers/records?" + query)).replace("value-", ""))
+                .isEqualTo(expected));
+  }
+
+  @Test
+  void nextIgnoresNewRecords_andTailHasThemAlsoInNewPartitions() {
+    cluster.createTopic("growing", 1, 2);
+    JsonNode first = api.get("/topics/growing/records?order=oldest&limit=1");
+    api.call(204, "PATCH", "/topics/growing", "{partitions: 2}");
+    api.call(201, "POST", "/topics/growing/records", "{value: 'a', partition: 0}");
+    api.call(201, "POST", "/topics/growing/records", "{value: 'b', partition: 1}");
+
+    JsonNode rest =
+        api.call(
+            200,
+            "POST",
+            "/topics/growing/records/search?order=oldest",
+            "{cursor: " + first.get("next") + "}");
+    assertThat(values(rest)).isEqualTo("value-1");
+    assertThat(rest.get("next").isNull()).isTrue();
+    assertThat(
+            values(
+                api.get(
+                    "/topics/growing/records?order=oldest&cursor=" + first.get("tail").asText())))
+        .isEqualTo("a b");
+  }
+
+  @Test
+  void binaryRecord_comesBackUnchanged_andDownloadsAsAttachment() {
+    cluster.createTopic("binary", 1, 0);
+    api.call(
+        201,
+        "POST",
+        "/topics/binary/records",
+        "{value: '00 ff 3c', encoding: 'hex', headers: [{name: 'trace', value: '41'}]}");
+
+    assertThat(api.get("/topics/binary/records?search=trace%3DA&in=headers").get("records"))
+        .hasSize(1);
+    assertThat(api.get("/topics/binary/partitions/0/records/0").at("/value/base64").asText())
+        .isEqualTo("AP88");
+    var download = api.send("GET", "/topics/binary/partitions/0/records/0/value", "");
+    assertThat(download.body()).containsExactly(0, -1, '<');
+    assertThat(download.headers().firstValue("Content-Disposition").orElseThrow())
+        .startsWith("attachment");
+    api.call(404, "GET", "/topics/binary/partitions/0/records/0/key", "");
+  }
+
+  @Test
+  void value_canBeJsonOrNull() {
+    cluster.createTopic("json", 1, 0);
+    api.call(201, "POST", "/topics/json/records", "{value: {id: 9007199254740993}}");
+    api.call(201, "POST", "/topics/json/records", "{value: null}");
+
+    assertThat(values(api.get("/topics/json/partitions/0/records/0")))
+        .isEqualTo("{\"id\":9007199254740993}");
+    assertThat(api.get("/topics/json/partitions/0/records/1").get("value").isNull()).isTrue();
+  }
+
+  @Test
+  void partitionWithoutLeader_isNamedByANewSearch_andHaltsARunningOne() {
+    cluster.admin().createTopic(NewTopic.of("split", Map.of(0, List.of(1), 1, List.of(3)))).join();
+    List.of("a", "b")
+        .forEach(
+            value ->
+                cluster.send(ProducerRecord.<String, String>of("split", value).withPartition(1)));
+    String rest =
+        "/topics/split/records?cursor="
+            + api.get("/topics/split/records?limit=1").get("next").asText();
+
+    cluster.nodes().node(3).stop().join();
+    try {
+      api.call(503, "GET", rest, "");
+      assertThat(api.get("/topics/split/records").at("/warnings/0").asText()).endsWith("[1]");
+    } finally {
+      cluster.nodes().start(3);
+      eventually(() -> assertThat(api.get("/cluster").get("problems")).isEmpty());
+    }
+    assertThat(values(api.get(rest))).isEqualTo("a");
+  }
+
+  @Test
+  void offsets_areResetOnlyWithoutMembers() {
+    cluster.createTopic("bills", 1, 10);
+    cluster.commit("a/b c", "bills", 4);
+    String group = "/groups/a%2Fb%20c";
+    String offsets = "{offsets: [{topic: 'bills', partition: 0, offset: '9007199254740993'}]}";
+    Map.of(
+            "earliest",
+            0,
+            "latest",
+            10,
+            "shift&by=-1",
+            3,
+            "offset&offset=99",
+            10,
+            "time&time=1970-01-01T00:00:07Z",
+            7)
+        .forEach(
+            (to, offset) ->
+                assertThat(api.get(group + "/offsets/preview?to=" + to).at("/0/offset").asInt())
+                    .as(to)
+                    .isEqualTo(offset));
+    assertThat(api.get("/groups?search=a/b").at("/items/0/lag").asInt()).isEqualTo(6);
+    assertThat(api.get(group).get("lagMs").asLong())
+        .isGreaterThan(Duration.ofDays(50 * 365).toMillis());
+
+    try (var member = cluster.join("a/b c", "bills", "reader")) {
+      assertThat(api.get(group + "/members").at("/items/0/assignment/bills"))
+          .hasSameSizeAs(member.assignment());
+      assertThat(api.get(group + "/rebalance").get("reason").textValue()).isNotEmpty();
+      api.call(409, "PATCH", group + "/offsets", offsets);
+    }
+    api.call(204, "PATCH", group + "/offsets", offsets);
+
+    assertThat(api.get(group + "/offsets").at("/items/0/committed").textValue())
+        .isEqualTo("9007199254740993");
+    api.call(204, "DELETE", group, "");
+    api.call(404, "GET", group, "");
+  }
+
+  @Test
+  void redriveOfADeletedMessage_stopsUnlessItMayCopy() {
+    cluster.createQueue("jobs");
+    Calls.only(cluster.admin().deleteRecords(Map.of(new TopicPartition("jobs", 0), 1L)));
+
+    api.call(409, "POST", "/queues/jobs/jobs/redrive", "{}");
+    assertThat(
+            api.call(200, "POST", "/queues/jobs/jobs/redrive", "{deleted: 'copy'}")
+                .get("deleted")
+                .asInt())
+        .isEqualTo(1);
+
+    assertThat(api.get("/queues/jobs/jobs/messages").findValuesAsText("text"))
+        .containsExactly("waiting job", "failed job");
+    assertThat(api.get("/queues").at("/items/0/depth").asInt()).isEqualTo(2);
+    IntStream.range(0, 8)
+        .forEach(i -> cluster.send(ProducerRecord.of("jobs", "x".repeat(900_000))));
+    assertThat(api.get("/queues/jobs/jobs/messages").findValuesAsText("offset"))
+        .as("large messages end a peek early")
+        .containsExactly("1", "2", "3", "4", "5", "6");
+    api.call(204, "DELETE", "/queues/jobs/jobs/messages", "");
+    assertThat(api.get("/queues/jobs/jobs").at("/queue/depth").asText()).isEqualTo("0");
+  }
+
+  @Test
+  void openTransaction_isListedUntilItIsAborted() {
+    cluster.createTopic("ledger", 1, 0);
+    try (var producer = cluster.openTransaction("transfer", "ledger")) {
+      producer.flush();
+      assertThat(api.get("/transactions").at("/items/0/partitions/ledger")).hasSize(1);
+      api.call(204, "DELETE", "/transactions/transfer", "");
+      eventually(() -> assertThat(api.get("/transactions").get("items")).isEmpty());
+    }
+  }
+
+  @Test
+  void move_leavesTheClusterHealthy_andCanBeCancelled() {
+    cluster.createSlowTopic("heavy");
+    api.call(204, "PUT", "/moves/heavy/0", "{replicas: [2]}");
+
+    eventually(() -> assertThat(api.get("/cluster").get("problems")).isEmpty());
+    assertThat(api.get("/moves").at("/items/0/bytesToCopy").asLong()).isGreaterThan(14_000_000);
+    api.call(204, "DELETE", "/moves/heavy/0", "");
+    assertThat(api.get("/topics/heavy/partitions").at("/items/0/replicas")).hasToString("[1]");
+  }
+
+  @Test
+  void usersAndQuotas_areAddedAndRemoved() {
+    api.call(204, "POST", "/users", "{name: 'ann', password: 'first'}");
+    api.call(409, "POST", "/users", "{name: 'ann', password: 'second'}");
+    api.call(204, "PUT", "/users/ann", "{password: 'second'}");
+    api.call(204, "PATCH", "/quotas", "{user: 'ann', type: 'producer_byte_rate', limit: 1000}");
+    assertThat(api.get("/users?search=ann").findValuesAsText("name")).containsExactly("ann");
+    assertThat(api.get("/quotas").at("/items/0/limit").asInt()).isEqualTo(1000);
+    assertThat(api.get("/acls").get("enforced").asBoolean()).isFalse();
+
+    api.call(204, "PATCH", "/quotas", "{user: 'ann', type: 'producer_byte_rate', limit: null}");
+    api.call(204, "DELETE", "/users/ann", "");
+    assertThat(api.get("/users?search=ann").get("items")).isEmpty();
+    assertThat(api.get("/quotas").get("items")).isEmpty();
+  }
+
+  @Test
+  void metadata_isPaged_andItsHistoryIsNewestFirst() {
+    String keys = "/metadata?prefix=/topics/numbers/partitions&limit=2";
+    JsonNode second = api.get(keys + "&from=" + api.get(keys).get("next").asText());
+    assertThat(second.findValuesAsText("key")).containsExactly("/topics/numbers/partitions/000002");
+    assertThat(second.get("next").isNull()).isTrue();
+
+    assertThat(api.get("/metadata/history?limit=10").findValues("revision"))
+        .extracting(JsonNode::asLong)
+        .hasSize(10)
+        .isSortedAccordingTo(Comparator.reverseOrder());
+    assertThat(api.get("/metadata/history?limit=1&prefix=/brokers").at("/0/key").asText())
+        .startsWith("/brokers");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+      400 | POST  | /topics                                 | {}                              | 'name' is missing
+      400 | POST  | /topics                                 | {name: 'a', configs: {b: null}} | 'b' is missing
+      409 | POST  | /topics                                 | {name: 'numbers'}               | numbers
+      400 | GET   | /topics?pageSize=501                    | ``                              | 500
+      404 | POST  | /topics/typo/records                    | {value: 'a'}                    | does not exist
+      404 | POST  | /topics/numbers/records                 | {partition: 3}                  | only 0 to 2
+      400 | POST  | /topics/numbers/records                 | {value: 'z', encoding: 'hex'}   | not valid hex
+      400 | POST  | /topics/numbers/records                 | {headers: [null]}               | is missing
+      400 | GET   | /topics/numbers/records?cursor=x        | ``                              | cursor is not valid
+      400 | GET   | /topics/numbers/records?order=up        | ``                              | [newest, oldest]
+      400 | GET   | /topics/numbers/records?time=noon       | ``                              | such as
+      400 | GET   | /topics/numbers/records?offset=-1       | ``                              | from 0
+      404 | GET   | /topics/numbers/partitions/0/records/99 | ``                              | no record at offset 99
+      400 | PATCH | /groups/idle/offsets                    | {offsets: [{topic: 'numbers'}]} | 'partition' is missing
+      400 | POST  | /topics/numbers/records                 | {key: 'a'}                      | 'value' is missing
+      400 | PATCH | /quotas                                 | {user: 'a', type: 'b'}          | 'limit'
+      400 | PUT   | /moves/numbers/0                        | {replicas: [1]}                 | has 3 replicas
+      404 | PUT   | /nodes/9/drain                          | {}                              | no node 9
+      """)
+  void badInput_isExplained(
+      int status, String method, String route, String body, String explanation) {
+    assertThat(api.call(status, method, route, body).get("message").asText()).contains(explanation);
+  }
+
+  private static String values(JsonNode answer) {
+    return answer.findValues("value").stream()
+        .map(value -> value.get("text").asText())
+        .collect(Collectors.joining(" "));
+  }
+}

@@ -1,0 +1,368 @@
+package io.millrace.console.pages;
+
+import static io.millrace.console.HttpNodes.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.client.NewTopic;
+import io.millrace.client.OffsetAndMetadata;
+import io.millrace.client.ProducerRecord;
+import io.millrace.console.api.SampleCluster;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
+
+/** What a user does in the console, in Chromium against three nodes. */
+class PagesIT {
+  private static final String MARKUP = "<b id=markup>a/b</b>?#%";
+
+  @TempDir private static Path directory;
+  @AutoClose private static Browser browser;
+  @AutoClose private static SampleCluster cluster;
+
+  @BeforeAll
+  static void start() {
+    browser = new Browser(directory);
+    cluster = new SampleCluster(directory);
+    cluster.createTopic("orders", 3, 120);
+  }
+
+  @AfterEach
+  void noConsoleErrors() {
+    browser.finishTest();
+  }
+
+  private static Browser open(String page) {
+    return browser.open(cluster.api().port(), page);
+  }
+
+  @Test
+  void overview_reportsAKilledNodeAndALostQuorum_andRecovers() {
+    open("/")
+        .see("The cluster is healthy", "3 of 3 voters up", "Produce latency")
+        .checkLayout("overview");
+    assertThat(browser.count("time-chart canvas")).isEqualTo(3);
+
+    browser.expectError("/decisions.* 503");
+    cluster.nodes().node(3).kill().join();
+    try {
+      browser
+          .see("Broker 3 is", "Start the node", "Node 3", "Down", "2 of 3 voters up")
+          .seeNo("No recent decisions")
+          .checkLayout("overview-degraded");
+      cluster.nodes().node(2).kill().join();
+      try {
+        browser
+            .see("not fully available", "The metadata quorum does not answer")
+            .seeNo("Broker 1 is")
+            .checkLayout("overview-critical");
+      } finally {
+        cluster.nodes().start(2);
+      }
+    } finally {
+      cluster.nodes().start(3);
+    }
+    browser.see("The cluster is healthy", "3 of 3 voters up");
+  }
+
+  @Test
+  void lostConnection_marksTheDataAsOld_untilItIsBack() {
+    open("/")
+        .see("The cluster is healthy")
+        .expectError("ERR_INTERNET_DISCONNECTED")
+        .network(0, true);
+    browser
+        .see("This node does not answer", "out of date", "Node 3")
+        .seeNo("healthy")
+        .checkLayout("offline");
+    browser.network(0, false).see("The cluster is healthy");
+  }
+
+  @Test
+  void topic_isCreatedConfiguredGrownAndDeleted() {
+    open("/topics")
+        .see("orders Healthy 3 3 120")
+        .checkLayout("topics")
+        .expectError("/topics .* 409");
+    browser
+        .click("Create topic")
+        .fill("name", "orders")
+        .fill("partitions", "2")
+        .fill("retention", "1 day")
+        .click("Create")
+        .see("exists")
+        .checkLayout("create-topic");
+    browser
+        .fill("name", "drafts")
+        .click("Create")
+        .see("2 partitions", "No records")
+        .checkLayout("no-records");
+    browser
+        .click("Configuration")
+        .see("retention.ms Set for this topic", "86400000")
+        .checkLayout("configs");
+    browser.click("Edit").fill("value", "259200000").click("Save").see("Saved", "3 days");
+    browser
+        .click("Partitions")
+        .click("Add partitions")
+        .fill("total", "6")
+        .click("Add")
+        .see("6 partitions ·", "Leader", "In sync")
+        .checkLayout("partitions");
+
+    browser.click("Delete topic").fill("confirmation", "draft");
+    assertThat(browser.count("dialog button.danger:disabled")).isEqualTo(1);
+    browser
+        .expectError("/topics/drafts.* 404")
+        .fill("confirmation", "drafts")
+        .click("Delete")
+        .see("Create topic");
+    open("/topics/drafts").see("Not found", "does not exist").checkLayout("not-found");
+  }
+
+  @Test
+  void records_areBrowsedSearchedAndDownloaded_withFiltersInTheUrl() {
+    open("/topics/orders").see("50 records, up to 70 more").checkLayout("records");
+    assertThat(browser.click("Load more").see("100 records").text())
+        .containsSubsequence("value-119", "value-118", "value-20");
+
+    browser
+        .fill("search", "KEY-11")
+        .fill("in", "Key")
+        .see("Found 11 records. Searched 120 of 120.");
+    browser
+        .fill("order", "Oldest first")
+        .fill("start", "Offset")
+        .fill("offset", "39")
+        .click("Search")
+        .see("Found 3 records");
+    browser.reload().see("Found 3 records").checkLayout("search").click("Download");
+    eventually(
+        () ->
+            assertThat(directory.resolve("orders.jsonl"))
+                .content()
+                .hasLineCount(3)
+                .containsSubsequence("value-117", "value-118", "value-119"));
+
+    open("/topics/orders?time=1970-01-01T00:00:01Z")
+        .see("2 records", "value-1")
+        .fill("order", "Oldest first")
+        .see("50 records, up to 69 more");
+  }
+
+  @Test
+  void search_isStoppedAndContinued() {
+    open("/topics/orders")
+        .see("50 records")
+        .network(30_000, false)
+        .fill("search", "value-7")
+        .click("Search")
+        .see("Searching");
+    assertThat(browser.count("progress")).isEqualTo(1);
+    browser
+        .click("Stop")
+        .see("The search was stopped")
+        .network(0, false)
+        .click("Load more")
+        .see("Found 11 records");
+  }
+
+  @Test
+  void liveView_showsEachNewRecordOnce() {
+    cluster.createTopic("clicks", 2, 0);
+    open("/topics/clicks").click("Follow live").see("Waiting for records");
+    cluster.send(ProducerRecord.of("clicks", "first click"));
+    browser.see("first click");
+    cluster.send(ProducerRecord.of("clicks", "second click"));
+    browser.see("second click", "Live 2 records").click("Stop").see("Follow live");
+  }
+
+  @Test
+  void sentRecord_keepsMarkupAsTextAndLargeNumbersExact() {
+    cluster.createTopic("notes", 1, 0);
+    open("/topics/notes")
+        .click("Send record")
+        .fill("key", MARKUP)
+        .fill("value", "{\"id\":9007199254740993,\"tags\":[\"" + MARKUP + "\"]}")
+        .fill("headers", "note=" + MARKUP)
+        .checkLayout("send");
+    browser
+        .click("Send")
+        .see("Sent to partition 0", MARKUP)
+        .click("0")
+        .see("\"id\": 9007199254740993,", "note " + MARKUP)
+        .checkLayout("record");
+
+    assertThat(browser.count("#markup")).isZero();
+    browser.click("Hex").see("000000 3c 62 20");
+  }
+
+  @Test
+  void tenMegabytesOfTextOrBinary_showOnlyTheirBeginning() {
+    cluster.createTopic("large", 1, 0);
+    cluster.send(ProducerRecord.of("large", "[".repeat(10 << 20)));
+    cluster.send(ProducerRecord.of("large", "\0".repeat(10 << 20)));
+
+    open("/topics/large")
+        .see("binary, 10 MiB")
+        .click("0")
+        .see("Only the beginning", "[".repeat(2000));
+    assertThat(browser.text()).hasSizeLessThan(100_000);
+    browser.click("Close").click("1").see("00fff0 00 00").checkLayout("binary").click("Download");
+    eventually(
+        () -> assertThat(directory.resolve("large-0-1-value.bin")).exists().hasSize(10 << 20));
+  }
+
+  @Test
+  void group_showsLagAndMembers_andIsResetAfterAPreview() {
+    cluster.commit(MARKUP, "orders", 15);
+    try (var member = cluster.join(MARKUP, "orders", "billing-1")) {
+      open("/groups").see(MARKUP + " Stable orders 1 105").checkLayout("groups").click(MARKUP);
+      browser.see("orders 0 billing-1 15 40 25", "days", "Last rebalance").checkLayout("group");
+      browser
+          .click("Members")
+          .see(member.memberIdentity().memberId(), "orders 0, 1, 2")
+          .checkLayout("members");
+      assertThat(browser.count("#markup")).isZero();
+    }
+    browser
+        .click("Offsets")
+        .click("Reset offsets")
+        .fill("to", "The end")
+        .click("Preview")
+        .see("orders-0 15 40 Skips 25")
+        .checkLayout("reset");
+    assertThat(cluster.admin().committedOffsets(MARKUP).join().values())
+        .extracting(OffsetAndMetadata::offset)
+        .containsExactly(15L);
+    browser.click("Apply").see("Lag 0");
+
+    cluster.commit(MARKUP, "orders", 9007199254740993L);
+    browser
+        .reload()
+        .see("9,007,199,254,740,993")
+        .expectError("/groups/.* 404")
+        .click("Delete group")
+        .click("Delete")
+        .see("No groups yet")
+        .checkLayout("no-groups");
+  }
+
+  @Test
+  void queue_isRedrivenAndPurged() {
+    cluster.createQueue("emails");
+    open("/queues")
+        .see("emails emails")
+        .checkLayout("queues")
+        .click("emails")
+        .see("Depth 1", "waiting job", "failed job")
+        .checkLayout("queue");
+    browser.click("Redrive").click("Redrive").see("Depth 2");
+    browser
+        .click("Purge")
+        .fill("confirmation", "emails")
+        .click("Purge")
+        .see("Depth 0", "No messages are waiting");
+  }
+
+  @Test
+  void transaction_isAborted() {
+    cluster.createTopic("ledger", 1, 0);
+    try (var producer = cluster.openTransaction("transfer-1", "ledger")) {
+      producer.flush();
+      open("/transactions")
+          .see("transfer-1", "ledger 0")
+          .checkLayout("transactions")
+          .click("Abort")
+          .see("fenced")
+          .click("Abort")
+          .see("No open transactions");
+    }
+  }
+
+  @Test
+  void move_showsProgressAndIsCancelled() {
+    cluster.createSlowTopic("archive");
+    open("/topics/archive/partitions")
+        .click("Move")
+        .fill("replica0", "Node 2")
+        .checkLayout("move")
+        .click("Start move")
+        .see("Copying");
+    browser
+        .click("Moves")
+        .see("archive-0 1 2", "of 13.7 MiB", "Drain")
+        .checkLayout("moves")
+        .click("Cancel move")
+        .click("Stop the move")
+        .see("No partitions are moving");
+  }
+
+  @Test
+  void drain_emptiesANode(@TempDir Path data) {
+    // The shared cluster has topics that need all of its nodes.
+    try (SampleCluster other = new SampleCluster(data)) {
+      other.admin().createTopic(NewTopic.of("single", Map.of(0, List.of(1)))).join();
+      browser
+          .open(other.api().port(), "/moves")
+          .click("Drain")
+          .see("Drain node 1?", "1 replica")
+          .click("Drain")
+          .see("Drained");
+      assertThat(other.admin().describeTopic("single").join().partitions().get(0).replicas())
+          .doesNotContain(1);
+      browser
+          .click("Stop draining")
+          .click("Stop draining")
+          .see("Nodes")
+          .seeNo("Drained")
+          .finishTest();
+    }
+  }
+
+  @Test
+  void metadata_showsAKeyAndItsHistory() {
+    open("/metadata")
+        .see("Revision")
+        .checkLayout("metadata")
+        .fill("prefix", "/topics/orders/")
+        .seeNo("/brokers");
+    browser
+        .click("/topics/orders/partitions/000001")
+        .see("\"replicas\": [")
+        .click("History of this key")
+        .see("Cause", "CreateTopic");
+    browser.click("History").see("Cause").checkLayout("history");
+  }
+
+  @Test
+  void keyboardAlone_findsATopicAndOpensADialog() {
+    open("/topics").see("orders").press("/", "order");
+    eventually(() -> assertThat(browser.count("tbody tr")).isEqualTo(1));
+    browser.press(Keys.TAB, Keys.TAB, Keys.TAB, Keys.TAB, Keys.ENTER).see("50 records");
+    browser
+        .press(Keys.TAB, Keys.TAB, Keys.TAB, Keys.ENTER)
+        .see("Send a record to orders")
+        .press(Keys.ESCAPE)
+        .see("50 records");
+    assertThat(browser.evaluate("document.activeElement.innerText")).isEqualTo("Send record");
+  }
+
+  @Test
+  void pageOfAListAndTheme_surviveAReload() {
+    open("/topics/orders/partitions?pageSize=2")
+        .see("1–2 of 3")
+        .click("Next")
+        .click("Dark theme")
+        .reload()
+        .see("3–3 of 3");
+    assertThat(browser.evaluate("getComputedStyle(document.body).colorScheme")).isEqualTo("dark");
+    browser.click("Light theme");
+    open("/topics/%E0").see("Page not found");
+  }
+}
