@@ -1,5 +1,6 @@
 package io.millrace.tools;
 
+import io.millrace.tools.cli.ArgumentFiles;
 import io.millrace.tools.cli.DurationOptions;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.FailureReporter;
@@ -63,10 +64,12 @@ public final class Main {
     for (Class<?> command : MillraceCommand.SUBCOMMANDS) {
       boolean needsOthers = command == HelpCommand.class || command == GenerateCompletion.class;
       if (args.length > 0 && !needsOthers && namesOf(command).contains(args[0])) {
-        return commandLine(List.of(command));
+        return commandLine(List.of(command))
+            .setExpandAtFiles(
+                ArgumentFiles.areMeant(command.getAnnotation(Command.class).name(), List.of(args)));
       }
     }
-    return commandLine();
+    return commandLine().setExpandAtFiles(true); // the command itself may be in a file
   }
 
   private static List<String> namesOf(Class<?> command) {

@@ -44,7 +44,7 @@ public final class ClusterOptions {
       names = "--profile",
       paramLabel = "NAME",
       description =
-          "Cluster and settings that 'millrace profile set' has saved. Default: $MILLRACE_PROFILE.")
+          "Cluster and settings that 'millrace profile set' has saved. Default without -b: $MILLRACE_PROFILE.")
   private @Nullable String profile;
 
   @Option(
@@ -108,7 +108,11 @@ public final class ClusterOptions {
       throw new CommandFailure(
           ExitCode.USAGE, "--profile and --command-config cannot be combined", null);
     }
-    if (profile != null || commandConfig != null) {
+    // The login of the shell's profile is not for other brokers.
+    if (profile != null
+        || commandConfig != null
+        || bootstrapServers != null
+        || settings.containsKey("bootstrap.servers")) {
       return profile;
     }
     String name = variable("MILLRACE_PROFILE");

@@ -123,7 +123,8 @@ public final class OffsetsCsv {
 
   private static long number(String what, String text, long max) {
     try {
-      long number = Long.parseLong(text.strip());
+      // 5.000 could be five thousand, and 1.2E+11 has lost digits.
+      long number = Long.parseLong(text.strip().replaceFirst("\\.00?$", ""));
       if (number >= 0 && number <= max) {
         return number;
       }
@@ -131,7 +132,13 @@ public final class OffsetsCsv {
       // reported below
     }
     throw new IllegalArgumentException(
-        "the " + what + " is '" + text + "', expected a number from 0 to " + max);
+        "the "
+            + what
+            + " is '"
+            + text
+            + "', expected a number from 0 to "
+            + max
+            + " in plain digits");
   }
 
   private static String unguarded(String cell) {

@@ -5,8 +5,11 @@ import io.millrace.tools.output.Table;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +17,13 @@ import org.jspecify.annotations.Nullable;
 /** Reads a properties file, and warns of lines that probably do not mean what they seem to. */
 public final class SettingsFile {
   private static final Pattern SECRET_KEY = Pattern.compile("password|secret|jaas|\\.key$");
+  private static final Pattern STRAY_BACKSLASH =
+      Pattern.compile("\\s*+[^#!].*\\\\([\\w&&[^tnrfu]]|\\h+$)");
   static final Pattern QUOTED = Pattern.compile("[\"'“‘]([^\"'”’]*)[\"'”’]");
   static final Pattern COMMENT = Pattern.compile("\\s(#|//|; )");
+
+  /** Some commands read a file several times. */
+  private static final Set<String> SHOWN = ConcurrentHashMap.newKeySet();
 
   private SettingsFile() {}
 
@@ -25,6 +33,16 @@ public final class SettingsFile {
   }
 
   static Properties read(Path file, Consumer<String> warnings) throws IOException {
+    String text = TextFiles.readSettings(file, warnings);
+    List<String> lines = text.lines().toList();
+    for (int i = 0; i < lines.size(); i++) {
+      if (STRAY_BACKSLASH.matcher(lines.get(i).replace("\\\\", "")).lookingAt()) {
+        warnings.accept(
+            "line "
+                + (i + 1)
+                + " has a backslash that is dropped; write it twice to keep it, or last in the line to continue that");
+      }
+    }
     Properties settings = new Properties();
     // Overriding put is the only way to see an entry that a later one replaces.
     new Properties() {
@@ -36,7 +54,7 @@ public final class SettingsFile {
         }
         return before;
       }
-    }.load(new StringReader(TextFiles.readSettings(file, warnings)));
+    }.load(new StringReader(text));
     for (String key : new TreeSet<>(settings.stringPropertyNames())) {
       if (SECRET_KEY.matcher(key).find() || TypedPaths.DIRECTORY_KEYS.contains(key)) {
         continue;
@@ -56,6 +74,8 @@ public final class SettingsFile {
   }
 
   static void warn(String warning) {
-    System.err.println("millrace: warning: " + Table.printable(warning));
+    if (SHOWN.add(warning)) {
+      System.err.println("millrace: warning: " + Table.printable(warning));
+    }
   }
 }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -56,17 +57,18 @@ final class PlanFile {
         new JsonFactory()
             .createParser(text)
             .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)) {
-      expect(json.nextToken(), JsonToken.START_OBJECT, "an object");
+      json.nextToken();
+      expect(json, JsonToken.START_OBJECT, "an object");
       while (json.nextToken() == JsonToken.FIELD_NAME) {
         String field = json.currentName();
         JsonToken value = json.nextToken();
         if (field.equals("version") && (!value.isNumeric() || json.getIntValue() != 1)) {
-          throw new IllegalArgumentException("the version is " + json.getText() + ", expected 1");
+          throw new IllegalArgumentException("the version is " + found(json) + ", expected 1");
         } else if (field.equals("partitions")) {
-          expect(value, JsonToken.START_ARRAY, "a list in 'partitions'");
+          expect(json, JsonToken.START_ARRAY, "a list in 'partitions'");
           hasList = true;
           while (json.nextToken() != JsonToken.END_ARRAY) {
-            expect(json.currentToken(), JsonToken.START_OBJECT, "objects in 'partitions'");
+            expect(json, JsonToken.START_OBJECT, "objects in 'partitions'");
             readPartition(json, targets);
           }
         } else {
@@ -101,25 +103,25 @@ final class PlanFile {
     List<Integer> replicas = new ArrayList<>();
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       String field = json.currentName();
-      JsonToken value = json.nextToken();
+      json.nextToken();
       switch (field) {
         case "topic" -> {
-          expect(value, JsonToken.VALUE_STRING, "a name in 'topic'");
+          expect(json, JsonToken.VALUE_STRING, "a name in 'topic'");
           topic = json.getText();
         }
         case "partition" -> {
-          expect(value, JsonToken.VALUE_NUMBER_INT, "a number in 'partition'");
+          expect(json, JsonToken.VALUE_NUMBER_INT, "a number in 'partition'");
           partition = json.getIntValue();
         }
         case "replicas" -> {
-          expect(value, JsonToken.START_ARRAY, "a list in 'replicas'");
+          expect(json, JsonToken.START_ARRAY, "a list in 'replicas'");
           while (json.nextToken() != JsonToken.END_ARRAY) {
-            expect(json.currentToken(), JsonToken.VALUE_NUMBER_INT, "broker ids in 'replicas'");
+            expect(json, JsonToken.VALUE_NUMBER_INT, "broker ids in 'replicas'");
             replicas.add(json.getIntValue());
           }
         }
         case "log_dirs" -> {
-          expect(value, JsonToken.START_ARRAY, "a list in 'log_dirs'");
+          expect(json, JsonToken.START_ARRAY, "a list in 'log_dirs'");
           while (json.nextToken() != JsonToken.END_ARRAY) {
             if (!ANY_DIRECTORY.equals(json.getText())) {
               throw new IllegalArgumentException(
@@ -146,9 +148,21 @@ final class PlanFile {
     }
   }
 
-  private static void expect(JsonToken found, JsonToken wanted, String what) {
-    if (found != wanted) {
-      throw new IllegalArgumentException("expected " + what + ", found " + found);
+  private static void expect(JsonParser json, JsonToken wanted, String what) throws IOException {
+    if (!json.hasToken(wanted)) {
+      throw new IllegalArgumentException(
+          "line "
+              + json.currentLocation().getLineNr()
+              + ": expected "
+              + what
+              + ", found "
+              + found(json));
     }
+  }
+
+  private static String found(JsonParser json) throws IOException {
+    return json.hasToken(JsonToken.VALUE_STRING)
+        ? '"' + json.getText() + '"'
+        : Objects.requireNonNullElse(json.getText(), "nothing");
   }
 }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 final class CsvRecords implements RecordSource {
   private static final String OTHER_HEADER = "; if the header is elsewhere, use --header-line N";
 
+  private static final Set<String> TOTALS =
+      Set.of("total", "totals", "total:", "grand total", "sum");
+
   private final String topic;
   private final CsvRows rows;
   private final @Nullable String nullMarker;
@@ -35,6 +39,7 @@ final class CsvRecords implements RecordSource {
   private List<String> header = List.of();
   private int keyColumn = -1;
   private long firstLine;
+  private final Set<String> warned = new HashSet<>();
 
   CsvRecords(
       String topic,
@@ -147,6 +152,11 @@ final class CsvRecords implements RecordSource {
       }
     }
     String key = keyColumn < 0 ? "" : row.cells().get(keyColumn);
+    if (TOTALS.contains(row.cells().get(0).toLowerCase(Locale.ROOT))) {
+      warnOnce(row, "looks like a row of totals, and is sent like any other");
+    } else if (keyColumn >= 0 && key.isEmpty()) {
+      warnOnce(row, "has an empty key column; such rows are sent without a key");
+    }
     return ProducerRecord.of(
         topic,
         key.isEmpty() || key.equals(nullMarker) ? null : key.getBytes(UTF_8),
@@ -156,5 +166,11 @@ final class CsvRecords implements RecordSource {
   @Override
   public long line() {
     return rows.line();
+  }
+
+  private void warnOnce(Row row, String warning) {
+    if (warned.add(warning)) {
+      notes.accept("millrace: warning: line " + row.line() + " " + warning);
+    }
   }
 }

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * Sends the records of one input, and knows where to continue if that stops halfway. Thread-safe.
  */
 final class Delivery {
-  private static final int FAILURES_SHOWN = 5;
 
   /** The producer's buffer counts bytes, but tiny records cost mostly their futures. */
   private static final int MOST_PENDING = 100_000;
@@ -68,14 +67,16 @@ final class Delivery {
       }
       return;
     }
-    firstFailedLine.accumulateAndGet(line, Math::min);
+    boolean isNews = true;
     if (!OF_ONE_RECORD.contains(failure.error())) {
+      isNews = firstFailedLine.getAndAccumulate(line, Math::min) == Long.MAX_VALUE;
       isStopped = true;
     }
     if (failure.error() == ErrorCode.NETWORK_EXCEPTION) {
       isUnreachable = true;
     }
-    if (failed.incrementAndGet() <= FAILURES_SHOWN) {
+    failed.incrementAndGet();
+    if (isNews) {
       err.println("millrace: line " + line + ": " + failure.getMessage());
     }
   }
@@ -130,6 +131,8 @@ final class Delivery {
   private String howToContinue(long nextLine) {
     return "To continue, run the command again with --from-line "
         + Math.min(nextLine, firstFailedLine.get())
-        + (failed.get() == 0 ? "" : " (some records from there on may then be stored twice)");
+        + (firstFailedLine.get() > nextLine
+            ? ""
+            : " (some records from there on may then be stored twice)");
   }
 }

@@ -111,7 +111,11 @@ public final class RecordText {
 
   private static ProducerRecord<byte[], byte[]> parse(String topic, JsonParser json)
       throws IOException {
-    expect(json.nextToken(), JsonToken.START_OBJECT, "a record");
+    if (json.nextToken() == JsonToken.START_ARRAY) {
+      throw new IllegalArgumentException(
+          "expected one object in each line, not an array; convert it with jq -c '.[]'");
+    }
+    expect(json.currentToken(), JsonToken.START_OBJECT, "a record");
     Integer partition = null;
     Long timestamp = null;
     byte[] key = null;

@@ -174,6 +174,7 @@ public abstract class SendCommand implements Callable<Integer> {
         }
         delivery.finish();
       }
+      target.reportGrowth(console.err());
       return delivery.acknowledged();
     }
   }

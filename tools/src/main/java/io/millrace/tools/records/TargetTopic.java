@@ -8,6 +8,7 @@ import io.millrace.text.InvalidTextException;
 import io.millrace.text.InvalidTextException.Kind;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
+import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
 
@@ -96,6 +97,20 @@ final class TargetTopic {
         return 0; // the first record creates it
       }
       throw e;
+    }
+  }
+
+  /** The source of a copy may have further partitions that are empty. */
+  void reportGrowth(PrintWriter err) {
+    if (mayGrow && partitions > 1) {
+      err.println(
+          "Topic "
+              + topic
+              + " has "
+              + partitions
+              + " partitions. If the source has more, add them: millrace topics alter "
+              + topic
+              + " --partitions N");
     }
   }
 }

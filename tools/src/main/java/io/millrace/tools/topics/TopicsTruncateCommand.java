@@ -40,8 +40,8 @@ import picocli.CommandLine.Option;
     })
 final class TopicsTruncateCommand implements Callable<Integer> {
 
-  /** Allows for other time zones, and for the end of today. */
-  private static final Duration PLAUSIBLE_AHEAD = Duration.ofDays(1);
+  /** Allows for clocks that differ, but not for a wrong time zone. */
+  private static final Duration PLAUSIBLE_AHEAD = Duration.ofMinutes(10);
 
   @Mixin private ClusterOptions cluster;
   @Mixin private Console console;
@@ -104,7 +104,7 @@ final class TopicsTruncateCommand implements Callable<Integer> {
       if (time != null && time > Clock.system().wallMillis() + PLAUSIBLE_AHEAD.toMillis()) {
         throw new CommandFailure(
             ExitCode.USAGE,
-            "--before is more than a day in the future, and would delete " + records,
+            "--before is in the future, and would delete " + records,
             "Nothing was deleted. To delete all records, use --all.");
       }
       console

@@ -94,7 +94,7 @@ class OffsetsCsvTest {
         "Offsets, May\n\nTopic;Partition;Offset\norders;0;5\n;;\n",
         "sep=;\n\"orders\";\"0\";\"5\"",
         "offset\tnote\tpartition\ttopic\r5\t\t0\torders\r",
-        "orders , 0 , 5,,\n"
+        "orders , 0 , 5.0,,\n"
       })
   void fileFromASpreadsheet_givesTheSameOffsets(String text) {
     assertThat(read(text, "g")).isEqualTo(Map.of("g", Map.of(FIRST, 5L)));

@@ -59,15 +59,16 @@ class SettingsFileTest {
   void surprisingLines_keepTheirMeaningAndCauseWarnings() throws IOException {
     Path file =
         Files.writeString(
-            directory.resolve("f"), "a=1\na=2\nb=\"x\"\nc=x # y\nsasl.password=x #y\n");
+            directory.resolve("f"),
+            "a=1\na=2\nb=\"x\"\nc=x # y\nsasl.password=x #y\nd=a\\b\ne=a\\\\b\n");
     List<String> warnings = new ArrayList<>();
 
     assertThat(SettingsFile.read(file, warnings::add))
         .containsEntry("a", "2")
         .containsEntry("b", "\"x\"");
     assertThat(warnings)
-        .hasSize(3)
+        .hasSize(4)
         .asString()
-        .contains("a is set more than once", "value of b", "value of c");
+        .contains("a is set more than once", "value of b", "value of c", "line 6 has a backslash");
   }
 }

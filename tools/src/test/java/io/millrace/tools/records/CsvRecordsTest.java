@@ -14,10 +14,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class CsvRecordsTest {
-  private static List<String> read(String text) throws IOException {
+  private final List<String> notes = new ArrayList<>();
+
+  private List<String> read(String text) throws IOException {
     CsvOptions options = CommandLine.populateCommand(new CsvOptions(), "--key-column", "id");
     CsvRecords records =
-        new CsvRecords("t", TextLines.of(new StringReader(text), 200), options, null, note -> {});
+        new CsvRecords("t", TextLines.of(new StringReader(text), 200), options, null, notes::add);
     List<String> all = new ArrayList<>();
     for (var one = records.next(); one != null; one = records.next()) {
       all.add(RecordText.text(one.key()) + " " + RecordText.text(one.value()));
@@ -46,5 +48,13 @@ class CsvRecordsTest {
         .hasMessageContaining("two columns are named 'a'");
     assertThatThrownBy(() -> read("id,a\n1,\"open\n" + "2,b\n".repeat(1000)))
         .hasMessageContainingAll("line 2", "limit of 200");
+  }
+
+  @Test
+  void rowsOfUnitsAndTotals_areSentWithAWarning() throws IOException {
+    assertThat(read("id,weight\n,kg\n1,5\nTotal,5\n")).hasSize(3);
+    assertThat(notes)
+        .asString()
+        .contains("line 2 has an empty key", "line 4 looks like a row of totals");
   }
 }
