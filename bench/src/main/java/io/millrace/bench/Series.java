@@ -84,7 +84,9 @@ public final class Series {
     }
     for (int i = 1; i <= runs; i++) {
       System.err.printf("%s: run %d of %d%n", scenario.name(), i, runs);
-      results.add(scenario.name(), run(scenario, first, seconds), run(scenario, second, seconds));
+      List<Figure> ahead = i % 2 == 0 ? run(scenario, second, seconds) : null;
+      List<Figure> ofFirst = run(scenario, first, seconds);
+      results.add(scenario.name(), ofFirst, ahead == null ? run(scenario, second, seconds) : ahead);
     }
   }
 
