@@ -56,6 +56,8 @@ final class NodeServices {
           step.accept(service);
         } catch (RuntimeException e) {
           failures.add(e);
+        } catch (Error e) {
+          failures.add(new IllegalStateException("cannot stop " + service.getClass().getName(), e));
         }
       }
     }

@@ -44,7 +44,7 @@ class NodeExtensionTest {
 
               @Override
               public void stop() {
-                throw new IllegalStateException("cannot stop");
+                throw new NoClassDefFoundError("a library of the extension");
               }
             };
 

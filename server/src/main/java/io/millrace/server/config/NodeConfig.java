@@ -66,7 +66,14 @@ public record NodeConfig(
    * @throws ConfigException for a misspelled key or a value out of range
    */
   public static NodeConfig from(Properties properties) {
-    ConfigProviders providers = new ConfigProviders(properties, System.getenv());
+    return from(properties, System.getenv());
+  }
+
+  /**
+   * Like {@link #from(Properties)}, with these environment variables for {@code config.providers}.
+   */
+  public static NodeConfig from(Properties properties, Map<String, String> variables) {
+    ConfigProviders providers = new ConfigProviders(properties, variables);
     try {
       return from(NodeFile.read(properties, keys(), providers), providers);
     } catch (ConfigException e) {
