@@ -37,7 +37,7 @@ final class SnappyFrames {
     return new BlockInput(in, false);
   }
 
-  /** Fails at a second frame. */
+  /** Fails at a second frame, and at what Kafka's Java client cannot read. */
   static InputStream singleFrameInput(ByteBuffer in) {
     return new BlockInput(in.slice(), true);
   }
@@ -85,7 +85,7 @@ final class SnappyFrames {
             throw new IOException("snappy block length is cut short");
           }
           length = in.getInt();
-          if (length < 0 || length > in.remaining()) {
+          if (length < (singleFrame ? 1 : 0) || length > in.remaining()) {
             throw new IOException(
                 "snappy block claims " + length + " bytes, " + in.remaining() + " left");
           }

@@ -1,16 +1,21 @@
 package io.millrace.protocol.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.testing.FuzzTarget;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import net.jpountz.lz4.LZ4Exception;
+import org.junit.jupiter.api.Test;
+import org.xerial.snappy.SnappyInputStream;
 
 /** The frames of LZ4 and Snappy. A refusal must come from a check, not from a wrong index. */
 class FrameFuzzTest implements FuzzTarget {
@@ -45,5 +50,16 @@ class FrameFuzzTest implements FuzzTarget {
         }
       }
     }
+  }
+
+  @Test
+  void emptySnappyBlock_isRefusedFromProducers_becauseKafkasClientCannotReadIt() {
+    byte[] frame =
+        HexFormat.of().parseHex("82534e4150505900" + "0000000100000001" + "00000000" + "00");
+
+    assertThatThrownBy(() -> new SnappyInputStream(new ByteArrayInputStream(frame)).read())
+        .isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> SnappyFrames.singleFrameInput(ByteBuffer.wrap(frame)).read())
+        .hasMessageContaining("claims 0 bytes");
   }
 }
