@@ -46,8 +46,6 @@
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>1.28.0</google-java-format.version>
 
-    <!-- Options of the test JVMs in one module. -->
-    <argLine.extra />
     <!-- Two test JVMs at a time, because most tests use one core or wait. -->
     <forkCount>2</forkCount>
     <!-- Failsafe does not read skipTests. -->
@@ -288,7 +286,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>-ea -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx1g ${argLine.extra}</argLine>
+            <argLine>-ea -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx1g</argLine>
             <trimStackTrace>false</trimStackTrace>
             <environmentVariables>
               <!-- Commands must not find the developer's own cluster. -->
@@ -301,7 +299,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>-ea -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx1g ${argLine.extra}</argLine>
+            <argLine>-ea -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx1g</argLine>
             <trimStackTrace>false</trimStackTrace>
             <environmentVariables>
               <!-- Commands must not find the developer's own cluster. -->

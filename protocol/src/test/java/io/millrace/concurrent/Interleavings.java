@@ -1,5 +1,6 @@
 package io.millrace.concurrent;
 
+import io.millrace.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import org.jetbrains.lincheck.Lincheck;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class Interleavings {
 
   static final int EFFORT = Integer.getInteger("millrace.effort", 1);
+  private static final int THOROUGH_SEEDS = 240;
 
   /** Objects are stored here so that Lincheck sees them escape to other threads. */
   @SuppressWarnings("unused") // written for Lincheck, never read
@@ -36,11 +38,13 @@ public final class Interleavings {
   /**
    * Runs a program in one thread interleaving after another, until one throws.
    *
+   * @param invocations with the profile {@code thorough}; fewer {@link Seeds} mean fewer of them
    * @param program creates its own state, and may only use {@link #inParallel} for threads
    */
   public static void explore(int invocations, Runnable program) {
     program.run(); // warm-up run, so that class initialization is not explored
-    Lincheck.runConcurrentTest(invocations * EFFORT, program);
+    Lincheck.runConcurrentTest(
+        Math.max(1, invocations * EFFORT * Seeds.all().size() / THOROUGH_SEEDS), program);
   }
 
   /** Runs each actor on its own thread and waits for all of them. Throws if one of them failed. */
