@@ -24,15 +24,23 @@ def start(root: Path, i: int) -> subprocess.Popen[bytes]:
     config = root / f"{i}.properties"
     config.write_text(
         f"node.id={i}\nlog.dirs={root}/data/node-{i}\ncontroller.quorum.voters={voters}\noffsets.topic.num.partitions=1\n"
-        f"listeners=PLAINTEXT://localhost:{port + i},CONTROLLER://localhost:{port + 5 + i}\n")
+        f"listeners=PLAINTEXT://localhost:{port + i},CONTROLLER://localhost:{port + 5 + i}\n"
+    )
     with open(root / f"{i}.log", "w") as log:
-        return subprocess.Popen([f"{checkout}/millrace", "node", "start", "--config", config], stdout=log, stderr=log)
+        return subprocess.Popen(
+            [f"{checkout}/millrace", "node", "start", "--config", config],
+            stdout=log,
+            stderr=log,
+        )
 
 
 def fill() -> None:
     client = {"bootstrap.servers": f"localhost:{port + 1}"}
     admin = AdminClient(client)
-    for topic in NewTopic("orders", 2, len(ids), config={"retention.ms": "-1"}), NewTopic("gone", 1, 1):
+    for topic in (
+        NewTopic("orders", 2, len(ids), config={"retention.ms": "-1"}),
+        NewTopic("gone", 1, 1),
+    ):
         admin.create_topics([topic])[topic.topic].result()
     admin.delete_topics(["gone"])["gone"].result()
     producer = Producer({**client, "enable.idempotence": True})
@@ -42,7 +50,9 @@ def fill() -> None:
     consumer = Consumer({**client, "group.id": "billing"})
     for _ in range(100):
         with contextlib.suppress(KafkaException):  # until the coordinator is ready
-            consumer.commit(offsets=[TopicPartition("orders", 0, 7)], asynchronous=False)
+            consumer.commit(
+                offsets=[TopicPartition("orders", 0, 7)], asynchronous=False
+            )
             return
         time.sleep(0.2)
     sys.exit("cannot commit an offset")

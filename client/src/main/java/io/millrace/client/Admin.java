@@ -22,6 +22,9 @@ import java.util.function.Function;
  * <p>Thread-safe. Only {@link #close()} blocks. A call for several resources returns a future for
  * each, so that one can fail without the others. Futures fail with {@link MillraceException} and
  * complete on the client's event loop.
+ *
+ * <p>In an implementation of your own, an operation that you leave out fails with {@link
+ * UnsupportedOperationException}.
  */
 public interface Admin extends AutoCloseable {
 
@@ -78,11 +81,17 @@ public interface Admin extends AutoCloseable {
    * @param targets the brokers of each partition, the preferred leader first; empty to cancel its
    *     move. Fails with {@code NO_REASSIGNMENT_IN_PROGRESS} if there is nothing to cancel
    */
-  Map<TopicPartition, CompletableFuture<Void>> alterPartitionReassignments(
-      Map<TopicPartition, Optional<List<Integer>>> targets);
+  default Map<TopicPartition, CompletableFuture<Void>> alterPartitionReassignments(
+      Map<TopicPartition, Optional<List<Integer>>> targets) {
+    throw new UnsupportedOperationException("alterPartitionReassignments");
+  }
 
   /** Lists the partitions that are being moved to other brokers. */
-  CompletableFuture<Map<TopicPartition, PartitionReassignment>> listPartitionReassignments();
+  default CompletableFuture<Map<TopicPartition, PartitionReassignment>>
+      listPartitionReassignments() {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException("listPartitionReassignments"));
+  }
 
   /**
    * Elects leaders. The future of a partition is false if it had the right leader already.
@@ -90,24 +99,34 @@ public interface Admin extends AutoCloseable {
    * @param unclean true to elect replicas that are not in sync for partitions without a leader;
    *     records that only the other replicas have are lost. False to elect the preferred leaders
    */
-  Map<TopicPartition, CompletableFuture<Boolean>> electLeaders(
-      Collection<TopicPartition> partitions, boolean unclean);
+  default Map<TopicPartition, CompletableFuture<Boolean>> electLeaders(
+      Collection<TopicPartition> partitions, boolean unclean) {
+    throw new UnsupportedOperationException("electLeaders");
+  }
 
   /** Returns all quotas that are set, in the units of their {@link QuotaType} (KIP-546). */
-  CompletableFuture<Map<QuotaEntity, Map<QuotaType, Double>>> listQuotas();
+  default CompletableFuture<Map<QuotaEntity, Map<QuotaType, Double>>> listQuotas() {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("listQuotas"));
+  }
 
   /**
    * Sets quotas of an entity, all or none. Its other quotas stay as they are. Fails with {@code
    * INVALID_REQUEST} if a limit is {@linkplain QuotaType#check invalid}, or if a type does not
    * {@linkplain QuotaType#appliesTo apply} to the entity.
    */
-  CompletableFuture<Void> setQuotas(QuotaEntity entity, Map<QuotaType, Double> limits);
+  default CompletableFuture<Void> setQuotas(QuotaEntity entity, Map<QuotaType, Double> limits) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("setQuotas"));
+  }
 
   /** Removes quotas of an entity, if they are set. A less specific quota may then apply. */
-  CompletableFuture<Void> removeQuotas(QuotaEntity entity, Collection<QuotaType> types);
+  default CompletableFuture<Void> removeQuotas(QuotaEntity entity, Collection<QuotaType> types) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("removeQuotas"));
+  }
 
   /** Lists all topics and brokers, and the groups with configs of their own. */
-  CompletableFuture<List<ConfigResource>> listConfigResources();
+  default CompletableFuture<List<ConfigResource>> listConfigResources() {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("listConfigResources"));
+  }
 
   /** Returns all configs of topics, brokers or groups. */
   Map<ConfigResource, CompletableFuture<List<ConfigEntry>>> describeConfigs(
@@ -132,7 +151,9 @@ public interface Admin extends AutoCloseable {
    *
    * @param from {@link MetadataEntries#next} of the last response
    */
-  CompletableFuture<MetadataEntries> readMetadata(String prefix, String from);
+  default CompletableFuture<MetadataEntries> readMetadata(String prefix, String from) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("readMetadata"));
+  }
 
   /**
    * Reads the changes of the metadata store, the oldest first. The cluster keeps the last 10,000
@@ -140,7 +161,10 @@ public interface Admin extends AutoCloseable {
    *
    * @param afterRevision 0 for all that are kept
    */
-  CompletableFuture<MetadataEntries> readMetadataHistory(String prefix, long afterRevision);
+  default CompletableFuture<MetadataEntries> readMetadataHistory(
+      String prefix, long afterRevision) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("readMetadataHistory"));
+  }
 
   /** Describes the cluster: its controller and all brokers, including fenced ones. */
   CompletableFuture<ClusterDescription> describeCluster();
@@ -150,7 +174,9 @@ public interface Admin extends AutoCloseable {
    * lost. Fails with {@code INVALID_REQUEST} if it is alive, and with {@code
    * BROKER_ID_NOT_REGISTERED} if there is no such broker.
    */
-  CompletableFuture<Void> unregisterBroker(int broker);
+  default CompletableFuture<Void> unregisterBroker(int broker) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("unregisterBroker"));
+  }
 
   /** Describes the log directories of brokers, by broker id. */
   Map<Integer, CompletableFuture<List<LogDirectory>>> describeLogDirectories(
@@ -160,7 +186,9 @@ public interface Admin extends AutoCloseable {
    * Lists the ACLs that a filter selects (KIP-140). Needs Describe on the cluster. Fails with
    * {@code SECURITY_DISABLED} if the broker does not enforce ACLs.
    */
-  CompletableFuture<List<Acl>> describeAcls(AclFilter filter);
+  default CompletableFuture<List<Acl>> describeAcls(AclFilter filter) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("describeAcls"));
+  }
 
   /**
    * Adds up to 10,000 ACLs. Adding an existing ACL is not an error. Completes when all live brokers
@@ -168,14 +196,18 @@ public interface Admin extends AutoCloseable {
    *
    * @throws IllegalArgumentException if an ACL is not valid; nothing is sent then
    */
-  CompletableFuture<Void> createAcls(Collection<Acl> acls);
+  default CompletableFuture<Void> createAcls(Collection<Acl> acls) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("createAcls"));
+  }
 
   /**
    * Deletes the ACLs that any of the filters selects, up to 10,000, and returns them. If the
    * request had to be repeated, the result may lack ACLs that the first attempt deleted. Needs
    * Alter on the cluster.
    */
-  CompletableFuture<List<Acl>> deleteAcls(Collection<AclFilter> filters);
+  default CompletableFuture<List<Acl>> deleteAcls(Collection<AclFilter> filters) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("deleteAcls"));
+  }
 
   /** Describes the metadata quorum. */
   CompletableFuture<QuorumDescription> describeQuorum();
@@ -186,7 +218,9 @@ public interface Admin extends AutoCloseable {
    *
    * @param directoryId see {@link QuorumDescription.Replica#directoryId}
    */
-  CompletableFuture<Void> addVoter(int nodeId, Uuid directoryId);
+  default CompletableFuture<Void> addVoter(int nodeId, Uuid directoryId) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("addVoter"));
+  }
 
   /**
    * Changes the level of a feature. Fails with {@code INVALID_UPDATE_VERSION} if a broker or a
@@ -204,23 +238,31 @@ public interface Admin extends AutoCloseable {
    *
    * @param directoryId see {@link QuorumDescription.Replica#directoryId}
    */
-  CompletableFuture<Void> removeVoter(int nodeId, Uuid directoryId);
+  default CompletableFuture<Void> removeVoter(int nodeId, Uuid directoryId) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("removeVoter"));
+  }
 
   /** Lists the users with SCRAM credentials, sorted by name (KIP-554). */
-  CompletableFuture<List<UserDescription>> listUsers();
+  default CompletableFuture<List<UserDescription>> listUsers() {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("listUsers"));
+  }
 
   /**
    * Creates a user or changes the password, for both SCRAM mechanisms. The password is salted on
    * the calling thread, which takes a few milliseconds. Open connections of the user stay open.
    * Fails with {@code UNACCEPTABLE_CREDENTIAL} for an empty password or an invalid name.
    */
-  CompletableFuture<Void> setPassword(String user, String password);
+  default CompletableFuture<Void> setPassword(String user, String password) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("setPassword"));
+  }
 
   /**
    * Removes a user's credentials, but not the ACLs. Millrace also closes the user's connections and
    * expires their delegation tokens. Fails with {@code RESOURCE_NOT_FOUND}.
    */
-  CompletableFuture<Void> removeUser(String user);
+  default CompletableFuture<Void> removeUser(String user) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("removeUser"));
+  }
 
   /**
    * Creates a delegation token for this client's user (KIP-48). All calls for tokens fail with
@@ -231,24 +273,36 @@ public interface Admin extends AutoCloseable {
    * @param renewers names of other users who may renew and expire it
    * @param maxLifetime limited by the broker's {@code delegation.token.max.lifetime.ms}
    */
-  CompletableFuture<TokenDescription> createDelegationToken(
-      List<String> renewers, Duration maxLifetime);
+  default CompletableFuture<TokenDescription> createDelegationToken(
+      List<String> renewers, Duration maxLifetime) {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException("createDelegationToken"));
+  }
 
   /** Lists the delegation tokens that this client's user may see. */
-  CompletableFuture<List<TokenDescription>> listDelegationTokens();
+  default CompletableFuture<List<TokenDescription>> listDelegationTokens() {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException("listDelegationTokens"));
+  }
 
   /**
    * Extends a token by the broker's {@code delegation.token.expiry.time.ms} from now, and returns
    * its new expiry. Fails with {@code DELEGATION_TOKEN_EXPIRED}, or like {@link
    * #expireDelegationToken}.
    */
-  CompletableFuture<Instant> renewDelegationToken(String hmac);
+  default CompletableFuture<Instant> renewDelegationToken(String hmac) {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException("renewDelegationToken"));
+  }
 
   /**
    * Expires a token immediately. Fails with {@code DELEGATION_TOKEN_NOT_FOUND}, or with {@code
    * DELEGATION_TOKEN_OWNER_MISMATCH} unless this client's user is its owner or a renewer.
    */
-  CompletableFuture<Void> expireDelegationToken(String hmac);
+  default CompletableFuture<Void> expireDelegationToken(String hmac) {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException("expireDelegationToken"));
+  }
 
   /**
    * Looks up one offset per partition. The offset is -1 if no record has the timestamp or a later
@@ -264,8 +318,10 @@ public interface Admin extends AutoCloseable {
    * READ_COMMITTED}, {@link OffsetSpec#latest} is the last stable offset: the start of the first
    * open transaction, or the end of the log.
    */
-  Map<TopicPartition, CompletableFuture<OffsetAndTimestamp>> listOffsets(
-      Map<TopicPartition, OffsetSpec> partitions, IsolationLevel isolation);
+  default Map<TopicPartition, CompletableFuture<OffsetAndTimestamp>> listOffsets(
+      Map<TopicPartition, OffsetSpec> partitions, IsolationLevel isolation) {
+    throw new UnsupportedOperationException("listOffsets");
+  }
 
   /**
    * Returns the timestamp of the first record at or after an offset in each partition; -1 if there
@@ -288,7 +344,10 @@ public interface Admin extends AutoCloseable {
    * (KIP-107). Fails with {@code OFFSET_OUT_OF_RANGE} beyond the high watermark, and with {@code
    * POLICY_VIOLATION} if the topic is only compacted.
    */
-  Map<TopicPartition, CompletableFuture<Long>> deleteRecords(Map<TopicPartition, Long> before);
+  default Map<TopicPartition, CompletableFuture<Long>> deleteRecords(
+      Map<TopicPartition, Long> before) {
+    throw new UnsupportedOperationException("deleteRecords");
+  }
 
   /** Lists all groups of the cluster, of any type. */
   default CompletableFuture<GroupListings> listGroups() {
@@ -357,13 +416,17 @@ public interface Admin extends AutoCloseable {
    *
    * <p>Fails with {@code GROUP_ID_NOT_FOUND} if a group of another type has this id.
    */
-  CompletableFuture<Void> createQueue(String topic, String groupId);
+  default CompletableFuture<Void> createQueue(String topic, String groupId) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("createQueue"));
+  }
 
   /**
    * Describes the partitions of a queue, in order. Leaves out those in which the group has not
    * started. Needs Millrace brokers.
    */
-  CompletableFuture<List<QueuePartition>> describeQueue(String topic, String groupId);
+  default CompletableFuture<List<QueuePartition>> describeQueue(String topic, String groupId) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("describeQueue"));
+  }
 
   /**
    * Reads messages that the group has not settled, in the order of their offsets. Takes no locks
@@ -372,14 +435,18 @@ public interface Admin extends AutoCloseable {
    * @param fromOffset where to begin; 0 for the first message
    * @param maxMessages 1 or more; all of them are held in memory
    */
-  CompletableFuture<List<PeekedMessage>> peekQueue(
-      TopicPartition partition, String groupId, long fromOffset, int maxMessages);
+  default CompletableFuture<List<PeekedMessage>> peekQueue(
+      TopicPartition partition, String groupId, long fromOffset, int maxMessages) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("peekQueue"));
+  }
 
   /**
    * Settles all messages of a queue, including those that are delayed or in flight. Receivers may
    * keep running. The records stay in the topic for other groups. Needs Millrace brokers.
    */
-  CompletableFuture<Void> purgeQueue(String topic, String groupId);
+  default CompletableFuture<Void> purgeQueue(String topic, String groupId) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("purgeQueue"));
+  }
 
   /**
    * Returns the messages of a queue's dead letters (KIP-1191) to the queue. The group gets the
@@ -391,53 +458,72 @@ public interface Admin extends AutoCloseable {
    *     client's thread and must not block. If its future fails, the redrive fails, and the next
    *     one offers the dead letter again.
    */
-  CompletableFuture<RedriveResult> redriveQueue(
+  default CompletableFuture<RedriveResult> redriveQueue(
       String topic,
       String groupId,
       String deadLetterTopic,
-      Function<ConsumerRecord<byte[], byte[]>, CompletableFuture<?>> onDeleted);
+      Function<ConsumerRecord<byte[], byte[]>, CompletableFuture<?>> onDeleted) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("redriveQueue"));
+  }
 
   /**
    * The start offsets of a share group (KIP-932): all records before them are settled. An offset is
    * -1 if the group has not started in the partition, or if its leader does not answer. Empty if
    * there is no such group.
    */
-  CompletableFuture<Map<TopicPartition, Long>> shareGroupOffsets(String groupId);
+  default CompletableFuture<Map<TopicPartition, Long>> shareGroupOffsets(String groupId) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("shareGroupOffsets"));
+  }
 
   /**
    * Sets start offsets of a share group. All records from there on are delivered again. Fails with
    * {@code NON_EMPTY_GROUP} if the group has members. After another failure, some offsets may be
    * set.
    */
-  CompletableFuture<Void> alterShareGroupOffsets(String groupId, Map<TopicPartition, Long> offsets);
+  default CompletableFuture<Void> alterShareGroupOffsets(
+      String groupId, Map<TopicPartition, Long> offsets) {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException("alterShareGroupOffsets"));
+  }
 
   /**
    * Deletes a share group's state for a topic. Fails with {@code NON_EMPTY_GROUP} if the group has
    * members.
    */
-  CompletableFuture<Void> deleteShareGroupOffsets(String groupId, String topic);
+  default CompletableFuture<Void> deleteShareGroupOffsets(String groupId, String topic) {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException("deleteShareGroupOffsets"));
+  }
 
   /**
    * Lists the transactional ids of the cluster. If some brokers do not answer, the result names
    * them and has the other ids.
    */
-  CompletableFuture<TransactionListings> listTransactions();
+  default CompletableFuture<TransactionListings> listTransactions() {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("listTransactions"));
+  }
 
   /**
    * Describes transactional ids. Fails with {@code TRANSACTIONAL_ID_NOT_FOUND} for unknown ones.
    */
-  Map<String, CompletableFuture<TransactionDescription>> describeTransactions(
-      Collection<String> transactionalIds);
+  default Map<String, CompletableFuture<TransactionDescription>> describeTransactions(
+      Collection<String> transactionalIds) {
+    throw new UnsupportedOperationException("describeTransactions");
+  }
 
   /**
    * Aborts the open transaction of a transactional id. Its producer is fenced and must be created
    * again. Fails with {@code TRANSACTIONAL_ID_NOT_FOUND}.
    */
-  CompletableFuture<Void> abortTransaction(String transactionalId);
+  default CompletableFuture<Void> abortTransaction(String transactionalId) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("abortTransaction"));
+  }
 
   /** Returns the active producers of partitions, with their open transactions. */
-  Map<TopicPartition, CompletableFuture<List<PartitionProducer>>> describeProducers(
-      Collection<TopicPartition> partitions);
+  default Map<TopicPartition, CompletableFuture<List<PartitionProducer>>> describeProducers(
+      Collection<TopicPartition> partitions) {
+    throw new UnsupportedOperationException("describeProducers");
+  }
 
   /**
    * Aborts a transaction in one partition, without its coordinator. Only for transactions that no
@@ -445,8 +531,11 @@ public interface Admin extends AutoCloseable {
    *
    * @param producer from {@link #describeProducers}
    */
-  CompletableFuture<Void> abortHangingTransaction(
-      TopicPartition partition, PartitionProducer producer);
+  default CompletableFuture<Void> abortHangingTransaction(
+      TopicPartition partition, PartitionProducer producer) {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException("abortHangingTransaction"));
+  }
 
   /** Closes the client at once. Calls in progress fail. */
   @Override

@@ -20,6 +20,9 @@ import java.util.concurrent.CompletableFuture;
  * }</pre>
  *
  * <p>A producer with a {@link ProducerBuilder#transactionalId} sends all records in transactions.
+ *
+ * <p>In an implementation of your own, an operation that you leave out fails with {@link
+ * UnsupportedOperationException}.
  */
 public interface Producer<K, V> extends AutoCloseable {
 
@@ -87,7 +90,9 @@ public interface Producer<K, V> extends AutoCloseable {
    * @throws ProducerFencedException if another producer with the same transactional id has started
    * @throws IllegalStateException if the producer has no transactional id, or a transaction is open
    */
-  <X extends Exception> boolean transaction(TransactionBody<K, V, X> body) throws X;
+  default <X extends Exception> boolean transaction(TransactionBody<K, V, X> body) throws X {
+    throw new UnsupportedOperationException("transaction");
+  }
 
   /**
    * Begins a transaction, which the caller has to commit or abort. Does not wait. A producer can
@@ -96,7 +101,9 @@ public interface Producer<K, V> extends AutoCloseable {
    * @throws ProducerFencedException if another producer with the same transactional id has started
    * @throws IllegalStateException if the producer has no transactional id, or a transaction is open
    */
-  Transaction<K, V> beginTransaction();
+  default Transaction<K, V> beginTransaction() {
+    throw new UnsupportedOperationException("beginTransaction");
+  }
 
   /** Same as {@link #close(Duration)} with {@code delivery.timeout.ms}. */
   @Override

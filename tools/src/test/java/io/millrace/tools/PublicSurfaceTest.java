@@ -17,9 +17,16 @@ class PublicSurfaceTest {
         new TreeSet<>(Files.readAllLines(Path.of("src/test/resources/releases", release + ".txt")));
     assertThat(missing).isNotEmpty();
 
-    missing.removeAll(PublicSurface.list());
-    // Release bea99cb has added to these two, and its own listing fixes them from there on.
-    missing.removeAll(Set.of("api Admin abstract methods: 21", "api Producer abstract methods: 8"));
+    for (String line : PublicSurface.list()) {
+      missing.remove(line);
+      if (line.contains(" abstract methods: ")) { // fewer are fine
+        int at = line.lastIndexOf(' ') + 1;
+        missing.removeIf(
+            old ->
+                old.startsWith(line.substring(0, at))
+                    && Integer.parseInt(old.substring(at)) > Integer.parseInt(line.substring(at)));
+      }
+    }
 
     assertThat(missing)
         .as(
