@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullUnmarked;
@@ -410,7 +411,10 @@ class MemoryTrialsTest {
                 "MILLRACE_JVM_OPTS",
                 "-XX:TieredStopAtLevel=1"));
     node = command.start();
-    TestNodes.awaitTrue(() -> log().contains("Ready for clients") || !node.isAlive());
+    // Without the usual limit of a minute, because thousands of logs may need recovery.
+    while (!log().contains("Ready for clients")) {
+      assertThat(node.waitFor(200, TimeUnit.MILLISECONDS)).as("the node has ended").isFalse();
+    }
     client = connect();
   }
 
