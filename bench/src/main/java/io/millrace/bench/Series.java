@@ -24,6 +24,12 @@ public final class Series {
   int warmUp = 60;
 
   @Option(
+      names = "--first-warm-up",
+      paramLabel = "SECONDS",
+      description = "A longer warm-up for the first scenario on new nodes.")
+  int firstWarmUp;
+
+  @Option(
       names = "--runs",
       paramLabel = "N",
       description = "Runs on each cluster (default: ${DEFAULT-VALUE}).")
@@ -63,9 +69,11 @@ public final class Series {
           cluster.format();
           cluster.start();
         }
+        int warming = Math.max(warmUp, firstWarmUp);
         for (Scenario scenario : scenarios) {
           if (scenario.nodes() == nodes) {
-            measure(scenario, first, second, results);
+            measure(scenario, warming, first, second, results);
+            warming = warmUp;
             results.write(out);
           }
         }
@@ -75,12 +83,13 @@ public final class Series {
     return results;
   }
 
-  private void measure(Scenario scenario, Cluster first, Cluster second, Comparison results)
+  private void measure(
+      Scenario scenario, int warming, Cluster first, Cluster second, Comparison results)
       throws Exception {
     if (!scenario.workload().restartsNodes()) {
       System.err.printf("%s: warming up%n", scenario.name());
-      run(scenario, first, warmUp);
-      run(scenario, second, warmUp);
+      run(scenario, first, warming);
+      run(scenario, second, warming);
     }
     for (int i = 1; i <= runs; i++) {
       System.err.printf("%s: run %d of %d%n", scenario.name(), i, runs);
