@@ -70,6 +70,9 @@ final class QuorumService implements NodeService {
     security.follow(metadata.client());
     if (directories.ofLogs().areOfFirstRelease()) {
       awaitUpgradedController();
+      LOG.warn(
+          "upgrading the data of release 292c6e8, which cannot open it afterwards, node={}",
+          context.nodeId());
     }
   }
 

@@ -64,7 +64,7 @@ public record UpdateFeatures(List<Update> updates, boolean validateOnly)
       return "the supported levels are " + feature.lowest() + " to " + feature.highest();
     }
     int present = feature.level(image);
-    if (update.level() < present && !update.downgrade()) {
+    if (update.level() < present && !update.downgrade() && feature.canBeLowered()) {
       return "that is lower than the present level " + present + ", which needs a downgrade";
     }
     if (update.level() > present && update.downgrade()) {

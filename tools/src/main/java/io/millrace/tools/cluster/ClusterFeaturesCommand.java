@@ -91,6 +91,9 @@ final class ClusterFeaturesCommand implements Callable<Integer> {
   private void set(Admin admin, String feature, short level) {
     cluster.await(admin.updateFeature(feature, level, downgrade));
     console.say("Set " + feature + " to " + level + ".");
+    if (feature.startsWith("millrace.") && level > 0) {
+      console.say("Do not roll back to a version without this feature.");
+    }
     if (console.json()) {
       console.printJson(new TreeMap<>(Map.of("feature", feature, "level", (int) level)));
     }
