@@ -7,6 +7,8 @@ import io.millrace.log.simulated.Batches;
 import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.protocol.record.Record;
 import io.millrace.protocol.record.RecordBatch;
+import io.millrace.testing.Seeds;
+import io.netty.util.ResourceLeakDetector;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +21,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,7 +35,20 @@ final class KilledInTheMiddleTest {
    * How many ways to lose power are tried at each change; each preserves different directory
    * entries.
    */
-  private static final int WAYS_TO_LOSE_POWER = 12;
+  private static final int WAYS_TO_LOSE_POWER = Seeds.oneIn(20).size();
+
+  private static final ResourceLeakDetector.Level DETECTION = ResourceLeakDetector.getLevel();
+
+  /** Thousands of crashes abandon their buffers, and tracking those is slow. */
+  @BeforeAll
+  static void stopTrackingBuffers() {
+    ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
+  }
+
+  @AfterAll
+  static void trackBuffersAgain() {
+    ResourceLeakDetector.setLevel(DETECTION);
+  }
 
   /** The state in which a crash leaves the disk. */
   private interface Ending extends Consumer<SimulatedStorage> {}

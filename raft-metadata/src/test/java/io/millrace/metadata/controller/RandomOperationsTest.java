@@ -26,6 +26,7 @@ import io.millrace.metadata.request.TopicRef;
 import io.millrace.metadata.request.UnregisterBroker;
 import io.millrace.metadata.simulation.SimulatedQuorum.Weather;
 import io.millrace.protocol.Uuid;
+import io.millrace.testing.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +36,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * All operations in random order, several at a time, so that the controller writes them together.
@@ -43,8 +44,12 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class RandomOperationsTest {
 
+  static List<Long> seeds() {
+    return Seeds.oneIn(12);
+  }
+
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
+  @MethodSource("seeds")
   void everyRevision_keepsTheInvariants_andMatchesItsSnapshot(long seed) {
     SimulatedControllers cluster = new SimulatedControllers(seed, Weather.FAIR);
     cluster.quorum.elect(1);
