@@ -38,16 +38,18 @@ class Inode:
         self.durable_names = dict(self.names)
         self._write_back(self.dirty_pages)
 
-    def lose_power(self, random: Random, survival: float) -> None:
+    def lose_power(self, random: Random, survival: float, keep_names: bool = False) -> None:
         """Reverts this inode and all below it. Each unflushed page survives with the given probability."""
         survivors = {page for page in sorted(self.dirty_pages) if random.random() < survival}
         if survivors:
             self._write_back(survivors)
         self.dirty_pages = set()
         self.data = bytearray(self.durable_data)
+        if keep_names:
+            self.durable_names = self.names
         self.names = dict(self.durable_names)
         for child in self.names.values():
-            child.lose_power(random, survival)
+            child.lose_power(random, survival, keep_names)
 
     def _changed(self, start: int, end: int) -> None:
         self.dirty_pages.update(range(start // PAGE, (end + PAGE - 1) // PAGE))

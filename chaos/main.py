@@ -65,7 +65,7 @@ def await_recovery(nodes: list[Node], workload: Workload) -> None:
     def has_recovered() -> bool:
         return all(node.is_listening() for node in nodes) and workload.has_recovered(first_number)
 
-    wait_until("all partitions accept writes and have all replicas in sync", has_recovered)
+    wait_until("all partitions can be written and read, and have all replicas in sync", has_recovered)
 
 
 def inject(faults: list[str], nodes: list[Node], workload: Workload, random: Random) -> None:

@@ -36,7 +36,8 @@ def _serve(path: Path, seed: int, power_cuts: "SimpleQueue[float]") -> None:
     random = Random(seed)
     while True:
         FUSE(_FileSystem(root), str(path), foreground=True, nothreads=True, allow_other=True, big_writes=True)
-        root.lose_power(random, power_cuts.get())
+        survival = power_cuts.get()
+        root.lose_power(random, survival, keep_names=random.random() < survival)
 
 
 class _FileSystem(Operations):  # type: ignore[misc]  # fusepy has no types

@@ -25,6 +25,12 @@ class DiskTest(unittest.TestCase):
         self.root.lose_power(Random(1), survival=0)
         self.assertEqual(list(self.root.names), ["file"])
 
+    def test_name_can_survive_without_its_content(self) -> None:
+        self.root.names["file"] = Inode(stat.S_IFREG)
+        self.root.names["file"].write(0, b"new")
+        self.root.lose_power(Random(1), survival=0, keep_names=True)
+        self.assertEqual(self.root.names["file"].data, b"")
+
     def test_truncated_bytes_do_not_return_when_the_file_grows(self) -> None:
         self.file.truncate(0)
         self.file.write(PAGE, b"x")

@@ -50,12 +50,13 @@ class Workload:
         return [partition.leader for partition in self._partitions()]
 
     def has_recovered(self, first_number: int) -> bool:
-        """Whether all replicas are in sync, and each partition has acknowledged a record from this number on."""
+        """Whether all replicas are in sync, and a record from this number on was written and read in each partition."""
         if self._running.done():
             self._running.result()  # raises what ended it
         writable = {record.partition for record in self.history.acknowledged if record.number >= first_number}
+        readable = {record.partition for record in self.history.read if record.number >= first_number}
         in_sync = [partition for partition in self._partitions() if len(partition.isrs) == REPLICAS]
-        return len(writable) == len(in_sync) == PARTITIONS
+        return len(writable) == len(readable) == len(in_sync) == PARTITIONS
 
     def read_everything(self) -> None:
         consumer = self._consumer()
@@ -93,7 +94,7 @@ class Workload:
 
     def _consumer(self) -> Consumer:
         settings = {"group.id": TOPIC, "enable.auto.commit": False, "enable.partition.eof": True, "check.crcs": True}
-        consumer = Consumer({**self._config, **settings})
+        consumer = Consumer({**self._config, **settings, "auto.offset.reset": "error"})
         consumer.assign([TopicPartition(TOPIC, partition, OFFSET_BEGINNING) for partition in range(PARTITIONS)])
         return consumer
 
@@ -106,6 +107,8 @@ def _consume(consumer: Consumer, records: list[Record]) -> set[int]:
             records.append(_record(message))
         elif message.error().code() == KafkaError._PARTITION_EOF:
             ended.add(message.partition())
+        elif message.error().code() in (KafkaError._BAD_MSG, KafkaError._AUTO_OFFSET_RESET):
+            raise KafkaException(message.error())  # a wrong checksum, or a log that has shrunk
     return ended
 
 
