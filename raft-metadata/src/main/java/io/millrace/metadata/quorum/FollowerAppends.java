@@ -51,7 +51,8 @@ final class FollowerAppends {
     if (last.equals(log.getLastEntryTermIndex())) {
       return server.appendEntries(request);
     }
-    // The log has them all, and more. A heartbeat that names the last one gets the same answer.
+    // The log has them all, and more. A heartbeat that names the last one succeeds too. Its reply
+    // has another next and match index, but FollowerFeed takes those from its request.
     return server.appendEntries(
         request.toBuilder().clearEntries().setPreviousLog(last.toProto()).build());
   }
