@@ -42,20 +42,27 @@ public final class EmbeddedCluster implements AutoCloseable {
   /** The settings of a new cluster, for callers that change them and start each node themselves. */
   public static List<Properties> plan(Path directory, int nodes) {
     List<Integer> ports = FreePorts.find(2 * nodes);
+    return plan(directory, ports.subList(0, nodes), ports.subList(nodes, 2 * nodes));
+  }
+
+  /** The same with given ports. Nodes beyond the controller ports are only brokers. */
+  public static List<Properties> plan(
+      Path directory, List<Integer> clientPorts, List<Integer> controllerPorts) {
     String voters =
-        IntStream.range(0, nodes)
-            .mapToObj(i -> (i + 1) + "@localhost:" + ports.get(i))
+        IntStream.range(0, controllerPorts.size())
+            .mapToObj(i -> (i + 1) + "@localhost:" + controllerPorts.get(i))
             .collect(Collectors.joining(","));
     List<Properties> all = new ArrayList<>();
-    for (int i = 0; i < nodes; i++) {
+    for (int i = 0; i < clientPorts.size(); i++) {
       Properties node = new Properties();
+      String listeners = "PLAINTEXT://localhost:" + clientPorts.get(i);
+      if (i < controllerPorts.size()) {
+        listeners += ",CONTROLLER://localhost:" + controllerPorts.get(i);
+      } else {
+        node.setProperty("process.roles", "broker");
+      }
       node.setProperty("node.id", Integer.toString(i + 1));
-      node.setProperty(
-          "listeners",
-          "PLAINTEXT://localhost:"
-              + ports.get(nodes + i)
-              + ",CONTROLLER://localhost:"
-              + ports.get(i));
+      node.setProperty("listeners", listeners);
       node.setProperty("controller.quorum.voters", voters);
       node.setProperty("log.dirs", directory.resolve("node-" + (i + 1)).toString());
       all.add(node);

@@ -3,6 +3,7 @@ package io.millrace.tools.node;
 import io.millrace.server.Node;
 import io.millrace.server.NodeProgress;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.tools.cli.StopSignal;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,32 +65,19 @@ public final class LocalCluster implements AutoCloseable {
           "--port is " + firstPort + ", expected 1 to " + (65_535 - 2 * SIZE + 1));
     }
     this.progress = progress;
-    String voters =
-        IntStream.range(0, SIZE)
-            .mapToObj(i -> (i + 1) + "@" + HOST + ":" + quorumPort(firstPort, i))
-            .collect(Collectors.joining(","));
+    List<Integer> ports = IntStream.range(0, SIZE).mapToObj(i -> firstPort + 2 * i).toList();
+    List<Properties> plan =
+        EmbeddedCluster.plan(dataDirectory, ports, ports.stream().map(port -> port + 1).toList());
     configs =
-        IntStream.range(0, SIZE).mapToObj(i -> plan(dataDirectory, firstPort, i, voters)).toList();
+        IntStream.range(0, SIZE).mapToObj(i -> node(i + 1, ports.get(i), plan.get(i))).toList();
   }
 
-  private static LocalNode plan(Path dataDirectory, int firstPort, int index, String voters) {
-    int id = index + 1;
-    String client = HOST + ":" + (firstPort + 2 * index);
-    String quorum = HOST + ":" + quorumPort(firstPort, index);
-    Path directory = dataDirectory.resolve("node-" + id);
-    Properties properties = new Properties();
-    properties.setProperty("node.id", Integer.toString(id));
-    properties.setProperty("listeners", "PLAINTEXT://" + client + ",CONTROLLER://" + quorum);
-    properties.setProperty("controller.quorum.voters", voters);
-    properties.setProperty("log.dirs", directory.toString());
+  private static LocalNode node(int id, int port, Properties properties) {
     properties.setProperty("default.replication.factor", Integer.toString(SIZE));
     // All nodes stop together, so there is no other leader for the partitions.
     properties.setProperty("controlled.shutdown.enable", "false");
-    return new LocalNode(id, client, quorum, directory, properties);
-  }
-
-  private static int quorumPort(int firstPort, int index) {
-    return firstPort + 2 * index + 1;
+    Path directory = Path.of(properties.getProperty("log.dirs"));
+    return new LocalNode(id, HOST + ":" + port, HOST + ":" + (port + 1), directory, properties);
   }
 
   public List<LocalNode> configs() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.protocol.network.FreePorts;
 import io.millrace.server.Node;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.CommandNode.Ended;
 import java.nio.file.Path;
@@ -60,19 +61,9 @@ abstract class SharedCluster {
   }
 
   Properties properties(int id) {
-    boolean votes = id <= 3;
-    Properties properties = new Properties();
-    properties.setProperty("node.id", String.valueOf(id));
-    properties.setProperty("process.roles", votes ? "broker,controller" : "broker");
-    properties.setProperty(
-        "listeners",
-        "PLAINTEXT://"
-            + address(id)
-            + (votes ? ",CONTROLLER://localhost:" + controllerPort(id) : ""));
-    properties.setProperty(
-        "controller.quorum.voters",
-        "1@localhost:%d,2@localhost:%d,3@localhost:%d"
-            .formatted(controllerPort(1), controllerPort(2), controllerPort(3)));
+    Properties properties =
+        EmbeddedCluster.plan(directory, ports.subList(0, 4), ports.subList(4, 7)).get(id - 1);
+    properties.putIfAbsent("process.roles", "broker,controller");
     properties.setProperty("log.dirs", String.join(",", disks(id)));
     properties.setProperty("auto.rebalance.enable", "false");
     properties.setProperty("controller.listener.names", "CONTROLLER");
