@@ -15,7 +15,6 @@ import io.millrace.log.ProducerExpiration;
 import io.millrace.log.directory.DirectoryLogManager;
 import io.millrace.log.storage.FileLogStorage;
 import io.millrace.log.storage.FlushTimer;
-import io.millrace.log.storage.LogStorage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
@@ -285,14 +284,11 @@ final class BrokerRuntime {
       for (int j = 0; j < LogDirectory.RECOMMENDED_FLUSH_LOOPS; j++) {
         flush.add(loops.start("flush-" + i + "-" + j));
       }
+      FileLogStorage files = storage(directories.get(i), metrics, clock);
+      loops.afterStop(files::closeFiles);
       served.add(
           new LogDirectory(
-              storage(directories.get(i), metrics, clock),
-              append,
-              flush,
-              cleaners,
-              scrubber,
-              loops.startReaders("read-" + i)));
+              files, append, flush, cleaners, scrubber, loops.startReaders("read-" + i)));
     }
     try {
       LogManager logs =
@@ -305,7 +301,7 @@ final class BrokerRuntime {
     }
   }
 
-  private static LogStorage storage(Path directory, ServerMetrics metrics, Clock clock) {
+  private static FileLogStorage storage(Path directory, ServerMetrics metrics, Clock clock) {
     var flushes =
         metrics.newHistogram(Metric.DISK_FLUSH_DURATION_SECONDS.with(directory.toString()));
     try {

@@ -21,6 +21,7 @@ final class Loops {
   private static final int QUEUE_CAPACITY = 128 * 1024;
 
   private final String suffix;
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final Clock clock;
   private final List<ThreadEventLoop> all = new ArrayList<>();
   private final List<IdleThreadExecutor> readers = new ArrayList<>();
@@ -73,8 +74,14 @@ final class Loops {
     return readers.stream().mapToLong(IdleThreadExecutor::waitingTasks).sum();
   }
 
+  /** Runs an action once no loop can use its resources any more. */
+  void afterStop(Runnable action) {
+    ended.thenRun(action);
+  }
+
   synchronized CompletableFuture<Void> stop() {
     return CompletableFuture.allOf(
-        all.stream().map(ThreadEventLoop::shutdown).toArray(CompletableFuture<?>[]::new));
+            all.stream().map(ThreadEventLoop::shutdown).toArray(CompletableFuture<?>[]::new))
+        .thenRun(() -> ended.complete(null));
   }
 }

@@ -6,13 +6,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.InvalidRecordException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 @Timeout(180)
 final class MillraceClusterTest {
@@ -79,6 +86,29 @@ final class MillraceClusterTest {
         assertThat(thread.isAlive()).as(thread.getName()).isFalse();
       }
     }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void killAndClose_leaveNoFileOpen() throws Exception {
+    var cluster = MillraceCluster.start();
+    send(cluster);
+    cluster.killNode(1);
+    cluster.restartNode(1);
+
+    cluster.close();
+
+    List<String> open = new ArrayList<>();
+    try (var descriptors = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
+      for (Path descriptor : descriptors) {
+        try {
+          open.add(Files.readSymbolicLink(descriptor).toString());
+        } catch (NoSuchFileException closedMeanwhile) {
+          // by another thread
+        }
+      }
+    }
+    assertThat(open).filteredOn(file -> file.startsWith(cluster.directory().toString())).isEmpty();
   }
 
   @Test

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,6 +45,7 @@ public final class FileLogStorage implements LogStorage {
 
   private final Path root;
   private final FlushTimer timer;
+  private final Set<FileChannel> opened = Collections.newSetFromMap(new WeakHashMap<>());
 
   private FileLogStorage(Path root, FlushTimer timer) {
     this.timer = timer;
@@ -58,6 +60,22 @@ public final class FileLogStorage implements LogStorage {
   public static FileLogStorage at(Path root, FlushTimer timer) throws IOException {
     DurableFiles.createDirectories(root);
     return new FileLogStorage(root.toRealPath(), timer);
+  }
+
+  private synchronized FileChannel remember(FileChannel channel) {
+    opened.add(channel);
+    return channel;
+  }
+
+  /** Closes what abandoned logs have left open, as the end of the process would. Writes nothing. */
+  public synchronized void closeFiles() {
+    for (FileChannel channel : opened) {
+      try {
+        channel.close();
+      } catch (IOException e) {
+        LOG.debug("cannot close a file in {}", root, e);
+      }
+    }
   }
 
   private Path resolve(String path) {
@@ -187,7 +205,7 @@ public final class FileLogStorage implements LogStorage {
     Path file = resolve(path);
     try {
       return new ChannelLogFile(
-          file, FileChannel.open(file, create ? CREATE : EXISTING), root, timer);
+          file, remember(FileChannel.open(file, create ? CREATE : EXISTING)), root, timer);
     } catch (IOException e) {
       IOException known = TooManyOpenFilesException.of(file.toString(), e);
       throw create && known == e ? failed("opening of " + file, e) : known;
@@ -203,7 +221,7 @@ public final class FileLogStorage implements LogStorage {
           (OpenOption)
               Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);
       return new ChannelLogFile(
-          file, FileChannel.open(file, StandardOpenOption.WRITE, direct), root, timer);
+          file, remember(FileChannel.open(file, StandardOpenOption.WRITE, direct)), root, timer);
     } catch (IOException | UnsupportedOperationException | ReflectiveOperationException e) {
       LOG.info("using the page cache instead of direct I/O path={} because={}", file, e.toString());
       return null;
