@@ -25,6 +25,8 @@ class ValuesTest(unittest.TestCase):
     def test_wrong_value_is_named(self) -> None:
         for value, name in {
             "replica=3": "replica",
+            "resources.limit.memory=4Gi": "limit",
+            "config.log.retention.hours=72": "escape the dots",
             "replicas=2": "replicas=2",
             "persistence.size=20GB": "20GB",
             "auth.existingSecret=a": "tls.existingSecret",

@@ -1,5 +1,8 @@
 # docs/kubernetes.md explains these values.
 
+# The name of the StatefulSet and its Service. The default is RELEASE-millrace, or RELEASE if that contains "millrace".
+fullnameOverride: ""
+
 image:
   repository: millrace
   tag: "" # the chart's appVersion
@@ -22,11 +25,10 @@ persistence:
   size: 20Gi
   storageClass: "" # the cluster's default
 
-# The heap is sized from the memory limit.
+# The heap is sized from the memory limit, which is also the default request.
 resources:
   requests:
     cpu: 500m
-    memory: 2Gi
   limits:
     memory: 2Gi
 
@@ -58,6 +60,8 @@ safeStopSeconds: 300
 antiAffinity: preferred
 nodeSelector: {}
 tolerations: []
+priorityClassName: ""
+podLabels: {}
 podAnnotations: {}
 podSecurityContext:
   runAsNonRoot: true

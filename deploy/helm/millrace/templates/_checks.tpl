@@ -10,8 +10,15 @@
   {{- fail "external.type=LoadBalancer needs external.domain: clients connect to POD.DOMAIN." }}
 {{- end }}
 {{- range list "node.id" "broker.id" "process.roles" "listeners" "advertised.listeners" "listener.security.protocol.map" "controller.quorum.voters" "log.dir" "log.dirs" "http.listener" }}
-  {{- if hasKey $.Values.config . }}
+  {{- if hasKey (default dict $.Values.config) . }}
     {{- fail (printf "config has %s, which the chart sets itself. Remove it." .) }}
+  {{- end }}
+{{- end }}
+{{- range $key, $value := .Values.config }}
+  {{- if kindIs "map" $value }}
+    {{- fail (printf "config.%s is nested. With --set, escape the dots of a key: --set 'config.log\\.retention\\.hours=72'" $key) }}
+  {{- else if and (kindIs "float64" $value) (gt (float64 $value) 9e15) }}
+    {{- fail (printf "Put the value of %s in quotes, because Helm rounds such large numbers." $key) }}
   {{- end }}
 {{- end }}
 {{- range .Values.drainedBrokers }}
@@ -29,7 +36,7 @@
     {{- fail (printf "voters=%v, but this cluster was installed with voters=%s, which cannot be changed." $.Values.voters $voters) }}
   {{- end }}
   {{- $protocol := index .metadata.annotations "millrace.io/protocol" }}
-  {{- if and (ne (eq $protocol "PLAINTEXT") (empty $.Values.tls.existingSecret)) (not (hasKey $.Values.config "security.transition")) }}
+  {{- if and (ne (eq $protocol "PLAINTEXT") (empty $.Values.tls.existingSecret)) (not (hasKey (default dict $.Values.config) "security.transition")) }}
     {{- fail (printf "This cluster uses %s, so with this tls.existingSecret restarted pods could not reach the others. See docs/kubernetes.md." $protocol) }}
   {{- end }}
   {{- range untilStep (int $.Values.replicas) (int .spec.replicas) 1 }}

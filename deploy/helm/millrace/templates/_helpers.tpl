@@ -1,6 +1,7 @@
 {{/* Short enough for the suffixes of pods, Services and revisions. */}}
 {{- define "millrace.name" -}}
-{{ contains "millrace" .Release.Name | ternary .Release.Name (printf "%s-millrace" .Release.Name) | trunc 48 | trimSuffix "-" }}
+{{- $name := contains "millrace" .Release.Name | ternary .Release.Name (printf "%s-millrace" .Release.Name) -}}
+{{ .Values.fullnameOverride | default $name | replace "." "-" | trunc 48 | trimSuffix "-" }}
 {{- end }}
 
 {{- define "millrace.podDomain" -}}
@@ -24,7 +25,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 
 {{/* What all containers have in common. */}}
 {{- define "millrace.container" -}}
-image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+image: {{ printf "%s:%v" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 resources: {{ toJson .Values.resources }}
 terminationMessagePolicy: FallbackToLogsOnError

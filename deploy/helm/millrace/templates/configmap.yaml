@@ -16,6 +16,7 @@ data:
     log.dirs=/var/lib/kafka/data/node
     http.listener=0.0.0.0:8092
     http.allowed.hosts={{ $name }},{{ $name }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+    {{- with get (default dict .Values.config) "http.allowed.hosts" }},{{ . }}{{ end }}
     {{- if .Values.tls.existingSecret }}
     ssl.keystore.location=/etc/millrace/tls/tls.crt
     ssl.key.location=/etc/millrace/tls/tls.key
@@ -25,7 +26,7 @@ data:
     super.users=User:admin
     {{- end }}
     {{- /* JSON has the escapes of a properties file, and writes large numbers without an exponent. */}}
-    {{- range $key, $value := .Values.config }}
+    {{- range $key, $value := omit (default dict .Values.config) "http.allowed.hosts" }}
     {{ $key }}={{ toRawJson $value | trimPrefix "\"" | trimSuffix "\"" }}
     {{- end }}
   {{- (.Files.Glob "files/*").AsConfig | nindent 2 }}
