@@ -41,6 +41,8 @@ class HttpAccessIT {
         new HttpNodes(directory, 1, id -> Map.of("http.allowed.hosts", "console.test"))
             .startAll()) {
       RawHttp http = nodes.http(1);
+      assertThat(http.get("/api/v1/groups").status()).isEqualTo(200);
+      assertThat(http.get("/metrics").body()).contains("ListGroups").doesNotContain("AlterConfigs");
 
       assertThat(List.of("localhost:1", "127.0.0.1", "[::1]:80", "Console.test"))
           .allMatch(host -> http.with("Host", host).get(API).status() == 200);

@@ -8,6 +8,7 @@ import io.millrace.metadata.image.BrokerImage;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.network.Connection;
 import io.millrace.protocol.network.ConnectionConfig;
+import io.millrace.protocol.network.ConnectionSecurity;
 import io.millrace.server.identity.Identity;
 import io.millrace.server.peer.BrokerDialer;
 import io.millrace.server.peer.Delegation;
@@ -58,6 +59,10 @@ record UserLinks(BrokerDialer brokers, Identity user, boolean required) implemen
   }
 
   private CompletableFuture<BrokerLink> delegate(Connection connection) {
+    // Without any security the node is anonymous too, and a refusal would count as an error.
+    if (!required && brokers.security().toSelf().equals(ConnectionSecurity.NONE)) {
+      return CompletableFuture.completedFuture(NettyLinks.link(connection));
+    }
     return Delegation.actFor(connection, user, TIMEOUT)
         .handle(
             (agreed, failure) -> {
