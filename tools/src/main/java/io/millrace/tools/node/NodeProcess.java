@@ -167,7 +167,8 @@ public final class NodeProcess {
               + config.quorum().nodeId()
               + (listeners.isEmpty()
                   ? " is ready as a controller"
-                  : " is ready for clients at " + listeners));
+                  : " is ready for clients at " + listeners)
+              + node.consoleUrl().map(url -> " and has its console at " + url).orElse(""));
       String addresses =
           node.listeners().stream()
               .map(

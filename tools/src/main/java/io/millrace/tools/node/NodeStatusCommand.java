@@ -63,7 +63,7 @@ final class NodeStatusCommand implements Callable<Integer> {
       if (!running) {
         console.say(
             "Its data is in " + node.storage().metadataDir() + "." + config.hintAtFile("status"));
-      } else if (state.get().phase() != NodeState.Phase.READY) {
+      } else {
         console.say(state.get().message());
       }
     }
