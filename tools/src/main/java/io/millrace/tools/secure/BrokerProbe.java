@@ -11,10 +11,12 @@ import io.millrace.protocol.network.ConnectionConfig;
 import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.protocol.security.SecuritySettings;
 import java.io.IOException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 
@@ -70,6 +72,19 @@ final class BrokerProbe implements AutoCloseable {
         .flatMap(node -> node.listeners().stream())
         .map(one -> new Address(one.host(), one.port()))
         .toList();
+  }
+
+  /** Empty without TLS, or if there is no connection. */
+  Optional<X509Certificate> certificate(Address address) {
+    try {
+      Connection connection =
+          Connection.connect(network, address.host(), address.port(), config).join();
+      X509Certificate presented = connection.peerCertificate();
+      connection.close();
+      return Optional.ofNullable(presented);
+    } catch (CompletionException unreachable) {
+      return Optional.empty();
+    }
   }
 
   /** Whether the address serves a client with these settings. */

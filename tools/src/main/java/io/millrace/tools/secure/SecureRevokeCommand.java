@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -88,10 +89,11 @@ final class SecureRevokeCommand implements Callable<Integer> {
     try (Admin admin = cluster.admin()) {
       QuorumDescription quorum = cluster.await(admin.describeQuorum());
       isVoter = quorum.voters().stream().anyMatch(voter -> voter.id() == nodeId);
-      if (isVoter && !onlyOld) {
+      boolean stays = onlyOld && usesNewestKey(admin, issuer.authority(), keys);
+      if (isVoter && !stays) {
         requireMajority(quorum);
       }
-      broker = remainingBroker(admin);
+      broker = remainingBroker(admin, stays);
     }
     new Invitations(issuer.directory(), Clock.system()).cancel(nodeId);
     send(broker, keys);
@@ -122,6 +124,35 @@ final class SecureRevokeCommand implements Callable<Integer> {
     return keys;
   }
 
+  /**
+   * False if that cannot be seen: the node is down, is no broker, or shows clients another
+   * certificate.
+   */
+  private boolean usesNewestKey(Admin admin, CertificateAuthority authority, List<RevokedKey> old)
+      throws IOException, GeneralSecurityException {
+    Optional<String> presented;
+    try (BrokerProbe probe = newProbe()) {
+      presented =
+          cluster.await(admin.describeCluster()).brokers().stream()
+              .filter(broker -> broker.id() == nodeId)
+              .findAny()
+              .flatMap(broker -> probe.certificate(new Address(broker.host(), broker.port())))
+              .map(KeyRevocations::hashOf);
+    }
+    if (presented.isEmpty()) {
+      return false;
+    }
+    if (old.contains(new RevokedKey(nodeId, presented.get()))) {
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          "node " + nodeId + " still uses a certificate that would be revoked",
+          "Wait until its log says 'loaded the certificates', and run the command again.");
+    }
+    return authority.certificatesOf(nodeId).stream()
+        .map(KeyRevocations::hashOf)
+        .anyMatch(presented.get()::equals);
+  }
+
   private void requireMajority(QuorumDescription quorum) {
     // A new leader has no offset of a voter that it has not heard from.
     long others =
@@ -130,7 +161,7 @@ final class SecureRevokeCommand implements Callable<Integer> {
                 voter -> voter.id() != nodeId && voter.logEndOffset() >= 0 && quorum.isAlive(voter))
             .count();
     if (2 * others <= quorum.voters().size()) {
-      throw renewFirst(
+      throw indispensable(
           "without node "
               + nodeId
               + ", "
@@ -142,12 +173,12 @@ final class SecureRevokeCommand implements Callable<Integer> {
   }
 
   /** The revoked broker would lose its connection to the controller before the answer. */
-  private Address remainingBroker(Admin admin) {
+  private Address remainingBroker(Admin admin, boolean stays) {
     var chosen =
         cluster.await(admin.describeCluster()).brokers().stream()
-            .filter(broker -> !broker.fenced() && (onlyOld || broker.id() != nodeId))
+            .filter(broker -> !broker.fenced() && (stays || broker.id() != nodeId))
             .min(Comparator.comparing(broker -> broker.id() == nodeId))
-            .orElseThrow(() -> renewFirst("node " + nodeId + " is the only running broker"));
+            .orElseThrow(() -> indispensable("node " + nodeId + " is the only running broker"));
     requireSupport(admin, chosen.id());
     return new Address(chosen.host(), chosen.port());
   }
@@ -164,6 +195,15 @@ final class SecureRevokeCommand implements Callable<Integer> {
     }
   }
 
+  private CommandFailure indispensable(String why) {
+    return onlyOld
+        ? new CommandFailure(
+            ExitCode.FAILED,
+            "cannot see whether node " + nodeId + " uses its newest certificate, and " + why,
+            "Start or add other nodes, so that the cluster can do without this one.")
+        : renewFirst(why);
+  }
+
   private CommandFailure renewFirst(String why) {
     return new CommandFailure(
         ExitCode.FAILED,
@@ -173,15 +213,19 @@ final class SecureRevokeCommand implements Callable<Integer> {
             + " --old");
   }
 
-  private void send(Address broker, List<RevokedKey> keys) {
+  private BrokerProbe newProbe() {
     Map<String, String> settings = new HashMap<>();
     cluster.properties().forEach((key, value) -> settings.put(key.toString(), value.toString()));
+    return new BrokerProbe(new SecuritySettings(settings), cluster.timeoutMs());
+  }
+
+  private void send(Address broker, List<RevokedKey> keys) {
     AlterConfigsResource change =
         new AlterConfigsResource(
             (byte) ConfigResource.Type.BROKER.code(),
             "",
             List.of(new AlterableConfig(RevokedKey.CONFIG, APPEND, RevokedKey.format(keys))));
-    try (BrokerProbe probe = new BrokerProbe(new SecuritySettings(settings), cluster.timeoutMs())) {
+    try (BrokerProbe probe = newProbe()) {
       var result =
           probe
               .ask(

@@ -108,6 +108,16 @@ class RevocationIT {
     assertThat(answers(oldKey, other)).isFalse();
     start(revoked);
     nodes.values().forEach(CompletableFuture::join);
+
+    // The third node is issued a new certificate, but starts with its old one.
+    int third = other % 3 + 1;
+    Path store = directory.resolve("security/node-" + third + ".pem");
+    byte[] old = Files.readAllBytes(store);
+    ok(CommandNode.execute(List.of("secure", "renew", file(third).toString())));
+    Files.write(store, old);
+    start(third);
+    node(third);
+    assertThat(revoke(third + " --old", other).err()).contains("still uses a certificate");
   }
 
   private NetworkVoterDirectory withKeyOf(int id) {
