@@ -99,9 +99,7 @@ final class Dispatcher {
           .thenCompose(result -> result)
           .thenApply(Dispatcher::response);
     }
-    if (route.kind() == Kind.API) {
-      cluster.requireOpenClusterOrBroker();
-    }
+    cluster.checkOnController(route.kind(), request.remote());
     return authentication.hasCredentials(request)
         ? on(Kind.LOGIN, request, () -> authentication.require(request))
             .thenCompose(user -> callAs(user, route, request))

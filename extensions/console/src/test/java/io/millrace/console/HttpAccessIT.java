@@ -12,8 +12,10 @@ import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
+import io.millrace.console.access.ClusterAccess;
 import io.millrace.console.access.ListenerRules;
 import io.millrace.console.http.Remote;
+import io.millrace.console.http.Route;
 import io.millrace.protocol.tls.TestAuthority;
 import io.millrace.server.config.HttpConfig;
 import java.io.IOException;
@@ -159,7 +161,17 @@ class HttpAccessIT {
             "sasl.oauthbearer.expected.audience",
             "millrace");
     try (HttpNodes nodes =
-        new HttpNodes(directory, 2, id -> id == 1 ? broker : Map.of("process.roles", "controller"))
+        new HttpNodes(
+                directory,
+                3,
+                id ->
+                    id == 1
+                        ? broker
+                        : Map.of(
+                            "process.roles",
+                            "controller",
+                            "http.controller.metrics.public",
+                            id == 3 ? "true" : ""))
             .startAll()) {
       assertThat(
               nodes.http(1).with("Authorization", "Bearer " + token.serialize()).get(API).status())
@@ -168,6 +180,19 @@ class HttpAccessIT {
           .isEqualTo(401);
       HttpNodes.eventually(
           () -> assertThat(nodes.http(2).get(API).body()).contains("only a controller"));
+      assertThat(nodes.http(2).get("/metrics").status()).isEqualTo(200);
+
+      // Nothing connects to this address.
+      InetAddress outer = InetAddress.getByAddress(new byte[] {(byte) 192, 0, 2, 1});
+      Remote far = new Remote(outer, outer, false, null);
+      try (var usual = new ClusterAccess(nodes.context(2));
+          var optedIn = new ClusterAccess(nodes.context(3))) {
+        assertThatThrownBy(() -> usual.checkOnController(Route.Kind.SCRAPE, far))
+            .hasMessageContaining("http.controller.metrics.public");
+        optedIn.checkOnController(Route.Kind.SCRAPE, far);
+        assertThatThrownBy(() -> optedIn.checkOnController(Route.Kind.API, far))
+            .hasMessageContaining("console of a broker");
+      }
     }
   }
 }

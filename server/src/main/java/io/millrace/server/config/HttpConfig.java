@@ -21,7 +21,8 @@ public record HttpConfig(
     boolean isDefault,
     @Nullable Endpoint clientListener,
     List<String> allowedHosts,
-    int maxSeries) {
+    int maxSeries,
+    boolean publicControllerMetrics) {
   private static final String OFF = "off";
 
   private static final ConfigKey<String> LISTENER =
@@ -50,8 +51,14 @@ public record HttpConfig(
           1_000_000,
           "Maximum number of series in /metrics that name a topic or a group.");
 
+  private static final ConfigKey<Boolean> PUBLIC_METRICS =
+      ConfigKey.bool(
+          "http.controller.metrics.public",
+          false,
+          "Lets a node that is only a controller of a secured cluster serve /metrics to other machines, without TLS or a login.");
+
   static List<ConfigKey<?>> keys() {
-    return List.of(LISTENER, CLIENT_LISTENER, ALLOWED_HOSTS, MAX_SERIES);
+    return List.of(LISTENER, CLIENT_LISTENER, ALLOWED_HOSTS, MAX_SERIES, PUBLIC_METRICS);
   }
 
   /**
@@ -66,7 +73,8 @@ public record HttpConfig(
             ? clientListener(config.listeners(), values.get(CLIENT_LISTENER))
             : null,
         values.get(ALLOWED_HOSTS),
-        values.get(MAX_SERIES));
+        values.get(MAX_SERIES),
+        values.get(PUBLIC_METRICS));
   }
 
   private static @Nullable Endpoint address(String text) {

@@ -1,6 +1,8 @@
 package io.millrace.console.access;
 
 import io.millrace.console.http.HttpException;
+import io.millrace.console.http.Remote;
+import io.millrace.console.http.Route;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.ApiKey;
@@ -11,6 +13,7 @@ import io.millrace.server.Node;
 import io.millrace.server.NodeContext;
 import io.millrace.server.acl.Permissions;
 import io.millrace.server.config.Endpoint;
+import io.millrace.server.config.HttpConfig;
 import io.millrace.server.identity.Identity;
 import io.millrace.server.peer.BrokerDialer;
 import java.net.InetAddress;
@@ -99,25 +102,37 @@ public final class ClusterAccess implements AutoCloseable {
    * A node that is only a controller does not have the brokers' security settings, so it cannot
    * apply them.
    */
-  public void requireOpenClusterOrBroker() {
+  public void checkOnController(Route.Kind kind, Remote remote) {
     if (context.config().quorum().broker()) {
       return;
     }
-    MetadataImage image = node().image();
-    boolean secured =
-        enforcesAcls()
-            || context.config().listeners().tls().nodes() != null
-            || image.acls().size() > 0;
-    for (BrokerImage broker : image.cluster().brokers().values()) {
-      secured |=
-          broker.endpoints().stream()
-              .anyMatch(one -> !one.securityProtocol().equals(SecurityProtocol.PLAINTEXT.name()));
-    }
-    if (secured) {
+    boolean isLocal = remote.localAddress().isLoopbackAddress();
+    if (kind == Route.Kind.API && (!isLocal || !isKnownToBeOpen())) {
       throw new HttpException(
           403,
-          "This node is only a controller and cannot check logins. Open the console of a broker.");
+          "This node is only a controller and cannot apply the brokers' rules of access. Open the console of a broker.");
     }
+    if (!isLocal
+        && !isKnownToBeOpen()
+        && !HttpConfig.of(context.config()).publicControllerMetrics()) {
+      throw new HttpException(
+          403,
+          "This node is only a controller and cannot check logins. To serve its metrics without one, set http.controller.metrics.public=true.");
+    }
+  }
+
+  private boolean isKnownToBeOpen() {
+    MetadataImage image = node().image();
+    for (BrokerImage broker : image.cluster().brokers().values()) {
+      if (broker.endpoints().stream()
+          .anyMatch(one -> !one.securityProtocol().equals(SecurityProtocol.PLAINTEXT.name()))) {
+        return false;
+      }
+    }
+    return image.cluster().brokers().size() > 0
+        && image.acls().size() == 0
+        && !enforcesAcls()
+        && context.config().listeners().tls().nodes() == null;
   }
 
   @Override
