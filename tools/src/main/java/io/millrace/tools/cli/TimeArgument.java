@@ -110,7 +110,7 @@ public final class TimeArgument {
                     flag
                         + " is '"
                         + text
-                        + "', expected a duration such as PT2H, P7D, 15m or 1h30m",
+                        + "', expected a duration such as 30s, 15m, 1h30m, 7d or PT2H",
                     null));
   }
 }

@@ -103,7 +103,7 @@ final class BrokerProbe implements AutoCloseable {
       case NOT_CONNECTED ->
           protocol.usesTls()
               ? "If this port does not use TLS, set security.protocol to PLAINTEXT or SASL_PLAINTEXT."
-              : "The port is open, but the broker may be stuck, or another program may be listening. If the port uses TLS, set security.protocol to SSL or SASL_SSL.";
+              : "The port is open, but the broker may be stuck, or this may be another kind of port, such as that of the web console (8092 by default; clients use 9092). If the port uses TLS, set security.protocol to SSL or SASL_SSL.";
       case CLOSED ->
           protocol.usesSasl()
               ? "The broker's log says why it closed the connection."

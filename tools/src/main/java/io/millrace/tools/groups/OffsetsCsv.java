@@ -61,8 +61,7 @@ public final class OffsetsCsv {
           add(header == null ? OffsetColumns.unnamed(row) : header.fields(row), groups, offsets);
         }
       } catch (IllegalArgumentException e) {
-        InvalidTextException invalid =
-            row.invalid(e.getMessage() + ": " + String.join(",", row.cells()));
+        InvalidTextException invalid = row.invalid(e.getMessage() + ": " + row.cells());
         if (header != null || !offsets.isEmpty() || OffsetColumns.isHeader(row.cells())) {
           throw invalid;
         }

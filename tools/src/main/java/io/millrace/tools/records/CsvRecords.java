@@ -54,6 +54,13 @@ final class CsvRecords implements RecordSource {
     this.notes = notes;
     Row row = findHeader(options);
     if (row != null) {
+      if (options.headerLine == null
+          && options.keyColumn == null
+          && row.cells().stream().anyMatch(cell -> cell.matches("-?\\d[\\d.,]*"))) {
+        throw row.invalid(
+            "a column's name is a number, so the header seems to be missing; add one, or confirm it with --header-line "
+                + row.line());
+      }
       readHeader(row, options.keyColumn);
     }
   }

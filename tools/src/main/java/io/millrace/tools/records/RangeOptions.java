@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options that say where reading starts and ends. */
 final class RangeOptions {
@@ -49,6 +51,9 @@ final class RangeOptions {
           "End each partition before its first record at or after this time, then exit. Starts at the beginning unless another start is given.")
   private @Nullable String untilTime;
 
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
   private @Nullable Long fromMillis;
   private @Nullable Long untilMillis;
 
@@ -62,7 +67,10 @@ final class RangeOptions {
     if (fromMillis != null && untilMillis != null && untilMillis < fromMillis) {
       throw CommandFailure.usage("--until-time is before --from-time");
     }
-    fromBeginning |= untilTime != null && !hasPosition();
+    fromBeginning |=
+        (untilTime != null
+                || (exitAtEnd && command.commandLine().getParseResult().hasMatchedOption("--grep")))
+            && !hasPosition();
   }
 
   private static @Nullable Long time(String flag, @Nullable String text, Console console) {

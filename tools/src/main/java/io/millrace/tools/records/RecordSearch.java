@@ -70,7 +70,8 @@ final class RecordSearch {
               + " is '"
               + expression
               + "', which is not a regular expression: "
-              + e.getDescription());
+              + e.getDescription()
+              + (flag.equals("--grep") ? "; for plain text, add -F" : ""));
     }
   }
 }

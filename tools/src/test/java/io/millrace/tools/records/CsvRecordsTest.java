@@ -57,4 +57,12 @@ class CsvRecordsTest {
         .asString()
         .contains("line 2 has an empty key", "line 4 looks like a row of totals");
   }
+
+  @Test
+  void tableWithoutAHeader_isRefused() {
+    TextLines lines = TextLines.of(new StringReader("1,Anna\n2,Bob\n"), 200);
+
+    assertThatThrownBy(() -> new CsvRecords("t", lines, new CsvOptions(), null, notes::add))
+        .hasMessageContaining("header seems to be missing");
+  }
 }

@@ -48,7 +48,7 @@ class LoadAndSearchTest {
 
     assertThat(load("produce copy --json", records).out()).contains("\"acknowledged\":3");
 
-    assertThat(consume("copy --json"))
+    assertThat(consume("copy -o start --json"))
         .containsExactlyInAnyOrderElementsOf(records.lines().toList());
     assertThat(load("produce copy --json", "{\"partition\":9}").err())
         .contains("0 to 4", "--ignore-partitions");
@@ -62,7 +62,7 @@ class LoadAndSearchTest {
         .contains("line 3", "--encoding", "1 record was", "--from-line 3");
     load("produce names --json --encoding windows-1252 --from-line 3", lines);
 
-    assertThat(consume("names")).containsExactly("a", "Müller");
+    assertThat(consume("names --grep .")).containsExactly("a", "Müller");
     assertThat(load("produce raw", lines).err())
         .contains("line 3 looks like text", "3 records acknowledged");
   }
@@ -73,7 +73,7 @@ class LoadAndSearchTest {
 
     node.run("queue send jobs -H tag=a -H tag=b", mention, "\033[2J");
 
-    assertThat(consume("jobs -f %h|%K|%s\\n"))
+    assertThat(consume("jobs -o start -f %h|%K|%s\\n"))
         .containsExactly("tag=a,tag=b|-1|" + mention, "tag=a,tag=b|-1|\\u001b[2J");
   }
 
@@ -145,7 +145,7 @@ class LoadAndSearchTest {
                 "-cp",
                 System.getProperty("java.class.path"),
                 "io.millrace.tools.Main"));
-    command.addAll(List.of(("consume --profile test --from-beginning -e " + arguments).split(" ")));
+    command.addAll(List.of(("consume --profile test -e " + arguments).split(" ")));
     Path out = directory.resolve("out");
     Path err = directory.resolve("err");
     ProcessBuilder builder =
