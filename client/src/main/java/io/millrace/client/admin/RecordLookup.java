@@ -16,6 +16,7 @@ import io.millrace.protocol.message.FetchRequest.FetchPartition;
 import io.millrace.protocol.message.FetchRequest.FetchTopic;
 import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.message.FetchResponse.PartitionData;
+import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.CorruptRecordsException;
 import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.Record;
@@ -218,10 +219,12 @@ final class RecordLookup {
       long offset) {
     long next = offset;
     long bytes = 0;
+    int limit =
+        Math.min(cluster.maxDecompressedBytes(), Compression.DEFAULT_MAX_DECOMPRESSED_BYTES);
     List<ConsumerRecord<byte[], byte[]>> found = new ArrayList<>();
     for (RecordBatch batch : records.batches()) {
       if (!batch.isControl() && batch.lastOffset() >= offset) {
-        for (Record record : batch.records()) {
+        for (Record record : batch.records(limit)) {
           if (record.offset() >= offset) {
             ConsumerRecord<byte[], byte[]> decoded = decoder.decode(partition, batch, record);
             found.add(decoded);

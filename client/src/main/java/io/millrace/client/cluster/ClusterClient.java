@@ -50,6 +50,7 @@ public final class ClusterClient {
   private final ClientConfig config;
   private final EventLoop loop;
   private final Clock clock;
+  private volatile int maxDecompressedBytes = Integer.MAX_VALUE;
   private final BrokerPool pool;
   private final Backoff retryBackoff;
   private final boolean autoCreateTopics;
@@ -101,6 +102,15 @@ public final class ClusterClient {
 
   public Clock clock() {
     return clock;
+  }
+
+  /** Limits the batches that admin calls decompress, for a client that shares a broker's heap. */
+  public void limitDecompression(int bytes) {
+    maxDecompressedBytes = bytes;
+  }
+
+  public int maxDecompressedBytes() {
+    return maxDecompressedBytes;
   }
 
   public ClientConfig config() {

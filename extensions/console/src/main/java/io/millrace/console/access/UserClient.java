@@ -20,6 +20,7 @@ final class UserClient implements Caller {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int BUFFER_BYTES = 4 << 20;
+  private static final int MAX_DECOMPRESSED_BYTES = 16 << 20;
 
   private final ClusterAccess cluster;
   private final Identity user;
@@ -41,7 +42,9 @@ final class UserClient implements Caller {
     if (admin == null) {
       UserLinks links = links();
       ClientConfig config = config(links).client();
-      admin = ClusterAdmin.start(config, ClientRuntime.start(config, links, false));
+      ClientRuntime runtime = ClientRuntime.start(config, links, false);
+      runtime.cluster().limitDecompression(MAX_DECOMPRESSED_BYTES);
+      admin = ClusterAdmin.start(config, runtime);
     }
     return admin;
   }

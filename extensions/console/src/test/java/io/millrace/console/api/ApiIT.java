@@ -4,7 +4,9 @@ import static io.millrace.console.HttpNodes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.client.CompressionType;
 import io.millrace.client.NewTopic;
+import io.millrace.client.Producer;
 import io.millrace.client.ProducerRecord;
 import io.millrace.client.TopicPartition;
 import java.nio.file.Path;
@@ -185,6 +187,22 @@ class ApiIT {
       eventually(() -> assertThat(api.get("/cluster").get("problems")).isEmpty());
     }
     assertThat(values(api.get(rest))).isEqualTo("a");
+  }
+
+  @Test
+  void smallBatchThatExpandsTooFar_isRefusedWithTheLimit() {
+    cluster.createTopic("zeros", 1, 0);
+    try (var producer =
+        Producer.builder()
+            .bootstrapServers(cluster.nodes().address(1))
+            .compression(CompressionType.GZIP)
+            .maxRequestSize(20 << 20)
+            .build()) {
+      producer.send(ProducerRecord.of("zeros", new byte[17 << 20])).join();
+    }
+
+    assertThat(api.call(503, "GET", "/topics/zeros/records", "").get("message").asText())
+        .contains("zeros-0 at offset 0", "16777216");
   }
 
   @Test
