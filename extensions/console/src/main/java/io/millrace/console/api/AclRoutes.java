@@ -89,6 +89,8 @@ final class AclRoutes {
 
   /** Removes exactly one rule: a parameter that is left out is never a wildcard. */
   private static Map<String, Integer> remove(Request request) {
+    request.allowOnly(
+        "principal", "permission", "operation", "resourceType", "patternType", "name", "host");
     Rule rule =
         new Rule(
             request.query("principal").orElse(null),

@@ -112,6 +112,7 @@ final class OffsetRoutes {
   }
 
   private static ResetRule rule(Request request, List<TopicPartition> partitions) {
+    request.allowOnly("to", "time", "offset", "by", "topic", "partition");
     return switch (Inputs.choice("to", request.query("to").orElse(null), Target.class)) {
       case EARLIEST -> ResetRule.toEarliest();
       case LATEST -> ResetRule.toLatest();

@@ -77,6 +77,8 @@ final class SearchRoutes {
   }
 
   private static RecordQuery query(Request request) {
+    request.allowOnly(
+        "search", "in", "order", "partition", "offset", "time", "limit", "maxBytes", "cursor");
     RecordFilter.Part part =
         Inputs.choiceOr("in", request.query("in").orElse(null), RecordFilter.Part.ALL);
     return new RecordQuery(

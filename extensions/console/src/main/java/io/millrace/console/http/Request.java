@@ -60,6 +60,17 @@ public final class Request {
     return queries(name).stream().findFirst();
   }
 
+  /** Refuses other query parameters, where ignoring a typo would give a wrong result. */
+  public void allowOnly(String... names) {
+    List<String> known = List.of(names);
+    for (String name : parameters.keySet()) {
+      if (!known.contains(name)) {
+        throw new HttpException(
+            400, "Unknown parameter '" + name + "'. The parameters are " + known + ".");
+      }
+    }
+  }
+
   public List<String> queries(String name) {
     return parameters.getOrDefault(name, List.of());
   }

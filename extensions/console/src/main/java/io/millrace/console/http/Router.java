@@ -61,7 +61,9 @@ public final class Router {
       }
     }
     if (otherMethods.isEmpty()) {
-      throw new HttpException(404, "There is no such path. The API is under /api/v1.");
+      throw new HttpException(
+          404,
+          "There is no such path. /openapi.yaml lists the API. The probes are /health/live, ready, safe-to-stop and cluster.");
     }
     String allowed = String.join(", ", otherMethods);
     return new Route(

@@ -344,6 +344,7 @@ class ApiIT {
       400 | PATCH | /groups/idle/offsets                    | {offsets: [{topic: 'numbers'}]} | 'partition' is missing
       400 | POST  | /topics/numbers/records                 | {key: 'a'}                      | 'value' is missing
       400 | PATCH | /quotas                                 | {user: 'a', type: 'b'}          | 'limit'
+      400 | GET   | /topics/numbers/records?serach=a        | ``                              | Unknown parameter 'serach'
       400 | PUT   | /moves/numbers/0                        | {replicas: [1]}                 | has 3 replicas
       404 | PUT   | /nodes/9/drain                          | {}                              | no node 9
       """)

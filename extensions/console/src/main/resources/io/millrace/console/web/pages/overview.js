@@ -62,7 +62,7 @@ function totals(cluster) {
   return stats({
     "Nodes up": cluster.quorum ? `${cluster.nodes.filter((node) => node.up).length} of ${cluster.nodes.length}` : "–",
     Topics: count(cluster.topics),
-    Partitions: count(cluster.partitions),
+    "Partitions, with internal": count(cluster.partitions),
     "Under-replicated": count(cluster.quorum && cluster.underReplicated),
     "Without leader": count(cluster.quorum && cluster.leaderless),
     Stored: bytes(cluster.quorum && stored),

@@ -19,7 +19,7 @@ import { formatsOf, formatted, preview } from "./content.js";
  */
 export function recordColumns(view, topic) {
   return [
-    ["Time", (record) => time(record.timestamp), "mono nowrap muted optional"],
+    ["Local time", (record) => time(record.timestamp), "mono nowrap muted optional"],
     ["Partition", (record) => record.partition, "number optional"],
     ["Offset", (record) => button(record.offset, () => openRecord(view, topic, record), "link opens-row"), "number"],
     ["Key", (record) => preview(record.key, view.query.search), "mono clip"],
