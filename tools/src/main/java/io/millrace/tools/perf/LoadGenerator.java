@@ -17,6 +17,8 @@ final class LoadGenerator implements AutoCloseable {
   /** Values are slices of this many letters, so that a batch does not compress to nothing. */
   private static final int POOL_BYTES = 8 << 20;
 
+  private static final Duration FAR_BEHIND = Duration.ofSeconds(5);
+
   private final PerfRun run;
   private final String topic;
   private final int recordBytes;
@@ -54,6 +56,7 @@ final class LoadGenerator implements AutoCloseable {
   long send(Schedule schedule, ObjLongConsumer<byte[]> stamp, LongConsumer acknowledged) {
     long start = System.nanoTime();
     long sent = 0;
+    boolean isBehind = false;
     while (failure == null && !run.isStopped()) {
       long elapsed = System.nanoTime() - start;
       long due = schedule.dueNanos(sent, elapsed);
@@ -63,6 +66,11 @@ final class LoadGenerator implements AutoCloseable {
       if (due > elapsed) {
         LockSupport.parkNanos(due - elapsed);
         continue;
+      }
+      if (!isBehind && elapsed - due > FAR_BEHIND.toNanos()) {
+        isBehind = true;
+        run.note(
+            "Sending is far behind --rate, so the run will take longer. Ctrl-C ends it with the results so far.");
       }
       int from = (int) (sent++ * recordBytes % POOL_BYTES);
       byte[] value = Arrays.copyOfRange(pool, from, from + recordBytes);
