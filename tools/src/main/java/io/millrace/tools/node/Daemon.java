@@ -102,6 +102,9 @@ public final class Daemon {
         printWarnings(log, logStart);
         err.println(
             "Ready: " + state.get().message() + " (pid " + process.pid() + ", log " + log + ")");
+        if (!state.get().consoleUrl().isEmpty()) {
+          err.println("Web console: " + state.get().consoleUrl());
+        }
         return ExitCode.OK;
       }
       if (state.isPresent() && state.get().phase() == NodeState.Phase.WAITING) {

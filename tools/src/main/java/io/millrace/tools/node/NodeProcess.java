@@ -106,9 +106,13 @@ public final class NodeProcess {
   }
 
   private void tell(NodeState.Phase phase, String message) {
+    tell(phase, message, "");
+  }
+
+  private void tell(NodeState.Phase phase, String message, String consoleUrl) {
     try {
       if (phase == NodeState.Phase.READY || !belongsToAnother()) {
-        NodeState.ofThisProcess(phase, message).write(stateFile);
+        NodeState.ofThisProcess(phase, message).withConsole(consoleUrl).write(stateFile);
       }
     } catch (IOException e) {
       // The node itself reports an unusable directory, with details.
@@ -167,8 +171,8 @@ public final class NodeProcess {
               + config.quorum().nodeId()
               + (listeners.isEmpty()
                   ? " is ready as a controller"
-                  : " is ready for clients at " + listeners)
-              + node.consoleUrl().map(url -> " and has its console at " + url).orElse(""));
+                  : " is ready for clients at " + listeners),
+          node.consoleUrl().orElse(""));
       String addresses =
           node.listeners().stream()
               .map(

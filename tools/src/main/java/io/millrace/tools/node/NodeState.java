@@ -29,8 +29,18 @@ import java.util.Properties;
  * @param origin identifies the process on Linux without the wall clock; empty elsewhere
  * @param phase the node's lifecycle phase
  * @param message a human-readable status
+ * @param consoleUrl empty unless the node is ready and serves HTTP
  */
-public record NodeState(long pid, long startedMillis, String origin, Phase phase, String message) {
+public record NodeState(
+    long pid, long startedMillis, String origin, Phase phase, String message, String consoleUrl) {
+
+  public NodeState(long pid, long startedMillis, String origin, Phase phase, String message) {
+    this(pid, startedMillis, origin, phase, message, "");
+  }
+
+  NodeState withConsole(String url) {
+    return new NodeState(pid, startedMillis, origin, phase, message, url);
+  }
 
   /** The lifecycle phase of a node. */
   public enum Phase {
@@ -82,7 +92,8 @@ public record NodeState(long pid, long startedMillis, String origin, Phase phase
               Long.parseLong(properties.getProperty("started", "")),
               properties.getProperty("origin", ""),
               Phase.valueOf(properties.getProperty("phase", "")),
-              properties.getProperty("message", "")));
+              properties.getProperty("message", ""),
+              properties.getProperty("console", "")));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }
@@ -100,6 +111,7 @@ public record NodeState(long pid, long startedMillis, String origin, Phase phase
     properties.setProperty("origin", origin);
     properties.setProperty("phase", phase.name());
     properties.setProperty("message", message);
+    properties.setProperty("console", consoleUrl);
     StringWriter text = new StringWriter();
     properties.store(text, null);
     Path next = file.resolveSibling(FILE + ".tmp");

@@ -63,8 +63,10 @@ final class NodeStatusCommand implements Callable<Integer> {
       if (!running) {
         console.say(
             "Its data is in " + node.storage().metadataDir() + "." + config.hintAtFile("status"));
-      } else {
+      } else if (state.get().phase() != NodeState.Phase.READY) {
         console.say(state.get().message());
+      } else if (!state.get().consoleUrl().isEmpty()) {
+        console.say("Web console: " + state.get().consoleUrl());
       }
     }
     return running && state.get().phase() == NodeState.Phase.READY
