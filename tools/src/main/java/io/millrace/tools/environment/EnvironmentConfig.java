@@ -58,6 +58,19 @@ public final class EnvironmentConfig {
       warnings.add("Ignored variables: " + String.join(", ", ignored));
     }
     config = withKafkasAuthorizer(parse());
+    if (ContainerDefaults.isNewNode(settings) && lacksUsers(environment)) {
+      warnings.add(
+          "Clients must log in, but this node creates no user. Unless another node does, set MILLRACE_ADMIN_PASSWORD, or KAFKA_CLIENT_USERS and KAFKA_CLIENT_PASSWORDS.");
+    }
+  }
+
+  private boolean lacksUsers(Map<String, String> environment) {
+    var listeners = config.sasl().listeners().values();
+    return !listeners.isEmpty()
+        && listeners.stream().allMatch(one -> one.plainUsers().isEmpty() && one.oauth() == null)
+        && config.sasl().initialUsers().isEmpty()
+        && environment.keySet().stream()
+            .noneMatch(name -> name.startsWith("MILLRACE_ADMIN_PASSWORD"));
   }
 
   /** The properties file that is mounted where one of Kafka's images would read it. */

@@ -76,15 +76,18 @@ final class Settings {
     return List.of(names.strip().toLowerCase(Locale.ROOT).split("\\s*,\\s*"));
   }
 
+  private boolean mentions(String message, String key) {
+    return Pattern.compile("(?<![\\w.])" + Pattern.quote(key) + "(?!\\.?\\w)")
+            .matcher(message)
+            .find()
+        || (key.contains("log.dir") && message.contains("data directory"));
+  }
+
   /** Says which variables set the keys that a message mentions; empty if none did. */
   String sourcesOf(String message) {
     return variableByKey.entrySet().stream()
         .filter(one -> !one.getValue().isEmpty())
-        .filter(
-            one ->
-                Pattern.compile("(?<![\\w.])" + Pattern.quote(one.getKey()) + "(?!\\.?\\w)")
-                    .matcher(message)
-                    .find())
+        .filter(one -> mentions(message, one.getKey()))
         .map(one -> one.getKey() + " is set by " + one.getValue() + ".")
         .collect(Collectors.joining(" "));
   }

@@ -145,6 +145,19 @@ final class EnvironmentConfigTest {
   }
 
   @Test
+  void loginsWithoutUsers_getAWarning() {
+    assertThat(read(SASL).warnings().toString()).contains("creates no user");
+    assertThat(read(SASL, "MILLRACE_ADMIN_PASSWORD=a").warnings().toString())
+        .doesNotContain("creates no user");
+  }
+
+  @Test
+  void unusableDirectory_isTracedToItsVariable() {
+    assertThat(read("KAFKA_LOG_DIRS=" + root).sourcesOf("cannot use data directory " + root))
+        .contains("KAFKA_LOG_DIRS");
+  }
+
+  @Test
   void jaasFile_givesUsersAndIsNeverQuoted() throws IOException {
     String module = "KafkaServer { org.apache.kafka.common.security.plain.PlainLoginModule ";
     Path jaas = write("jaas", module + "required user_a=\"hunter2\"; };");
