@@ -66,17 +66,17 @@ class RestoreTest {
     send();
     three.close();
     two.close();
-    assertThat(state().isr()).containsExactly(2);
+    TestNodes.awaitTrue(() -> state().isr().equals(List.of(2)));
 
     if (snapshot) {
       Files.delete(directory.resolve("backup/.clean-shutdown"));
       TestNodes.await(start(2, "backup"));
-      assertThat(state().leader()).isEqualTo(2);
+      TestNodes.awaitTrue(() -> state().leader() == 2);
       TestNodes.await(start(3, "3"));
     } else {
       CompletableFuture<Node> restored = start(2, "backup");
       TestNodes.await(start(3, "3"));
-      assertThat(state().leader()).isEqualTo(3);
+      TestNodes.awaitTrue(() -> state().leader() == 3);
       TestNodes.await(restored);
     }
 

@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +50,7 @@ class ClientConnectionTest {
   private final List<CompletableFuture<Reply>> answers = new ArrayList<>();
   private final List<Peer> peers = new ArrayList<>();
   private final List<String> heard = new ArrayList<>();
+  private final List<EmbeddedChannel> channels = new ArrayList<>();
   private MemoryBudget budget = new MemoryBudget(10);
   private final Quotas quotas = new Quotas(Clock.system());
   private final ResponseMemory memory =
@@ -75,6 +77,20 @@ class ClientConnectionTest {
           return answer;
         }
       };
+
+  @AfterEach
+  void releaseRequestsAndResponses() {
+    channels.forEach(EmbeddedChannel::close);
+    List.copyOf(answers).forEach(answer -> answer.complete(Reply.NONE));
+    for (EmbeddedChannel channel : channels) {
+      channel.runPendingTasks();
+      for (Object sent : channel.outboundMessages()) {
+        if (sent instanceof OutboundFrame frame) {
+          frame.release();
+        }
+      }
+    }
+  }
 
   @Test
   void producerOverItsQuota_isNotReadUntilTheQuotaIsRemoved() {
@@ -369,7 +385,9 @@ class ClientConnectionTest {
         .get(0)
         .complete(Reply.of(MetadataResponse.builder().clusterId("x".repeat(20_000)).build()));
     client.runPendingTasks();
-    assertThat(client.<OutboundFrame>readOutbound().sizeInBytes()).isGreaterThan(20_000);
+    OutboundFrame sent = client.readOutbound();
+    assertThat(sent.sizeInBytes()).isGreaterThan(20_000);
+    sent.release();
     assertThat(memory.unsent().used()).isZero();
     assertThat(memory.waiting().used()).isZero();
   }
@@ -414,13 +432,16 @@ class ClientConnectionTest {
             Clock.system(),
             memory);
     FrameDecoder frames = new FrameDecoder(FrameLimits.DEFAULT);
-    return new EmbeddedChannel(
-        frames,
-        new ClientConnection(
-            shared,
-            new Peer("a test", new ManualLoop()),
-            new RequestDecoder(never, FrameLimits.DEFAULT, "CLIENTS"),
-            frames));
+    EmbeddedChannel channel =
+        new EmbeddedChannel(
+            frames,
+            new ClientConnection(
+                shared,
+                new Peer("a test", new ManualLoop()),
+                new RequestDecoder(never, FrameLimits.DEFAULT, "CLIENTS"),
+                frames));
+    channels.add(channel);
+    return channel;
   }
 
   private static ByteBuf produce() {
