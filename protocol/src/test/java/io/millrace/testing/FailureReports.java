@@ -27,6 +27,7 @@ final class FailureReports extends AppenderBase<ILoggingEvent> {
       Logger logger = logging.getLogger(reporter);
       logger.setLevel(Level.WARN);
       logger.addAppender(this);
+      logger.setAdditive(false); // a failed test shows its reports anyway
     }
   }
 

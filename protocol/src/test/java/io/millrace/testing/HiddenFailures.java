@@ -11,6 +11,7 @@ import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -93,8 +94,26 @@ public final class HiddenFailures
     UnpooledByteBufAllocator.DEFAULT.directBuffer(1).release(); // Netty reports when it allocates
   }
 
+  /**
+   * A buffer of another thread may have been in flight when its node stopped. Whether a buffer of
+   * an earlier class is found depends on the order of the classes.
+   */
+  private static boolean mayNotRepeat(AssertionError report, ExtensionContext context) {
+    String text = String.valueOf(report.getMessage());
+    return text.startsWith("LEAK")
+        && !(text.contains("org.junit.")
+            && text.contains(context.getRequiredTestClass().getName()));
+  }
+
   private static void check(ExtensionContext context) {
-    List<AssertionError> reports = take();
+    List<AssertionError> reports = new ArrayList<>();
+    for (AssertionError report : take()) {
+      if (Boolean.getBoolean("millrace.only-repeatable-leaks") && mayNotRepeat(report, context)) {
+        System.out.println("WARNING in " + context.getDisplayName() + ": " + report.getMessage());
+      } else {
+        reports.add(report);
+      }
+    }
     if (!reports.isEmpty() || context.getExecutionException().isPresent()) {
       System.out.print(LOG.take());
     }

@@ -26,6 +26,7 @@ final class Loops {
   private final List<ThreadEventLoop> all = new ArrayList<>();
   private final List<IdleThreadExecutor> readers = new ArrayList<>();
   private final LongAdder failedTasks = new LongAdder();
+  private volatile boolean ignoresFailures;
 
   Loops(int nodeId, Clock clock) {
     this.suffix = "@" + nodeId;
@@ -42,6 +43,9 @@ final class Loops {
   synchronized ThreadEventLoop start(String name, Consumer<Throwable> reaction) {
     LoopFailureHandler onFailure =
         (loop, failure) -> {
+          if (ignoresFailures) {
+            return;
+          }
           LoopFailureHandler.log(loop, failure);
           if (!LoopFailureHandler.isShutdown(failure)) {
             failedTasks.increment();
@@ -62,6 +66,11 @@ final class Loops {
             LogDirectory.RECOMMENDED_WAITING_READS);
     readers.add(executor);
     return executor;
+  }
+
+  /** For a kill, which drops the logs while tasks may still use them. */
+  void ignoreFailures() {
+    ignoresFailures = true;
   }
 
   /** The number of tasks that have thrown, for metrics. */

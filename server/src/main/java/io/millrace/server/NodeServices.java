@@ -44,6 +44,7 @@ final class NodeServices {
   }
 
   void kill() {
+    loops.ignoreFailures();
     end(List.of(NodeService::kill));
   }
 
