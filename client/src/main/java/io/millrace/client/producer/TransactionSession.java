@@ -147,7 +147,7 @@ final class TransactionSession implements IdentitySource {
     ApiVersionsRequest request =
         ApiVersionsRequest.builder()
             .clientSoftwareName("millrace")
-            .clientSoftwareVersion("0.1.0")
+            .clientSoftwareVersion("1.0.0")
             .build();
     return coordinators
         .send(transactionalId, request, Short.MAX_VALUE, requestNanos())

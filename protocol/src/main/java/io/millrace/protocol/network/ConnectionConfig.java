@@ -44,7 +44,7 @@ public record ConnectionConfig(
         FrameLimits.DEFAULT.withMaxFrameBytes(Integer.MAX_VALUE - 8),
         false,
         "millrace",
-        "0.1.0",
+        "1.0.0",
         ConnectionSecurity.NONE);
   }
 
