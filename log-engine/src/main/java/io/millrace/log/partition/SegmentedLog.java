@@ -21,6 +21,7 @@ import io.millrace.log.producer.ProducerBatch;
 import io.millrace.log.segment.DamagedSegmentException;
 import io.millrace.log.segment.FormerSegments;
 import io.millrace.log.segment.Segment;
+import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.DiskWork;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.log.storage.TooManyOpenFilesException;
@@ -699,7 +700,16 @@ public final class SegmentedLog implements PartitionLog {
   private void damageFound(LogDamage damage) {
     LOG.error("flushed data is damaged partition={} reason={}", state.id, damage.what());
     state.damage = damage;
-    onFlushLoop(() -> damage.remember(state.storage, state.directory()));
+    onFlushLoop(
+        () -> {
+          // A new log may never have been flushed. With the mark but no id, it could not be opened
+          // again.
+          if (state.storage.exists(AtomicFile.join(state.directory(), PartitionMetadata.FILE))) {
+            PartitionMetadata.force(state.storage, state.directory());
+            state.storage.syncDirectory(state.directory());
+          }
+          damage.remember(state.storage, state.directory());
+        });
   }
 
   /**
