@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 /** A follower's connection to a leader: real bytes over the simulated network. */
 final class SimulatedEndpoint implements LeaderEndpoint {
 
-  static final short VERSION = 17;
+  static final short VERSION = 18; // the first with the follower's high watermark
 
   private final SimulatedNetwork network;
   private final int from;
