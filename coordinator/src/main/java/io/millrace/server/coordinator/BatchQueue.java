@@ -5,6 +5,7 @@ import io.millrace.server.coordinator.CoordinatorResult.Delivery;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +35,11 @@ final class BatchQueue {
 
   private final IntSupplier maxBatchBytes;
   private final ArrayDeque<Batch> batches = new ArrayDeque<>();
+  private final AtomicLong bytesOfAllShards;
   private long bytes;
 
-  BatchQueue(IntSupplier maxBatchBytes) {
+  BatchQueue(IntSupplier maxBatchBytes, AtomicLong bytesOfAllShards) {
+    this.bytesOfAllShards = bytesOfAllShards;
     this.maxBatchBytes = maxBatchBytes;
   }
 
@@ -85,7 +88,7 @@ final class BatchQueue {
       batch.fill(record);
     }
     batch.deliveries.addAll(deliveries);
-    bytes += added;
+    count(added);
   }
 
   private Batch next() {
@@ -98,13 +101,18 @@ final class BatchQueue {
   @Nullable Batch poll() {
     Batch batch = batches.poll();
     if (batch != null) {
-      bytes -= batch.bytes;
+      count(-batch.bytes);
     }
     return batch;
   }
 
   void clear() {
     batches.clear();
-    bytes = 0;
+    count(-bytes);
+  }
+
+  private void count(long change) {
+    bytes += change;
+    bytesOfAllShards.addAndGet(change);
   }
 }

@@ -1,10 +1,12 @@
 package io.millrace.server.coordinator;
 
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Statistics of all shards of a coordinator. May be used from any thread. */
 public final class CoordinatorStats {
+  private final AtomicLong waitingBytes = new AtomicLong();
   private final LongAdder batches = new LongAdder();
   private final LongAdder records = new LongAdder();
   private final LongAdder loads = new LongAdder();
@@ -55,5 +57,10 @@ public final class CoordinatorStats {
   /** How often waiting requests were rejected because a commit was slow. */
   public long stuckCommits() {
     return stuck.sum();
+  }
+
+  /** The size of the records that wait to be appended, in all shards. */
+  AtomicLong waitingBytes() {
+    return waitingBytes;
   }
 }

@@ -47,11 +47,11 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
 
   private static final long MEMORY_CHECK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /**
-   * Requests are rejected while more than this waits to be appended. A node has up to 150 shards.
-   */
-  private static final long MAX_WAITING_BYTES =
-      Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 256);
+  /** A shard rejects requests while more than this waits in all shards of its coordinator. */
+  private static final long MAX_WAITING_BYTES = Runtime.getRuntime().maxMemory() / 16;
+
+  /** Unless it has less than this itself, so that a stuck shard does not stop the others. */
+  private static final long GUARANTEED_WAITING_BYTES = MAX_WAITING_BYTES / 128;
 
   /**
    * Limits the memory of a shard whose log stays unreadable. Missed events only delay a cleanup.
@@ -108,7 +108,7 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
     this.loop = loop;
     this.log = log;
     this.setup = setup;
-    this.waiting = new BatchQueue(log::maxBatchBytes);
+    this.waiting = new BatchQueue(log::maxBatchBytes, setup.stats().waitingBytes());
     this.alarm = new ShardAlarm(loop, timers);
     this.shard = setup.factory().apply(partition);
   }
@@ -146,7 +146,8 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
       fail(answer, ErrorCode.NOT_COORDINATOR);
       return;
     }
-    if (waiting.bytes() > MAX_WAITING_BYTES) {
+    if (waiting.bytes() > GUARANTEED_WAITING_BYTES
+        && setup.stats().waitingBytes().get() > MAX_WAITING_BYTES) {
       shard.onRequestsRejected();
       fail(answer, ErrorCode.COORDINATOR_NOT_AVAILABLE);
       return;
