@@ -1,9 +1,9 @@
 # In the root of a clone: docker build -f deploy/image/Dockerfile -t millrace .
 
 # Any Debian or Ubuntu image with Java 17 or newer.
-ARG BASE=docker.io/library/eclipse-temurin:17-jre
+ARG BASE=eclipse-temurin:17-jre
 
-FROM docker.io/library/maven:3.9-eclipse-temurin-17 AS build
+FROM maven:3.9-eclipse-temurin-17 AS build
 WORKDIR /source
 COPY . .
 RUN --mount=type=cache,target=/root/.m2 ./millrace --version && deploy/image/stage /millrace
