@@ -27,7 +27,7 @@ final class MovePace implements CopyLimit {
 
   private static final long LONGEST_REST_NANOS = 1_000_000_000L;
 
-  /** docs/performance.md shows what each speed costs producers. */
+  /** Decision 172 shows what each speed costs producers. */
   enum Speed {
     /** Producers hardly notice the copy. */
     GENTLE(256 << 10, 6),
