@@ -6,7 +6,7 @@ ARG BASE=eclipse-temurin:17-jre
 FROM maven:3.9-eclipse-temurin-17 AS build
 WORKDIR /source
 COPY . .
-RUN --mount=type=cache,target=/root/.m2 ./millrace --version && deploy/image/stage /millrace
+RUN ./millrace --version && deploy/image/stage /millrace
 
 FROM ${BASE}
 COPY --from=build /millrace /opt/millrace
