@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
     description = "Runs Millrace and Apache Kafka in turns, and writes a table and a chart.",
     footer = {
       "",
-      "All scenarios take about 40 minutes and up to 80 GB of disk.",
+      "All scenarios take over half an hour and tens of GB of disk.",
       "",
       "Examples:",
       "  bench/run compare produce-1k-rf3 --warm-up 10 --runs 3",
@@ -37,7 +37,7 @@ final class CompareCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "SCENARIO",
       completionCandidates = Scenario.Names.class,
-      description = "Default: all of ${COMPLETION-CANDIDATES}.")
+      description = "Default: all. Any of ${COMPLETION-CANDIDATES}.")
   List<String> names = new ArrayList<>();
 
   @Option(

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class RefusedConnectionTest {
   @Test
-  void refusal_isToldFromOtherErrorsInAnyLanguage() {
+  void refusal_isRecognizedInAnyLanguage() {
     assertThat(VoterLine.refused(new ConnectException("Verbindungsaufbau abgelehnt"))).isTrue();
     assertThat(VoterLine.refused(new ConnectException("failed with error(-111): abgelehnt")))
         .isTrue();

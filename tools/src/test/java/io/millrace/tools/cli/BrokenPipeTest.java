@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class BrokenPipeTest {
   @Test
-  void closedReader_isToldFromOtherErrors() throws IOException {
+  void closedReader_isDistinguishedFromOtherErrors() throws IOException {
     Pipe pipe = Pipe.open();
     pipe.source().close();
 
