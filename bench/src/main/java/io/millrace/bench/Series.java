@@ -54,12 +54,7 @@ public final class Series {
   /** Writes the results after each scenario, so that a failure keeps the earlier ones. */
   public Comparison compare(Distribution subject, Distribution baseline, List<Scenario> scenarios)
       throws Exception {
-    if (runs < 1 || seconds < 1 || warmUp < 1) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "--runs, --seconds and --warm-up must be at least 1, but are %s, %s and %s"
-              .formatted(runs, seconds, warmUp));
-    }
+    check();
     var results = new Comparison(subject.name(), baseline.name());
     for (int nodes : scenarios.stream().map(Scenario::nodes).distinct().toList()) {
       try (var first = new Cluster(subject, nodes, out);
@@ -83,25 +78,50 @@ public final class Series {
     return results;
   }
 
-  private void measure(
-      Scenario scenario, int warming, Cluster first, Cluster second, Comparison results)
-      throws Exception {
-    if (!scenario.workload().restartsNodes()) {
-      System.err.printf("%s: warming up%n", scenario.name());
-      run(scenario, first, warming);
-      run(scenario, second, warming);
-    }
-    for (int i = 1; i <= runs; i++) {
-      System.err.printf("%s: run %d of %d%n", scenario.name(), i, runs);
-      List<Figure> ahead = i % 2 == 0 ? run(scenario, second, seconds) : null;
-      List<Figure> ofFirst = run(scenario, first, seconds);
-      results.add(scenario.name(), ofFirst, ahead == null ? run(scenario, second, seconds) : ahead);
+  void check() {
+    if (runs < 1 || seconds < 1 || warmUp < 1) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--runs, --seconds and --warm-up must be at least 1, but are %s, %s and %s"
+              .formatted(runs, seconds, warmUp));
     }
   }
 
-  private static List<Figure> run(Scenario scenario, Cluster cluster, int length) throws Exception {
+  private void measure(
+      Scenario scenario, int warming, Cluster first, Cluster second, Comparison results)
+      throws Exception {
+    alternate(
+        scenario.name(),
+        scenario.workload().restartsNodes() ? 0 : warming,
+        length -> scenario.workload().run(first, length),
+        length -> scenario.workload().run(second, length),
+        results);
+  }
+
+  /** One side of a comparison. */
+  interface Trial {
+    List<Figure> run(Duration length) throws Exception;
+  }
+
+  /** Warms both sides up for this many seconds, and then runs them in turns. */
+  void alternate(String name, int warming, Trial first, Trial second, Comparison results)
+      throws Exception {
+    if (warming > 0) {
+      System.err.printf("%s: warming up%n", name);
+      run(first, warming);
+      run(second, warming);
+    }
+    for (int i = 1; i <= runs; i++) {
+      System.err.printf("%s: run %d of %d%n", name, i, runs);
+      List<Figure> ahead = i % 2 == 0 ? run(second, seconds) : null;
+      List<Figure> ofFirst = run(first, seconds);
+      results.add(name, ofFirst, ahead == null ? run(second, seconds) : ahead);
+    }
+  }
+
+  private static List<Figure> run(Trial trial, int length) throws Exception {
     // Otherwise one broker's flushes would wait for what the other has left in the page cache.
     new ProcessBuilder("sync").inheritIO().start().waitFor();
-    return scenario.workload().run(cluster, Duration.ofSeconds(length));
+    return trial.run(Duration.ofSeconds(length));
   }
 }
