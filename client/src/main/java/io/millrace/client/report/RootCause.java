@@ -1,0 +1,38 @@
+package io.millrace.client.report;
+
+import java.util.regex.Pattern;
+
+/** Reduces the stack trace of a failed Kafka Connect task to one line. */
+public final class RootCause {
+  private static final int LENGTH_MAX = 500;
+  private static final String CAUSED_BY = "Caused by: ";
+  private static final Pattern PACKAGE = Pattern.compile("^[a-z][\\w.]*\\.(?=[A-Z][\\w$]*(:|$))");
+
+  /** These say "Connection refused" or "Broken pipe"; the exception around them says to what. */
+  private static final Pattern WITHOUT_CONTEXT =
+      Pattern.compile("java\\.net\\.|java\\.io\\.EOFException|[\\w.$]+$");
+
+  private RootCause() {}
+
+  /** The innermost exception and its message, without passwords. */
+  public static String of(String trace) {
+    String root = trace.lines().findFirst().orElse("");
+    String around = "";
+    for (String line : trace.lines().toList()) {
+      if (line.startsWith(CAUSED_BY)) {
+        around = root;
+        root = line.substring(CAUSED_BY.length());
+      }
+    }
+    String cause =
+        Passwords.hide(
+            !around.isEmpty() && WITHOUT_CONTEXT.matcher(root).lookingAt()
+                ? withoutPackage(around) + " (" + withoutPackage(root) + ")"
+                : withoutPackage(root));
+    return cause.length() > LENGTH_MAX ? cause.substring(0, LENGTH_MAX) + "..." : cause;
+  }
+
+  private static String withoutPackage(String exception) {
+    return PACKAGE.matcher(exception.strip()).replaceFirst("");
+  }
+}
