@@ -23,6 +23,7 @@
     <module>replication</module>
     <module>coordinator</module>
     <module>server</module>
+    <module>extensions/s3</module>
     <module>client</module>
     <module>extensions/console</module>
     <module>tools</module>

@@ -1,0 +1,227 @@
+package io.millrace.s3;
+
+import io.millrace.store.Bucket;
+import io.millrace.store.BucketAddress;
+import io.millrace.store.ListedObject;
+import io.millrace.store.ObjectContent;
+import io.millrace.store.StoreException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.exception.RetryableException;
+import software.amazon.awssdk.http.AbortableInputStream;
+import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.MultipartUpload;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
+import software.amazon.awssdk.services.s3.model.S3Error;
+
+/** The objects under one prefix of an S3 bucket. */
+final class S3Bucket implements Bucket {
+  private static final int KEYS_PER_REQUEST = 1000;
+
+  /** The bytes are null if the headers showed that they are not the wanted ones. */
+  private record Download(GetObjectResponse headers, @Nullable ByteBuffer bytes) {}
+
+  private final S3Calls calls;
+  private final String bucket;
+  private final String root;
+
+  S3Bucket(BucketAddress address) {
+    String path = address.url().getPath();
+    this.calls = new S3Calls(address);
+    this.bucket = address.url().getAuthority();
+    this.root = path.isEmpty() ? "" : path.substring(1) + "/";
+  }
+
+  @Override
+  public void put(String key, ObjectContent content) throws IOException {
+    upload(key).send(content);
+  }
+
+  @Override
+  public ByteBuffer get(String key, long position, int length) throws IOException {
+    if (length == 0) {
+      return ByteBuffer.allocate(0);
+    }
+    String range = position + "-" + (position + length - 1);
+    Download found =
+        download(
+            key,
+            "bytes=" + range,
+            headers ->
+                headers.contentLength() == length
+                    && (headers.contentRange() == null
+                        ? position == 0
+                        : headers.contentRange().startsWith("bytes " + range + "/")));
+    if (found.bytes() == null) {
+      throw found.headers().contentLength() < length
+          ? StoreException.tooShort(key, position + length)
+          : new StoreException(
+              StoreException.Kind.FAILED, "the store ignored the range " + range + " of " + key);
+    }
+    return found.bytes();
+  }
+
+  @Override
+  public ByteBuffer getAll(String key, int maxBytes) throws IOException {
+    Download found = download(key, null, headers -> headers.contentLength() <= maxBytes);
+    if (found.bytes() == null) {
+      throw StoreException.tooLarge(key, found.headers().contentLength(), maxBytes);
+    }
+    return found.bytes();
+  }
+
+  private Download download(String key, @Nullable String range, Predicate<GetObjectResponse> wanted)
+      throws StoreException {
+    GetObjectRequest request =
+        GetObjectRequest.builder().bucket(bucket).key(root + key).range(range).build();
+    return calls.call(
+        "s3:GetObject",
+        key,
+        s3 ->
+            s3.getObject(
+                request,
+                (headers, body) -> {
+                  if (headers.contentLength() == null) {
+                    throw RetryableException.create("the answer has no Content-Length");
+                  }
+                  if (!wanted.test(headers)) {
+                    body.abort();
+                    return new Download(headers, null);
+                  }
+                  return new Download(
+                      headers, readFully(body, Math.toIntExact(headers.contentLength())));
+                }));
+  }
+
+  /** The JDK's client can end a body that was cut off without an exception. */
+  private static ByteBuffer readFully(AbortableInputStream body, int length) {
+    byte[] bytes = new byte[length];
+    try {
+      int received = body.readNBytes(bytes, 0, length);
+      if (received < length) {
+        throw RetryableException.create(
+            "the answer ended after " + received + " of " + length + " bytes");
+      }
+    } catch (IOException e) {
+      throw RetryableException.create("the answer broke off: " + e.getMessage(), e);
+    }
+    return ByteBuffer.wrap(bytes);
+  }
+
+  @Override
+  public List<ListedObject> list(String prefix, String after) throws IOException {
+    return calls.call(
+        "s3:ListBucket",
+        prefix,
+        s3 -> {
+          // S3 may return empty pages before the end.
+          for (ListObjectsV2Response page :
+              s3.listObjectsV2Paginator(
+                  list ->
+                      list.bucket(bucket)
+                          .prefix(root + prefix)
+                          .maxKeys(KEYS_PER_REQUEST)
+                          .startAfter(after.isEmpty() ? null : root + after))) {
+            if (page.isTruncated() == null) {
+              // The SDK takes a body that was cut before its first byte for an empty listing.
+              throw RetryableException.create("the answer is not a complete listing");
+            }
+            List<ListedObject> found =
+                page.contents().stream()
+                    .filter(object -> !object.key().endsWith("/"))
+                    .map(
+                        object ->
+                            new ListedObject(
+                                object.key().substring(root.length()),
+                                object.size(),
+                                object.lastModified().toEpochMilli()))
+                    .toList();
+            if (!found.isEmpty()) {
+              return found;
+            }
+          }
+          return List.of();
+        });
+  }
+
+  @Override
+  public void delete(List<String> keys) throws IOException {
+    for (int from = 0; from < keys.size(); from += KEYS_PER_REQUEST) {
+      List<ObjectIdentifier> objects =
+          keys.subList(from, Math.min(keys.size(), from + KEYS_PER_REQUEST)).stream()
+              .map(key -> ObjectIdentifier.builder().key(root + key).build())
+              .toList();
+      // The request succeeds even if it deletes nothing.
+      List<S3Error> errors =
+          calls
+              .call(
+                  "s3:DeleteObject",
+                  keys.get(from),
+                  s3 ->
+                      s3.deleteObjects(
+                          request ->
+                              request
+                                  .bucket(bucket)
+                                  .delete(delete -> delete.objects(objects).quiet(true))))
+              .errors();
+      for (S3Error error : errors) {
+        if (!"NoSuchKey".equals(error.code())) {
+          throw calls.refusal(
+              "s3:DeleteObject",
+              error.key().substring(root.length()),
+              String.valueOf(error.code()),
+              null);
+        }
+      }
+    }
+  }
+
+  @Override
+  public int abortUploads(long beforeMillis) throws IOException {
+    List<MultipartUpload> abandoned =
+        calls.call(
+            "s3:ListBucketMultipartUploads",
+            "",
+            s3 ->
+                s3
+                    .listMultipartUploadsPaginator(list -> list.bucket(bucket).prefix(root))
+                    .uploads()
+                    .stream()
+                    .filter(
+                        upload ->
+                            isOurs(upload.key())
+                                && upload.initiated() != null
+                                && upload.initiated().toEpochMilli() < beforeMillis)
+                    .limit(KEYS_PER_REQUEST)
+                    .toList());
+    for (MultipartUpload upload : abandoned) {
+      upload(upload.key().substring(root.length())).abort(upload.uploadId());
+    }
+    return abandoned.size();
+  }
+
+  /** Other programs may upload to the same bucket, above all if the prefix is empty. */
+  private boolean isOurs(String fullKey) {
+    return fullKey.startsWith(root + "topics/") || fullKey.startsWith(root + "cluster/");
+  }
+
+  @Override
+  public void tryAbort(String key) throws IOException {
+    S3Upload upload = upload(key);
+    upload.abort(upload.begin());
+  }
+
+  private S3Upload upload(String key) {
+    return new S3Upload(calls, bucket, root, key);
+  }
+
+  @Override
+  public void close() {
+    calls.close();
+  }
+}

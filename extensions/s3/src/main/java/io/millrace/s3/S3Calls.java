@@ -1,0 +1,159 @@
+package io.millrace.s3;
+
+import io.millrace.store.BucketAddress;
+import io.millrace.store.StoreException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.retries.api.BackoffStrategy;
+import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/** Sets up the SDK's client, and translates its failures. Thread-safe. */
+final class S3Calls implements AutoCloseable {
+  private static final int ATTEMPTS = 6;
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration CALL_TIMEOUT = Duration.ofMinutes(2);
+
+  private final BucketAddress address;
+  private @Nullable S3Client client;
+
+  S3Calls(BucketAddress address) {
+    this.address = address;
+  }
+
+  /**
+   * Makes one request, which the SDK repeats after a temporary failure.
+   *
+   * @param permission the action that a policy must allow, for the error message
+   */
+  <T> T call(String permission, String key, Function<S3Client, T> request) throws StoreException {
+    try {
+      return request.apply(client());
+    } catch (S3Exception e) {
+      String code = e.awsErrorDetails() == null ? null : e.awsErrorDetails().errorCode();
+      throw refusal(permission, key, code == null ? "HTTP " + e.statusCode() : code, e);
+    } catch (SdkException | UncheckedIOException e) {
+      if (String.valueOf(e.getMessage()).startsWith("Unable to load credentials")) {
+        throw new StoreException(
+            StoreException.Kind.DENIED,
+            "found no credentials for "
+                + address.url()
+                + "; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the machine a role",
+            e);
+      }
+      if (String.valueOf(e.getMessage()).startsWith("Unable to load region")) {
+        throw new StoreException(
+            StoreException.Kind.FAILED,
+            "found no region for " + address.url() + "; set remote.storage.region",
+            e);
+      }
+      throw new StoreException(
+          StoreException.Kind.FAILED, describe(permission, key) + e.getMessage(), e);
+    }
+  }
+
+  StoreException refusal(String permission, String key, String code, @Nullable S3Exception cause) {
+    String failed = describe(permission, key) + code;
+    return switch (code) {
+      case "NoSuchKey", "NoSuchUpload" -> StoreException.missing(key);
+      case "InvalidRange", "HTTP 416" ->
+          new StoreException(
+              StoreException.Kind.DAMAGED, failed + "; the object is too short", cause);
+      case "AccessDenied", "HTTP 403" ->
+          new StoreException(
+              StoreException.Kind.DENIED, failed + "; grant the permission " + permission, cause);
+      case "InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken" ->
+          new StoreException(StoreException.Kind.DENIED, failed + "; check the credentials", cause);
+      case "NoSuchBucket" ->
+          new StoreException(
+              StoreException.Kind.FAILED,
+              failed + "; create the bucket or correct remote.storage.url",
+              cause);
+      case "PermanentRedirect", "AuthorizationHeaderMalformed" ->
+          new StoreException(
+              StoreException.Kind.FAILED,
+              failed + "; set remote.storage.region to the bucket's region",
+              cause);
+      default ->
+          new StoreException(
+              StoreException.Kind.FAILED,
+              cause == null ? failed : failed + ": " + cause.getMessage(),
+              cause);
+    };
+  }
+
+  private String describe(String permission, String key) {
+    return permission
+        + " on "
+        + address.url()
+        + "/"
+        + key
+        + (address.endpoint().isEmpty() ? "" : " at " + address.endpoint())
+        + " failed: ";
+  }
+
+  /** Built on first use, because loading the SDK and finding the region would delay a start. */
+  private synchronized S3Client client() {
+    if (client == null) {
+      client = build();
+    }
+    return client;
+  }
+
+  private S3Client build() {
+    BackoffStrategy backoff =
+        BackoffStrategy.exponentialDelay(Duration.ofMillis(100), Duration.ofSeconds(5));
+    S3ClientBuilder builder =
+        S3Client.builder()
+            .httpClientBuilder(
+                UrlConnectionHttpClient.builder()
+                    .connectionTimeout(CONNECT_TIMEOUT)
+                    .socketTimeout(SILENCE_TIMEOUT))
+            // Many compatible stores reject the SDK's newer checksums. All of them check
+            // Content-MD5.
+            .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+            .addPlugin(LegacyMd5Plugin.create())
+            .serviceConfiguration(
+                s3 -> s3.chunkedEncodingEnabled(false).expectContinueEnabled(false))
+            .overrideConfiguration(
+                calls ->
+                    calls
+                        .apiCallTimeout(CALL_TIMEOUT)
+                        .retryStrategy(
+                            AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                                .maxAttempts(ATTEMPTS)
+                                .backoffStrategy(backoff)
+                                .throttlingBackoffStrategy(backoff)
+                                .build()));
+    if (!address.endpoint().isEmpty()) {
+      builder
+          .endpointOverride(URI.create(address.endpoint()))
+          .forcePathStyle(true)
+          .region(Region.of(System.getenv().getOrDefault("AWS_REGION", Region.US_EAST_1.id())));
+    }
+    if (!address.region().isEmpty()) {
+      builder.region(Region.of(address.region()));
+    }
+    return builder.build();
+  }
+
+  @Override
+  public synchronized void close() {
+    if (client != null) {
+      client.close();
+    }
+  }
+}

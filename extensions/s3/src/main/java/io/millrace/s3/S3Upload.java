@@ -1,0 +1,163 @@
+package io.millrace.s3;
+
+import io.millrace.store.ObjectContent;
+import io.millrace.store.StoreException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.utils.BinaryUtils;
+
+/**
+ * The upload of one object, on one thread. It holds one part in memory at a time. The store checks
+ * each part against its MD5 digest.
+ */
+final class S3Upload {
+  static final int PART_BYTES = 8 << 20;
+  private static final String PERMISSION = "s3:PutObject";
+
+  /** The JDK keeps a direct buffer per thread, as large as the thread's largest read of a file. */
+  private static final int READ_BYTES = 256 << 10;
+
+  private record Part(RequestBody body, String md5) {}
+
+  private final S3Calls calls;
+  private final String bucket;
+  private final String key;
+  private final String fullKey;
+
+  S3Upload(S3Calls calls, String bucket, String prefix, String key) {
+    this.calls = calls;
+    this.bucket = bucket;
+    this.key = key;
+    this.fullKey = prefix + key;
+  }
+
+  void send(ObjectContent content) throws IOException {
+    if (content.size() <= PART_BYTES) {
+      Part all = read(content, 0, new byte[(int) content.size()]);
+      calls.call(
+          PERMISSION,
+          key,
+          s3 ->
+              s3.putObject(
+                  put -> put.bucket(bucket).key(fullKey).contentMD5(all.md5()), all.body()));
+      return;
+    }
+    String id = begin();
+    try {
+      complete(id, sendParts(id, content), content.size());
+    } catch (IOException | RuntimeException e) {
+      try {
+        abort(id);
+      } catch (StoreException leftForTheSweep) {
+        e.addSuppressed(leftForTheSweep);
+      }
+      throw e;
+    }
+  }
+
+  String begin() throws StoreException {
+    return calls
+        .call(
+            PERMISSION,
+            key,
+            s3 -> s3.createMultipartUpload(create -> create.bucket(bucket).key(fullKey)))
+        .uploadId();
+  }
+
+  void abort(String id) throws StoreException {
+    end(
+        "s3:AbortMultipartUpload",
+        s3 -> s3.abortMultipartUpload(abort -> abort.bucket(bucket).key(fullKey).uploadId(id)));
+  }
+
+  private List<CompletedPart> sendParts(String id, ObjectContent content) throws IOException {
+    byte[] buffer = new byte[PART_BYTES];
+    List<CompletedPart> parts = new ArrayList<>();
+    for (long position = 0; position < content.size(); position += PART_BYTES) {
+      Part part = read(content, position, buffer);
+      int number = parts.size() + 1;
+      String tag =
+          calls
+              .call(
+                  PERMISSION,
+                  key,
+                  s3 ->
+                      s3.uploadPart(
+                          put ->
+                              put.bucket(bucket)
+                                  .key(fullKey)
+                                  .uploadId(id)
+                                  .partNumber(number)
+                                  .contentMD5(part.md5()),
+                          part.body()))
+              .eTag();
+      parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
+    }
+    return parts;
+  }
+
+  private void complete(String id, List<CompletedPart> parts, long size) throws StoreException {
+    end(
+        PERMISSION,
+        s3 ->
+            s3.completeMultipartUpload(
+                complete ->
+                    complete
+                        .bucket(bucket)
+                        .key(fullKey)
+                        .uploadId(id)
+                        .multipartUpload(upload -> upload.parts(parts))));
+    long stored =
+        calls
+            .call(
+                "s3:GetObject", key, s3 -> s3.headObject(head -> head.bucket(bucket).key(fullKey)))
+            .contentLength();
+    if (stored != size) {
+      throw new StoreException(
+          StoreException.Kind.DAMAGED,
+          "object " + key + " has " + stored + " bytes after an upload of " + size);
+    }
+  }
+
+  /** If the first answer to such a request is lost, the next attempt finds the upload gone. */
+  private void end(String permission, Function<S3Client, Object> request) throws StoreException {
+    try {
+      calls.call(permission, key, request);
+    } catch (StoreException e) {
+      if (e.kind() != StoreException.Kind.MISSING) {
+        throw e;
+      }
+    }
+  }
+
+  private static Part read(ObjectContent content, long position, byte[] buffer) throws IOException {
+    int length = (int) Math.min(buffer.length, content.size() - position);
+    MessageDigest md5 = newMd5();
+    for (int done = 0; done < length; done += READ_BYTES) {
+      int piece = Math.min(READ_BYTES, length - done);
+      content.read(ByteBuffer.wrap(buffer).slice(done, piece), position + done);
+      md5.update(buffer, done, piece);
+    }
+    return new Part(
+        RequestBody.fromContentProvider(
+            () -> new ByteArrayInputStream(buffer, 0, length), length, "application/octet-stream"),
+        BinaryUtils.toBase64(md5.digest()));
+  }
+
+  private static MessageDigest newMd5() {
+    try {
+      return MessageDigest.getInstance("MD5");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("uploads to S3 need a JDK with MD5", e);
+    }
+  }
+}

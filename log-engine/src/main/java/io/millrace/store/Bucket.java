@@ -1,0 +1,41 @@
+package io.millrace.store;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The calls of {@link ObjectStore}, with the same rules, in blocking form. Each kind of store
+ * implements this, and {@link PooledStore} adds the threads. Thread-safe.
+ */
+public interface Bucket extends AutoCloseable {
+
+  void put(String key, ObjectContent content) throws IOException;
+
+  ByteBuffer get(String key, long position, int length) throws IOException;
+
+  ByteBuffer getAll(String key, int maxBytes) throws IOException;
+
+  List<ListedObject> list(String prefix, String after) throws IOException;
+
+  void delete(List<String> keys) throws IOException;
+
+  int abortUploads(long beforeMillis) throws IOException;
+
+  /** Begins an upload and discards it, to find out whether that is permitted. */
+  void tryAbort(String key) throws IOException;
+
+  @Override
+  default void close() {}
+
+  /** All pages of a listing. Only for prefixes with few objects. */
+  default List<ListedObject> listAll(String prefix) throws IOException {
+    List<ListedObject> all = new ArrayList<>();
+    List<ListedObject> page = list(prefix, "");
+    while (all.addAll(page)) {
+      page = list(prefix, page.get(page.size() - 1).key());
+    }
+    return all;
+  }
+}

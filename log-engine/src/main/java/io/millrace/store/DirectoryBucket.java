@@ -1,0 +1,217 @@
+package io.millrace.store;
+
+import static java.util.Objects.requireNonNull;
+
+import io.millrace.storage.DurableFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * Keeps each object in a file. An upload is written to a directory of its own and then renamed, so
+ * that nobody sees a part of it. Several processes may share the directory.
+ */
+public final class DirectoryBucket implements Bucket {
+  private static final String UPLOADS = ".uploads";
+  private static final int PAGE = 1000;
+
+  /** The JDK keeps a direct buffer per thread, as large as the thread's largest read or write. */
+  private static final int COPY_BYTES = 256 << 10;
+
+  /** One flush of a whole segment would hold up the log's flushes if both share a disk. */
+  private static final int FLUSH_BYTES = 4 * COPY_BYTES;
+
+  private final Path root;
+
+  public DirectoryBucket(Path root) {
+    this.root = root.toAbsolutePath().normalize();
+  }
+
+  @Override
+  public void put(String key, ObjectContent content) throws IOException {
+    Path target = pathOf(key);
+    Path upload = beginUpload();
+    try {
+      write(upload, content);
+      Path directory = requireNonNull(target.getParent());
+      DurableFiles.createDirectories(directory);
+      Files.move(upload, target, StandardCopyOption.ATOMIC_MOVE);
+      DurableFiles.forceDirectory(directory);
+    } finally {
+      Files.deleteIfExists(upload);
+    }
+  }
+
+  private Path beginUpload() throws IOException {
+    Path uploads = root.resolve(UPLOADS);
+    if (!Files.isDirectory(uploads)) {
+      DurableFiles.createDirectories(uploads);
+    }
+    return Files.createFile(uploads.resolve(UUID.randomUUID().toString()));
+  }
+
+  private static void write(Path file, ObjectContent content) throws IOException {
+    long size = content.size();
+    ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(size, COPY_BYTES));
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      for (long position = 0; position < size; position += COPY_BYTES) {
+        if (position > 0 && position % FLUSH_BYTES == 0) {
+          channel.force(false);
+        }
+        content.read(buffer.clear().limit((int) Math.min(size - position, COPY_BYTES)), position);
+        buffer.flip();
+        while (buffer.hasRemaining()) {
+          channel.write(buffer);
+        }
+      }
+      channel.force(true);
+      if (channel.size() != size) {
+        throw StoreException.tooShort(file.toString(), size);
+      }
+    }
+  }
+
+  @Override
+  public ByteBuffer get(String key, long position, int length) throws IOException {
+    try (FileChannel channel = open(key)) {
+      return read(key, channel, position, length);
+    }
+  }
+
+  @Override
+  public ByteBuffer getAll(String key, int maxBytes) throws IOException {
+    try (FileChannel channel = open(key)) {
+      long size = channel.size();
+      if (size > maxBytes) {
+        throw StoreException.tooLarge(key, size, maxBytes);
+      }
+      return read(key, channel, 0, (int) size);
+    }
+  }
+
+  private FileChannel open(String key) throws IOException {
+    try {
+      return FileChannel.open(pathOf(key));
+    } catch (NoSuchFileException e) {
+      // A disk that is not mounted says nothing about the objects on it.
+      throw children(root).isEmpty()
+          ? new StoreException(
+              StoreException.Kind.FAILED,
+              root + " is missing or empty; check that its disk is mounted",
+              e)
+          : StoreException.missing(key);
+    }
+  }
+
+  private static ByteBuffer read(String key, FileChannel channel, long position, int length)
+      throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(length);
+    while (bytes.position() < length) {
+      bytes.limit(Math.min(length, bytes.position() + COPY_BYTES));
+      if (channel.read(bytes, position + bytes.position()) < 0) {
+        throw StoreException.tooShort(key, position + length);
+      }
+    }
+    return bytes.flip();
+  }
+
+  @Override
+  public List<ListedObject> list(String prefix, String after) throws IOException {
+    List<ListedObject> page = new ArrayList<>();
+    collect(prefix.substring(0, prefix.lastIndexOf('/') + 1), prefix, after, page);
+    return page;
+  }
+
+  private void collect(String directory, String prefix, String after, List<ListedObject> page)
+      throws IOException {
+    // With its slash, a directory sorts where its keys do.
+    List<String> keys =
+        children(pathOf(directory)).stream()
+            .filter(child -> !child.getFileName().toString().startsWith("."))
+            .map(child -> directory + child.getFileName() + (Files.isDirectory(child) ? "/" : ""))
+            .filter(key -> key.startsWith(prefix))
+            .sorted()
+            .toList();
+    for (String key : keys) {
+      if (page.size() == PAGE) {
+        return;
+      }
+      boolean isLater = key.compareTo(after) > 0;
+      if (key.endsWith("/") && (isLater || after.startsWith(key))) {
+        collect(key, prefix, after, page);
+      } else if (isLater) {
+        describe(key).ifPresent(page::add);
+      }
+    }
+  }
+
+  private Optional<ListedObject> describe(String key) throws IOException {
+    try {
+      BasicFileAttributes file = Files.readAttributes(pathOf(key), BasicFileAttributes.class);
+      return Optional.of(new ListedObject(key, file.size(), file.lastModifiedTime().toMillis()));
+    } catch (NoSuchFileException deletedMeanwhile) {
+      return Optional.empty();
+    }
+  }
+
+  private static List<Path> children(Path directory) throws IOException {
+    try (Stream<Path> children = Files.list(directory)) {
+      return children.toList();
+    } catch (NoSuchFileException e) {
+      return List.of();
+    }
+  }
+
+  @Override
+  public void delete(List<String> keys) throws IOException {
+    for (String key : keys) {
+      try {
+        for (Path path = pathOf(key); !path.equals(root); path = requireNonNull(path.getParent())) {
+          Files.deleteIfExists(path);
+        }
+      } catch (DirectoryNotEmptyException expected) {
+        // Directories go with their last object.
+      }
+    }
+  }
+
+  @Override
+  public int abortUploads(long beforeMillis) throws IOException {
+    int aborted = 0;
+    for (Path upload : children(root.resolve(UPLOADS))) {
+      boolean isOld =
+          describe(UPLOADS + "/" + upload.getFileName())
+              .filter(file -> file.modifiedMillis() < beforeMillis)
+              .isPresent();
+      if (isOld && Files.deleteIfExists(upload)) {
+        aborted++;
+      }
+    }
+    return aborted;
+  }
+
+  @Override
+  public void tryAbort(String key) throws IOException {
+    Files.delete(beginUpload());
+  }
+
+  private Path pathOf(String key) throws StoreException {
+    Path path = root.resolve(key).normalize();
+    if (!path.startsWith(root)) {
+      throw new StoreException(StoreException.Kind.DENIED, "key " + key + " is outside " + root);
+    }
+    return path;
+  }
+}

@@ -1,0 +1,152 @@
+package io.millrace.store;
+
+import static java.util.Objects.requireNonNull;
+
+import io.millrace.concurrent.IdleThreadExecutor;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Runs the calls of a bucket on threads, and counts them. Reads, large uploads and the remaining
+ * calls have separate threads and bounded queues, so that none of them can hold up the others.
+ */
+public final class PooledStore implements ObjectStore, AutoCloseable {
+  private static final int MAX_WAITING_CALLS = 4096;
+  private static final int SMALL_CALL_THREADS = 4;
+  private static final int SMALL_UPLOAD_BYTES = 256 << 10;
+
+  /** Runs on the store's thread just before each write or deletion, and throws to prevent it. */
+  public interface WriteGuard {
+    void check() throws IOException;
+  }
+
+  /** Totals for one kind of call. A missing object is no error. */
+  public record Counts(LongAdder calls, LongAdder errors, LongAdder bytes) {}
+
+  private interface Call<T> {
+    T run() throws IOException;
+  }
+
+  private final Bucket bucket;
+  private final WriteGuard guard;
+  private final Executor reads;
+  private final Executor uploads;
+  private final Executor smallCalls =
+      new IdleThreadExecutor("store-calls", SMALL_CALL_THREADS, MAX_WAITING_CALLS);
+  private final Map<Operation, Counts> counts = new EnumMap<>(Operation.class);
+  private volatile boolean closed;
+
+  public PooledStore(Bucket bucket, WriteGuard guard, int readThreads, int uploadThreads) {
+    this.bucket = bucket;
+    this.guard = guard;
+    this.reads = new IdleThreadExecutor("store-read", readThreads, MAX_WAITING_CALLS);
+    this.uploads = new IdleThreadExecutor("store-upload", uploadThreads, MAX_WAITING_CALLS);
+    for (Operation operation : Operation.values()) {
+      counts.put(operation, new Counts(new LongAdder(), new LongAdder(), new LongAdder()));
+    }
+  }
+
+  public Counts counts(Operation operation) {
+    return requireNonNull(counts.get(operation));
+  }
+
+  @Override
+  public CompletableFuture<Void> put(String key, ObjectContent content) {
+    return submit(
+            content.size() > SMALL_UPLOAD_BYTES ? uploads : smallCalls,
+            Operation.PUT,
+            () -> {
+              guard.check();
+              bucket.put(key, content);
+              return content.size();
+            })
+        .thenAccept(counts(Operation.PUT).bytes()::add);
+  }
+
+  @Override
+  public CompletableFuture<ByteBuffer> get(String key, long position, int length) {
+    return submit(reads, Operation.GET, () -> counted(bucket.get(key, position, length)));
+  }
+
+  @Override
+  public CompletableFuture<ByteBuffer> getAll(String key, int maxBytes) {
+    return submit(reads, Operation.GET, () -> counted(bucket.getAll(key, maxBytes)));
+  }
+
+  @Override
+  public CompletableFuture<List<ListedObject>> list(String prefix, String after) {
+    return submit(smallCalls, Operation.LIST, () -> bucket.list(prefix, after));
+  }
+
+  @Override
+  public CompletableFuture<Void> delete(List<String> keys) {
+    return submit(
+            smallCalls,
+            Operation.DELETE,
+            () -> {
+              guard.check();
+              bucket.delete(keys);
+              return keys;
+            })
+        .thenAccept(deleted -> {});
+  }
+
+  @Override
+  public CompletableFuture<Integer> abortUploads(long beforeMillis) {
+    return submit(
+        smallCalls,
+        Operation.DELETE,
+        () -> {
+          guard.check();
+          return bucket.abortUploads(beforeMillis);
+        });
+  }
+
+  /** Fails the calls that have not begun. Does not wait for the others. */
+  @Override
+  public void close() {
+    closed = true;
+    bucket.close();
+  }
+
+  private ByteBuffer counted(ByteBuffer bytes) {
+    counts(Operation.GET).bytes().add(bytes.remaining());
+    return bytes;
+  }
+
+  private <T> CompletableFuture<T> submit(Executor threads, Operation operation, Call<T> call) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    try {
+      threads.execute(() -> run(operation, call, result));
+    } catch (RejectedExecutionException e) {
+      result.completeExceptionally(
+          new StoreException(
+              StoreException.Kind.BUSY, MAX_WAITING_CALLS + " calls already wait for the store"));
+    }
+    return result;
+  }
+
+  private <T> void run(Operation operation, Call<T> call, CompletableFuture<T> result) {
+    if (closed) {
+      result.completeExceptionally(
+          new StoreException(StoreException.Kind.FAILED, "the store is closed"));
+      return;
+    }
+    counts(operation).calls().increment();
+    try {
+      result.complete(call.run());
+    } catch (IOException | RuntimeException | LinkageError e) {
+      if (!StoreException.isMissing(e)) {
+        counts(operation).errors().increment();
+      }
+      result.completeExceptionally(StoreException.of(e));
+    }
+  }
+}
