@@ -52,6 +52,7 @@ final class FileSettingsCheck {
           "message.max.bytes",
           "offsets.retention.minutes",
           "delete.topic.enable",
+          "remote.storage.url",
           AUTHORIZER,
           "allow.everyone.if.no.acl.found");
 

@@ -7,6 +7,7 @@ import io.millrace.server.identity.AuditLog;
 import io.millrace.server.metrics.Metric;
 import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.server.peer.NodeReports;
+import io.millrace.store.RemoteStorage;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,7 @@ public final class NodeContext {
   private final NodeReports reports = new NodeReports();
   private volatile NodeConfig config;
   private volatile @Nullable BrokerAccess broker;
+  private volatile @Nullable RemoteStorage remoteStorage;
   private volatile @Nullable String consoleUrl;
 
   NodeContext(NodeConfig config, NodeEnvironment environment, NodeProgress progress, Clock clock) {
@@ -85,6 +87,15 @@ public final class NodeContext {
 
   void broker(BrokerAccess access) {
     broker = access;
+  }
+
+  /** Null without {@code remote.storage.url}. Set before the broker starts. */
+  @Nullable RemoteStorage remoteStorage() {
+    return remoteStorage;
+  }
+
+  void remoteStorage(RemoteStorage opened) {
+    remoteStorage = opened;
   }
 
   public NodeReports reports() {

@@ -50,6 +50,7 @@ final class NodeStart {
       DataDirectories logs = directories.ofLogs();
       MetadataClient metadata = quorum.metadata().client();
       services.start(new RestoreCheck(context.nodeId(), logs, quorum));
+      services.start(new ObjectStoreService(context, metadata));
       // The logs are recovered while the quorum elects its leader.
       var broker = services.start(new BrokerService(context, security, listeners, logs, metadata));
       String clusterId = quorum.join();

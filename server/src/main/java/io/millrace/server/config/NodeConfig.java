@@ -110,6 +110,7 @@ public record NodeConfig(
     keys.addAll(NetworkConfig.keys());
     keys.addAll(HttpConfig.keys());
     keys.addAll(StorageConfig.keys());
+    keys.addAll(RemoteStorageConfig.keys());
     keys.addAll(SaslConfig.keys());
     keys.addAll(ReplicationConfig.keys());
     keys.addAll(AclConfig.keys());

@@ -1,0 +1,55 @@
+package io.millrace.server;
+
+import io.millrace.config.ConfigException;
+import io.millrace.metadata.publish.MetadataClient;
+import io.millrace.server.config.RemoteStorageConfig;
+import io.millrace.server.storage.ClusterMetadata;
+import io.millrace.server.storage.ClusterStore;
+import io.millrace.store.BucketAddress;
+import io.millrace.store.ChunkCache;
+import io.millrace.store.RemoteStorage;
+import org.jspecify.annotations.Nullable;
+
+/** Opens the object store before the broker starts, and closes it after the broker has stopped. */
+final class ObjectStoreService implements NodeService {
+  /** With its header, an array of a full MiB would take two regions of the garbage collector. */
+  private static final int CHUNK_BYTES = (1 << 20) - 64;
+
+  private final NodeContext context;
+  private final MetadataClient metadata;
+  private @Nullable ClusterStore store;
+
+  ObjectStoreService(NodeContext context, MetadataClient metadata) {
+    this.context = context;
+    this.metadata = metadata;
+  }
+
+  @Override
+  public void start() {
+    RemoteStorageConfig config = RemoteStorageConfig.of(context.config());
+    BucketAddress address = config.address();
+    if (address == null) {
+      return;
+    }
+    try {
+      store =
+          ClusterStore.open(address.open(), config, ClusterMetadata.of(metadata), context.clock());
+    } catch (ConfigException e) {
+      throw new NodeStartException(String.valueOf(e.getMessage()), e);
+    }
+    var cache = new ChunkCache(store.objects(), context.clock(), config.cacheBytes(), CHUNK_BYTES);
+    context.remoteStorage(new RemoteStorage(store.objects(), cache));
+  }
+
+  /** Null without {@code remote.storage.url}. */
+  @Nullable ClusterStore store() {
+    return store;
+  }
+
+  @Override
+  public void stop() {
+    if (store != null) {
+      store.objects().close();
+    }
+  }
+}

@@ -1,0 +1,28 @@
+package io.millrace.server.storage;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.server.config.RemoteStorageConfig;
+import io.millrace.store.Bucket;
+import io.millrace.store.PooledStore;
+
+/**
+ * A broker's connection to the object store of its cluster.
+ *
+ * @param objects refuses to write or delete unless the cluster owns the prefix
+ * @param leaseMs how long a proof of ownership holds, and how often the owner shows that it runs
+ */
+public record ClusterStore(
+    PooledStore objects, Ownership ownership, ClusterMetadata metadata, long leaseMs) {
+  private static final long MAX_LEASE_MS = 5_000;
+
+  public static ClusterStore open(
+      Bucket bucket, RemoteStorageConfig config, ClusterMetadata metadata, Clock clock) {
+    long leaseMs = Math.min(MAX_LEASE_MS, config.backupIntervalMs());
+    Ownership ownership = new Ownership(bucket, metadata, clock, leaseMs);
+    return new ClusterStore(
+        new PooledStore(bucket, ownership, config.readThreads(), config.uploadThreads()),
+        ownership,
+        metadata,
+        leaseMs);
+  }
+}

@@ -1,0 +1,198 @@
+package io.millrace.server.storage;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.metadata.request.ClaimStorage;
+import io.millrace.store.Bucket;
+import io.millrace.store.ObjectContent;
+import io.millrace.store.PooledStore;
+import io.millrace.store.StoreException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps two clusters from writing under one prefix, without conditional writes (decision 330).
+ *
+ * <p>A cluster writes a marker and then lists all markers. If no other cluster has one of the same
+ * or a later generation, it records the marker in its metadata and is the owner. Of two clusters
+ * that do this at once, at least one sees the other. A restore begins the next generation, which
+ * the former owner notices when its lease ends.
+ *
+ * <p>Thread-safe; blocks.
+ */
+public final class Ownership implements PooledStore.WriteGuard {
+  private static final String MARKERS = "cluster/owners/";
+  private static final Pattern MARKER = Pattern.compile(MARKERS + "(\\d{6})\\.([\\w-]+)\\.[\\w-]+");
+
+  private record Marker(String key, int generation, String owner) {
+    static Optional<Marker> parse(String key) {
+      Matcher parts = MARKER.matcher(key);
+      return parts.matches()
+          ? Optional.of(new Marker(key, Integer.parseInt(parts.group(1)), parts.group(2)))
+          : Optional.empty();
+    }
+  }
+
+  private final Bucket bucket;
+  private final ClusterMetadata metadata;
+  private final Clock clock;
+  private final long leaseNanos;
+  private long leaseEndNanos;
+
+  /** Kept for a short time, so that waiting writes do not each ask a store that is down. */
+  private @Nullable IOException refusal;
+
+  public Ownership(Bucket bucket, ClusterMetadata metadata, Clock clock, long leaseMs) {
+    this.bucket = bucket;
+    this.metadata = metadata;
+    this.clock = clock;
+    this.leaseNanos = TimeUnit.MILLISECONDS.toNanos(leaseMs);
+    this.leaseEndNanos = clock.monotonicNanos();
+  }
+
+  /** Whether any cluster has claimed the prefix. */
+  public static boolean isClaimed(Bucket bucket) throws IOException {
+    return !bucket.list(MARKERS, "").isEmpty();
+  }
+
+  /** Throws unless this cluster owns the prefix. Claims an unused one. */
+  @Override
+  public synchronized void check() throws IOException {
+    long now = clock.monotonicNanos();
+    if (now - leaseEndNanos >= 0) {
+      try {
+        verify();
+        refusal = null;
+        leaseEndNanos = now + leaseNanos;
+      } catch (IOException e) {
+        refusal = e;
+        leaseEndNanos = clock.monotonicNanos() + leaseNanos / 5;
+      }
+    }
+    if (refusal != null) {
+      throw refusal;
+    }
+  }
+
+  /** The number of restores before this cluster became the owner. Throws if it is not the owner. */
+  int generation() throws IOException {
+    check();
+    return recorded().orElseThrow().generation();
+  }
+
+  boolean wasEverOwner() {
+    return recorded().isPresent();
+  }
+
+  /** Whether this cluster has begun a takeover, and no other one has since. */
+  boolean isTakingOver() throws IOException {
+    return uncontested(markers()).isPresent();
+  }
+
+  /** Fences the former owner. Nobody may write until {@link #finishTakeover}. */
+  void beginTakeover() throws IOException {
+    mark(markers().stream().mapToInt(Marker::generation).max().orElse(0) + 1);
+  }
+
+  synchronized void finishTakeover() throws IOException {
+    Marker ours =
+        uncontested(markers())
+            .orElseThrow(
+                () ->
+                    denied(
+                        "another cluster is being restored from remote.storage.url; stop one of the two, and restore again"));
+    metadata.change(new ClaimStorage(ours.key()));
+    leaseEndNanos = clock.monotonicNanos();
+  }
+
+  private void verify() throws IOException {
+    if (!wasEverOwner()) {
+      claim();
+    }
+    Marker ours = recorded().orElseThrow();
+    List<Marker> markers = markers();
+    if (!markers.contains(ours)) {
+      throw denied(
+          "remote.storage.url is not this cluster's store, because it lacks the object "
+              + ours.key()
+              + "; give all nodes the same bucket or shared disk");
+    }
+    if (markers.stream().anyMatch(other -> other.generation() > ours.generation())) {
+      throw denied(
+          "another cluster was restored from remote.storage.url and owns it; move the clients there and stop this cluster");
+    }
+  }
+
+  private void claim() throws IOException {
+    // In this order, because another broker of this cluster may claim and upload in between.
+    boolean hasTopics = !bucket.list("topics/", "").isEmpty();
+    if (markers().isEmpty()) {
+      if (hasTopics) {
+        throw denied(
+            "remote.storage.url already has objects under topics/; choose an unused prefix");
+      }
+      mark(0);
+    }
+    Marker ours =
+        uncontested(markers())
+            .orElseThrow(
+                () ->
+                    denied(
+                        "remote.storage.url belongs to another cluster; choose an unused prefix, or take it over with 'millrace storage restore'"));
+    if (ours.generation() > 0) {
+      throw denied(
+          "the restore has not finished; if it has stopped, run 'millrace storage restore' again");
+    }
+    metadata.change(new ClaimStorage(ours.key()));
+  }
+
+  /** The random part exposes brokers of one cluster that were given different stores. */
+  private void mark(int generation) throws IOException {
+    String key =
+        String.format(Locale.ROOT, "%s%06d.%s.%s", MARKERS, generation, id(), UUID.randomUUID());
+    bucket.put(
+        key,
+        ObjectContent.of(
+            ("cluster.id=" + metadata.image().cluster().clusterId() + "\n").getBytes(UTF_8)));
+  }
+
+  /** A marker of the latest generation, if all of that generation are ours. */
+  private Optional<Marker> uncontested(List<Marker> markers) throws IOException {
+    String id = id();
+    int latest = markers.stream().mapToInt(Marker::generation).max().orElse(0);
+    List<Marker> rivals = markers.stream().filter(one -> one.generation() == latest).toList();
+    return rivals.stream().allMatch(one -> one.owner().equals(id))
+        ? rivals.stream().findFirst()
+        : Optional.empty();
+  }
+
+  private String id() throws IOException {
+    if (ClaimStorage.idIn(metadata.image()) == null) {
+      metadata.change(new ClaimStorage(""));
+    }
+    return requireNonNull(ClaimStorage.idIn(metadata.image()));
+  }
+
+  private Optional<Marker> recorded() {
+    return Optional.ofNullable(ClaimStorage.markerIn(metadata.image())).flatMap(Marker::parse);
+  }
+
+  private List<Marker> markers() throws IOException {
+    return bucket.listAll(MARKERS).stream()
+        .flatMap(object -> Marker.parse(object.key()).stream())
+        .toList();
+  }
+
+  private static StoreException denied(String why) {
+    return new StoreException(StoreException.Kind.DENIED, why);
+  }
+}
