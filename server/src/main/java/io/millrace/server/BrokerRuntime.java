@@ -284,8 +284,14 @@ final class BrokerRuntime {
       for (int j = 0; j < LogDirectory.RECOMMENDED_FLUSH_LOOPS; j++) {
         flush.add(loops.start("flush-" + i + "-" + j));
       }
-      FileLogStorage files = storage(directories.get(i), metrics, clock);
+      FileLogStorage files = storage(directories.get(i), directories.size(), metrics, clock);
       loops.afterStop(files::closeFiles);
+      String label = directories.get(i).toString();
+      metrics.add(
+          out -> {
+            out.accept(Metric.DISK_OPEN_SEGMENTS.with(label).at(files.cachedFiles()));
+            out.accept(Metric.DISK_SEGMENT_REOPENS.with(label).at(files.cacheMisses()));
+          });
       served.add(
           new LogDirectory(
               files, append, flush, cleaners, scrubber, loops.startReaders("read-" + i)));
@@ -301,11 +307,15 @@ final class BrokerRuntime {
     }
   }
 
-  private static FileLogStorage storage(Path directory, ServerMetrics metrics, Clock clock) {
+  private static FileLogStorage storage(
+      Path directory, int directories, ServerMetrics metrics, Clock clock) {
     var flushes =
         metrics.newHistogram(Metric.DISK_FLUSH_DURATION_SECONDS.with(directory.toString()));
     try {
-      return FileLogStorage.at(directory, new FlushTimer(clock, flushes::record));
+      return FileLogStorage.at(
+          directory,
+          new FlushTimer(clock, flushes::record),
+          FileLogStorage.maxCachedFiles(directories));
     } catch (IOException e) {
       throw new NodeStartException(
           "cannot use data directory " + directory + ": " + e.getMessage(), e);

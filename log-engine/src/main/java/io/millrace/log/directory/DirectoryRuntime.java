@@ -97,7 +97,7 @@ final class DirectoryRuntime implements LogHost {
     this.removals = new FlushLoopWork(appendLoop, flushLoop, this);
     this.journal = new Journal(storage, config.journal().bytes(), disk::run);
     this.flush = new FlushStage(directory, journal, config.journal(), clock, this::failed);
-    this.writeBehind = new WriteBehind(appendLoop, flushLoop, this::failed);
+    this.writeBehind = new WriteBehind(storage, appendLoop, flushLoop, this::failed);
     this.checkpointer = new Checkpointer(storage);
     this.shrinker =
         new FileShrinker(storage, flushLoop, clock, () -> isOnline() && !stopped, disk::failed);

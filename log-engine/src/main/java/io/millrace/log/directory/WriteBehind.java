@@ -3,9 +3,11 @@ package io.millrace.log.directory;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.partition.SegmentedLog;
+import io.millrace.log.storage.LogStorage;
 import io.millrace.log.tail.WriteBehindFile;
 import java.io.IOException;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +15,8 @@ import java.util.function.Consumer;
 
 /**
  * Decides when records that are only in memory and in the journal are written to their segments.
- * Large writes run on a flush loop, so that acknowledgements do not wait for them.
+ * Large writes run on a flush loop, so that acknowledgements do not wait for them. So do small ones
+ * if more logs are written than can stay open, because each may then have to flush another file.
  *
  * <p>Durability does not depend on this class. A flush of a segment writes its records first, and
  * so does the tail cache before it evicts them.
@@ -29,13 +32,27 @@ final class WriteBehind {
   /** Writing fewer bytes costs less than waking another thread. */
   private static final int SMALL_BYTES = 64 << 10;
 
+  /** With more, a checkpoint would wait long for its turn on the flush loop. */
+  private static final int MAX_QUEUED_WRITES = 256;
+
+  private static final long BACKLOG_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  private final LogStorage storage;
   private final EventLoop appendLoop;
   private final EventLoop flushLoop;
   private final Consumer<IOException> failure;
   private final Set<SegmentedLog> scheduled = new HashSet<>();
   private final Set<SegmentedLog> onFlushLoop = ConcurrentHashMap.newKeySet();
 
-  WriteBehind(EventLoop appendLoop, EventLoop flushLoop, Consumer<IOException> failure) {
+  /** Logs whose writes are due, and wait for the flush loop. They count as scheduled. */
+  private final Set<SegmentedLog> backlog = new LinkedHashSet<>();
+
+  WriteBehind(
+      LogStorage storage,
+      EventLoop appendLoop,
+      EventLoop flushLoop,
+      Consumer<IOException> failure) {
+    this.storage = storage;
     this.appendLoop = appendLoop;
     this.flushLoop = flushLoop;
     this.failure = failure;
@@ -52,12 +69,36 @@ final class WriteBehind {
   }
 
   private void onTimer(SegmentedLog log) {
+    if (!log.isOffline()
+        && pendingBytes(log) > 0
+        && (!backlog.isEmpty() || storage.unflushedFilesLeft() <= 0)) {
+      if (backlog.add(log) && backlog.size() == 1) {
+        writeBacklog();
+      }
+      return;
+    }
     scheduled.remove(log);
     if (log.isOffline() || pendingBytes(log) < SMALL_BYTES) {
       writeHere(log);
     } else {
       writeOnFlushLoop(log);
       add(log); // a write that has already begun leaves out the newest records
+    }
+  }
+
+  private void writeBacklog() {
+    var logs = backlog.iterator();
+    while (logs.hasNext() && onFlushLoop.size() < MAX_QUEUED_WRITES) {
+      SegmentedLog log = logs.next();
+      logs.remove();
+      scheduled.remove(log);
+      if (!log.isOffline()) {
+        writeOnFlushLoop(log);
+        add(log);
+      }
+    }
+    if (!backlog.isEmpty()) {
+      appendLoop.schedule(this::writeBacklog, BACKLOG_NANOS);
     }
   }
 

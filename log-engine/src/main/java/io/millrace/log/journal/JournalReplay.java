@@ -20,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +31,8 @@ import org.slf4j.LoggerFactory;
 final class JournalReplay implements Closeable {
 
   private static final Logger LOG = LoggerFactory.getLogger(JournalReplay.class);
+
+  private static final int MIN_LOGS_PER_PASS = 64;
 
   private interface EntryVisitor {
     void visit(JournalEntry entry, ByteBuffer bytes) throws IOException;
@@ -45,6 +48,7 @@ final class JournalReplay implements Closeable {
   private final Set<String> restored = new LinkedHashSet<>();
   private final Map<String, IOException> failures = new HashMap<>();
   private final Map<String, Long> durableEnds = new HashMap<>();
+  private int restoredSegments;
   private long restoredBytes;
 
   JournalReplay(LogStorage storage, Journal.Creator creator) {
@@ -54,17 +58,39 @@ final class JournalReplay implements Closeable {
 
   /** When this returns, the segments of the {@link #restored} logs are flushed. */
   void run(List<JournalFile> oldestFirst) throws IOException {
+    Set<String> logs = new LinkedHashSet<>();
     forEachEntry(
         oldestFirst,
         (entry, bytes) -> {
+          logs.add(entry.directory());
           if (entry.isRelease()) {
             releasesAhead.merge(entry.directory(), 1, Integer::sum);
             restored.add(entry.directory()); // the release itself may be in memory only
           }
         });
+    // With more logs than can stay open, a single pass would need a flush for each entry.
+    while (!logs.isEmpty()) {
+      int count = Math.max(MIN_LOGS_PER_PASS, storage.unflushedFilesLeft());
+      Set<String> some = logs.stream().limit(count).collect(Collectors.toSet());
+      replay(oldestFirst, some);
+      logs.removeAll(some);
+    }
+    if (restoredBytes > 0) {
+      LOG.info(
+          "replayed the journal after an unclean stop path={} segments={} bytes={}",
+          storage.describe(),
+          restoredSegments,
+          restoredBytes);
+    }
+  }
+
+  private void replay(List<JournalFile> oldestFirst, Set<String> logs) throws IOException {
     forEachEntry(
         oldestFirst,
         (entry, bytes) -> {
+          if (!logs.contains(entry.directory())) {
+            return;
+          }
           if (entry.isRelease()) {
             releasesAhead.merge(entry.directory(), -1, Integer::sum);
           } else if (releasesAhead.getOrDefault(entry.directory(), 0) == 0) {
@@ -74,13 +100,9 @@ final class JournalReplay implements Closeable {
     for (LogFile segment : segments.values()) {
       segment.force();
     }
-    if (restoredBytes > 0) {
-      LOG.info(
-          "replayed the journal after an unclean stop path={} segments={} bytes={}",
-          storage.describe(),
-          segments.size(),
-          restoredBytes);
-    }
+    restoredSegments += segments.size();
+    close();
+    segments.clear();
   }
 
   Set<String> restored() {
@@ -151,7 +173,7 @@ final class JournalReplay implements Closeable {
       if (!storage.exists(path)) {
         return; // deleted by retention, or with its log
       }
-      segment = storage.open(path, false);
+      segment = storage.openCached(path, false);
       segments.put(path, segment);
     }
     if (entry.position() > segment.size()) {

@@ -4,6 +4,7 @@ import io.millrace.concurrent.SingleWriter;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
+import io.millrace.log.storage.TooManyOpenFilesException;
 import io.millrace.log.tail.TailChunk;
 import io.millrace.log.tail.WriteBehindFile;
 import io.millrace.protocol.record.Record;
@@ -112,7 +113,7 @@ public final class Segment {
 
     segment.file =
         new WriteBehindFile(
-            storage.open(segment.path(SegmentFiles.LOG + SegmentFiles.CLEANED), true));
+            storage.openCached(segment.path(SegmentFiles.LOG + SegmentFiles.CLEANED), true));
     segment.file().truncate(0);
     return segment;
   }
@@ -170,7 +171,7 @@ public final class Segment {
     synchronized (this) {
       open = file;
       if (open == null) {
-        open = new WriteBehindFile(storage.open(path(SegmentFiles.LOG), liveIndex != null));
+        open = new WriteBehindFile(storage.openCached(path(SegmentFiles.LOG), liveIndex != null));
         file = open;
       }
       return open;
@@ -311,6 +312,8 @@ public final class Segment {
           return;
         }
         visitor.visit(batches);
+      } catch (TooManyOpenFilesException e) {
+        throw e; // says nothing about the data
       } catch (IOException e) {
         throw damaged(reached, batches.position(), "cannot be read: " + e.getMessage());
       }
@@ -401,7 +404,7 @@ public final class Segment {
     try {
       return batches.next();
     } catch (IOException e) {
-      if (mayEnd) {
+      if (mayEnd && !(e instanceof TooManyOpenFilesException)) {
         return false;
       }
       throw e;
@@ -466,6 +469,8 @@ public final class Segment {
       String problem;
       try {
         problem = batches.next();
+      } catch (TooManyOpenFilesException e) {
+        throw e; // says nothing about the data
       } catch (IOException e) {
         problem = "cannot be read: " + e.getMessage();
       }

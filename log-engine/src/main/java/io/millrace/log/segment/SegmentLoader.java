@@ -3,6 +3,7 @@ package io.millrace.log.segment;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
+import io.millrace.log.storage.TooManyOpenFilesException;
 import io.millrace.protocol.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -379,9 +380,11 @@ public final class SegmentLoader {
     }
 
     /** Walks over flushed batches, where a read error is damage like any other. */
-    String runFlushed(BatchScanner batches, long verifyFrom) {
+    String runFlushed(BatchScanner batches, long verifyFrom) throws TooManyOpenFilesException {
       try {
         return run(batches, verifyFrom, batch -> null);
+      } catch (TooManyOpenFilesException e) {
+        throw e; // says nothing about the data
       } catch (IOException e) {
         return unreadable(e);
       }

@@ -110,6 +110,8 @@ final class ChannelLogFile implements LogFile {
     }
     try {
       timer.force(channel);
+    } catch (TooManyOpenFilesException e) {
+      throw e; // no flush was attempted
     } catch (IOException e) {
       failedFlush = new IOException("flush of " + path + " failed: " + e.getMessage(), e);
       throw failedFlush;

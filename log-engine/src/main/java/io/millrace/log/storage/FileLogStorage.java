@@ -46,8 +46,10 @@ public final class FileLogStorage implements LogStorage {
   private final Path root;
   private final FlushTimer timer;
   private final Set<FileChannel> opened = Collections.newSetFromMap(new WeakHashMap<>());
+  private final FileCache cache;
 
-  private FileLogStorage(Path root, FlushTimer timer) {
+  private FileLogStorage(Path root, FlushTimer timer, int maxCachedFiles) {
+    this.cache = new FileCache(maxCachedFiles, new Descriptors(), timer);
     this.timer = timer;
     this.root = root;
   }
@@ -58,8 +60,45 @@ public final class FileLogStorage implements LogStorage {
   }
 
   public static FileLogStorage at(Path root, FlushTimer timer) throws IOException {
+    return at(root, timer, maxCachedFiles(1));
+  }
+
+  public static FileLogStorage at(Path root, FlushTimer timer, int maxCachedFiles)
+      throws IOException {
     DurableFiles.createDirectories(root);
-    return new FileLogStorage(root.toRealPath(), timer);
+    return new FileLogStorage(root.toRealPath(), timer, maxCachedFiles);
+  }
+
+  /** The share of each of a node's directories. Half of the limit is left for connections. */
+  public static int maxCachedFiles(int directories) {
+    return SpareDescriptors.limit() / 2 / directories;
+  }
+
+  /** How many cached files have a descriptor. */
+  public int cachedFiles() {
+    return cache.size();
+  }
+
+  /** How often a cached file had to be opened again. */
+  public long cacheMisses() {
+    return cache.misses();
+  }
+
+  private final class Descriptors implements FileCache.Source {
+    @Override
+    public FileChannel open(String path, boolean create) throws IOException {
+      return openChannel(resolve(path), create);
+    }
+
+    @Override
+    public Closeable reserve() throws IOException {
+      return FileChannel.open(root);
+    }
+
+    @Override
+    public boolean takeSpare() {
+      return SpareDescriptors.OF_PROCESS.tryTake();
+    }
   }
 
   private synchronized FileChannel remember(FileChannel channel) {
@@ -69,6 +108,7 @@ public final class FileLogStorage implements LogStorage {
 
   /** Closes what abandoned logs have left open, as the end of the process would. Writes nothing. */
   public synchronized void closeFiles() {
+    cache.close();
     for (FileChannel channel : opened) {
       try {
         channel.close();
@@ -161,7 +201,10 @@ public final class FileLogStorage implements LogStorage {
 
   @Override
   public void requireSpareDescriptor(String path) throws TooManyOpenFilesException {
-    SpareDescriptors.OF_PROCESS.take(resolve(path).toString());
+    if (!cache.makeRoom()) {
+      throw new TooManyOpenFilesException(
+          resolve(path).toString(), new IOException("only the reserve is left"));
+    }
   }
 
   @Override
@@ -203,9 +246,22 @@ public final class FileLogStorage implements LogStorage {
   @Override
   public LogFile open(String path, boolean create) throws IOException {
     Path file = resolve(path);
+    return new ChannelLogFile(file, remember(openChannel(file, create)), root, timer);
+  }
+
+  @Override
+  public LogFile openCached(String path, boolean create) throws IOException {
+    return new ChannelLogFile(resolve(path), cache.open(path, create), root, timer);
+  }
+
+  @Override
+  public int unflushedFilesLeft() {
+    return cache.unflushedFilesLeft();
+  }
+
+  private FileChannel openChannel(Path file, boolean create) throws IOException {
     try {
-      return new ChannelLogFile(
-          file, remember(FileChannel.open(file, create ? CREATE : EXISTING)), root, timer);
+      return FileChannel.open(file, create ? CREATE : EXISTING);
     } catch (IOException e) {
       IOException known = TooManyOpenFilesException.of(file.toString(), e);
       throw create && known == e ? failed("opening of " + file, e) : known;
@@ -230,7 +286,7 @@ public final class FileLogStorage implements LogStorage {
 
   @Override
   public void rename(String from, String to) throws IOException {
-    Renames.rename(resolve(from), resolve(to));
+    cache.rename(from, to, () -> Renames.rename(resolve(from), resolve(to)));
   }
 
   @Override
@@ -239,6 +295,10 @@ public final class FileLogStorage implements LogStorage {
     if (target.equals(root)) {
       throw new IllegalArgumentException("refusing to delete the root " + root);
     }
+    cache.delete(path, () -> deleteTree(target));
+  }
+
+  private static void deleteTree(Path target) throws IOException {
     if (!Files.isDirectory(target)) {
       Files.deleteIfExists(target); // needs no file descriptor
       return;

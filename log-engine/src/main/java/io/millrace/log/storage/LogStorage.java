@@ -69,6 +69,19 @@ public interface LogStorage {
   LogFile open(String path, boolean create) throws IOException;
 
   /**
+   * As {@link #open}, for files that stay open and can be many. Such a file may give up its
+   * descriptor while it is idle, so any of its calls can throw {@link TooManyOpenFilesException}.
+   */
+  default LogFile openCached(String path, boolean create) throws IOException {
+    return open(path, create);
+  }
+
+  /** How many more cached files can be written before a write has to flush another one. */
+  default int unflushedFilesLeft() {
+    return Integer.MAX_VALUE;
+  }
+
+  /**
    * Opens an existing file for writes that bypass the page cache. Their positions, sizes and
    * addresses in memory must be multiples of the file system's block size.
    *

@@ -2,7 +2,6 @@ package io.millrace.log.storage;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.millrace.concurrent.Clock;
-import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.function.LongSupplier;
 
@@ -31,17 +30,23 @@ final class SpareDescriptors {
     this.count = count;
   }
 
-  /** Takes a descriptor for the new log at this path. */
-  synchronized void take(String path) throws TooManyOpenFilesException {
+  /** Takes a descriptor; false if only the reserve is left. */
+  synchronized boolean tryTake() {
     long now = clock.monotonicNanos();
     if (now - countedNanos >= VALID_NANOS) {
       left = count.getAsLong();
       countedNanos = now;
     }
-    if (left <= 0) {
-      throw new TooManyOpenFilesException(path, new IOException("only the reserve is left"));
-    }
-    left--;
+    return left-- > 0;
+  }
+
+  /** How many files the process may have open. */
+  static int limit() {
+    long limit =
+        ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+            ? unix.getMaxFileDescriptorCount()
+            : -1;
+    return limit < 0 || limit > Integer.MAX_VALUE ? Integer.MAX_VALUE : (int) limit;
   }
 
   private static long beyondReserve() {

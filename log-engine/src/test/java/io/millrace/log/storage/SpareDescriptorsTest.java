@@ -1,6 +1,6 @@
 package io.millrace.log.storage;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.ManualClock;
 import java.util.concurrent.atomic.AtomicLong;
@@ -13,24 +13,24 @@ class SpareDescriptorsTest {
   private final SpareDescriptors spare = new SpareDescriptors(free::get, clock);
 
   @Test
-  void descriptorsThatConnectionsTake_areNoticed() throws Exception {
-    spare.take("orders");
+  void descriptorsThatConnectionsTake_areNoticed() {
+    assertThat(spare.tryTake()).isTrue();
     free.set(0);
     clock.advanceMillis(1_000);
 
-    assertThatThrownBy(() -> spare.take("bills")).isInstanceOf(TooManyOpenFilesException.class);
+    assertThat(spare.tryTake()).isFalse();
   }
 
   @Test
-  void newLog_isRefusedUntilDescriptorsAreFree() throws Exception {
+  void newLog_isRefusedUntilDescriptorsAreFree() {
     for (; free.get() > 0; free.decrementAndGet()) {
-      spare.take("orders");
+      assertThat(spare.tryTake()).isTrue();
     }
 
-    assertThatThrownBy(() -> spare.take("bills")).hasMessageContainingAll("bills", "ulimit -n");
+    assertThat(spare.tryTake()).isFalse();
 
     free.set(1);
     clock.advanceMillis(1_000);
-    spare.take("bills");
+    assertThat(spare.tryTake()).isTrue();
   }
 }

@@ -51,6 +51,9 @@ public enum Metric {
   DISK_FREE_BYTES(Type.GAUGE, "Usable space in the file system of a data directory.", "directory"),
   DISK_FLUSH_DURATION_SECONDS(
       Type.HISTOGRAM, "Time to flush a file of a log or a journal.", "directory"),
+  DISK_OPEN_SEGMENTS(Type.GAUGE, "Segments that hold a file descriptor.", "directory"),
+  DISK_SEGMENT_REOPENS(
+      Type.COUNTER, "Segments that were needed after the cache had closed them.", "directory"),
   DISK_READS_WAITING(Type.GAUGE, "Reads that wait for a disk."),
   CLEANER_BYTES_PER_SECOND(Type.GAUGE, "Speed of the last compaction."),
   CLEANER_MAX_DIRTY_RATIO(Type.GAUGE, Unit.PERCENT, "The largest uncompacted share of a log."),

@@ -1,0 +1,311 @@
+package io.millrace.log.storage;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Limits how many segments of a log directory are open. See decision 370.
+ *
+ * <p>Invariant: a written file keeps its descriptor until it is flushed, because the kernel may
+ * forget a failed write of a closed file. Such files fill at most three quarters of the cache, so a
+ * reader can always make room without waiting for a flush.
+ *
+ * <p>Thread-safe. Locks are taken in this order: a path's, this object's, a channel's. Only the
+ * first is held during I/O.
+ */
+final class FileCache {
+  private static final Logger LOG = LoggerFactory.getLogger(FileCache.class);
+
+  private static final int MIN_CAPACITY = 8;
+  private static final int RESERVED_DESCRIPTORS = 8;
+
+  /** Where the descriptors come from. */
+  interface Source {
+    FileChannel open(String path, boolean create) throws IOException;
+
+    /** Any descriptor, which is only held. */
+    Closeable reserve() throws IOException;
+
+    /** Whether the process has enough descriptors left for other work if the cache grows by one. */
+    boolean takeSpare();
+  }
+
+  private final int capacity;
+  private final Source source;
+  private final FlushTimer timer;
+  private final FileNames names = new FileNames();
+
+  /** Lets a file be opened again even if connections have taken all other descriptors. */
+  private final Queue<Closeable> reserve = new ConcurrentLinkedQueue<>();
+
+  // Guarded by this. Each channel with a descriptor is in one of the sets, the oldest first.
+  private final Set<CachedChannel> flushed = new LinkedHashSet<>();
+  private final Set<CachedChannel> unflushed = new LinkedHashSet<>();
+  private final Set<CachedChannel> deleted = new LinkedHashSet<>();
+  private long misses;
+  private boolean closed;
+
+  FileCache(int capacity, Source source, FlushTimer timer) {
+    this.capacity = Math.max(MIN_CAPACITY, capacity);
+    this.source = source;
+    this.timer = timer;
+  }
+
+  FileChannel open(String path, boolean create) throws IOException {
+    CachedChannel file = new CachedChannel(this);
+    synchronized (names.lockOf(path)) {
+      add(file, source.open(path, create));
+      names.set(file, path);
+    }
+    file.release();
+    return file;
+  }
+
+  /** Makes sure that one more file leaves enough descriptors for other work; false if it cannot. */
+  boolean makeRoom() {
+    return size() >= capacity || source.takeSpare() || evict();
+  }
+
+  /** Runs the rename of a file or directory. */
+  void rename(String from, String to, DiskWork rename) throws IOException {
+    names.withLocksOf(
+        from,
+        to,
+        () -> {
+          delete(to, rename);
+          names.renamed(from, to);
+        });
+  }
+
+  /** Runs the deletion of a file or directory. Its channels stay readable. */
+  void delete(String path, DiskWork deletion) throws IOException {
+    synchronized (names.lockOf(path)) {
+      List<CachedChannel> files = names.at(path);
+      List<CachedChannel> held = new ArrayList<>();
+      try {
+        for (CachedChannel file : files) {
+          if (held.size() < maxDeleted() && tryReopen(file)) {
+            held.add(file);
+          }
+        }
+        deletion.run();
+        files.forEach(file -> names.set(file, null));
+        held.forEach(file -> closeQuietly(keepDeleted(file)));
+      } finally {
+        held.forEach(CachedChannel::release);
+      }
+    }
+  }
+
+  private int maxDeleted() {
+    return capacity / 8;
+  }
+
+  private boolean tryReopen(CachedChannel file) {
+    try {
+      reopen(file);
+      return true;
+    } catch (IOException e) { // its readers fail, and ask again
+      LOG.debug("cannot keep a deleted file open path={}", file.path, e);
+      return false;
+    }
+  }
+
+  /** Returns the oldest deleted file if there are too many. */
+  private synchronized @Nullable CachedChannel keepDeleted(CachedChannel file) {
+    if (flushed.remove(file) || unflushed.remove(file)) {
+      deleted.add(file);
+    }
+    return deleted.size() > maxDeleted() ? removeFirst(deleted) : null;
+  }
+
+  /** Returns the acquired descriptor of a channel. */
+  FileChannel reopen(CachedChannel file) throws IOException {
+    for (String path = file.path; path != null; path = file.path) {
+      synchronized (names.lockOf(path)) {
+        FileChannel descriptor = file.tryAcquire();
+        if (descriptor != null) {
+          return descriptor;
+        }
+        if (path.equals(file.path)) {
+          descriptor = openEvicted(path);
+          add(file, descriptor);
+          return descriptor;
+        }
+      }
+    }
+    FileChannel keptByDeletion = file.tryAcquire();
+    if (keptByDeletion == null) {
+      throw new ClosedChannelException();
+    }
+    return keptByDeletion;
+  }
+
+  private FileChannel openEvicted(String path) throws IOException {
+    synchronized (this) {
+      misses++;
+    }
+    makeRoom();
+    while (true) {
+      try {
+        return source.open(path, false);
+      } catch (TooManyOpenFilesException e) {
+        if (!closeQuietly(detachIdle()) && !closeQuietly(reserve.poll()) && !flushOldest()) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private void add(CachedChannel file, FileChannel descriptor) throws IOException {
+    if (!attach(file, descriptor)) {
+      descriptor.close();
+      throw new ClosedChannelException();
+    }
+    boolean evicted = true;
+    while (evicted && size() > capacity) {
+      evicted = evict();
+    }
+  }
+
+  private synchronized boolean attach(CachedChannel file, FileChannel descriptor) {
+    if (closed || !file.isOpen()) {
+      return false;
+    }
+    file.attach(descriptor);
+    flushed.add(file);
+    return true;
+  }
+
+  private boolean evict() {
+    try {
+      while (reserve.size() < RESERVED_DESCRIPTORS) {
+        reserve.add(source.reserve());
+      }
+    } catch (IOException e) {
+      LOG.debug("cannot reserve a file descriptor; the next eviction tries again", e);
+    }
+    return closeQuietly(detachIdle());
+  }
+
+  /** The clock algorithm: unlike LRU, it needs no shared lock for a read of an open file. */
+  private synchronized @Nullable FileChannel detachIdle() {
+    for (int left = 2 * flushed.size(); left > 0; left--) {
+      CachedChannel file = removeFirst(flushed);
+      FileChannel descriptor = file.detachIfIdle();
+      if (descriptor != null) {
+        return descriptor;
+      }
+      flushed.add(file);
+    }
+    return null;
+  }
+
+  /** Called while the writer still holds the descriptor. */
+  synchronized void written(CachedChannel file) {
+    if (unflushed.remove(file) || flushed.remove(file)) {
+      unflushed.add(file);
+    }
+  }
+
+  synchronized void flushed(CachedChannel file) {
+    if (file.isFlushed() && unflushed.remove(file)) {
+      flushed.add(file);
+    }
+  }
+
+  /** How many more files can be written before each further one costs a flush. */
+  synchronized int unflushedFilesLeft() {
+    return capacity / 4 * 3 - unflushed.size();
+  }
+
+  /** Called after each write. */
+  void limitUnflushed() throws IOException {
+    while (unflushedFilesLeft() < 0) {
+      flushOldest();
+    }
+  }
+
+  private boolean flushOldest() throws IOException {
+    CachedChannel oldest;
+    synchronized (this) {
+      if (unflushed.isEmpty()) {
+        return false;
+      }
+      oldest = removeFirst(unflushed);
+      unflushed.add(oldest); // so that another thread takes the next one
+    }
+    try {
+      timer.force(oldest);
+    } catch (IOException e) {
+      if (oldest.isOpen()) {
+        throw new IOException("flush of " + oldest.path + " failed: " + e.getMessage(), e);
+      }
+    }
+    return true;
+  }
+
+  /** Forgets a channel that was closed. */
+  void remove(CachedChannel file) throws IOException {
+    names.set(file, null);
+    FileChannel descriptor;
+    synchronized (this) {
+      flushed.remove(file);
+      unflushed.remove(file);
+      deleted.remove(file);
+      descriptor = file.detach();
+    }
+    if (descriptor != null) {
+      descriptor.close();
+    }
+  }
+
+  synchronized int size() {
+    return flushed.size() + unflushed.size() + deleted.size();
+  }
+
+  /** How often a file had to be opened again. */
+  synchronized long misses() {
+    return misses;
+  }
+
+  /** Closes all descriptors for good, without a flush. */
+  void close() {
+    List<Closeable> open = new ArrayList<>(reserve);
+    synchronized (this) {
+      closed = true;
+      List.of(flushed, unflushed, deleted).forEach(open::addAll);
+    }
+    open.forEach(FileCache::closeQuietly);
+  }
+
+  private static CachedChannel removeFirst(Set<CachedChannel> files) {
+    CachedChannel first = files.iterator().next();
+    files.remove(first);
+    return first;
+  }
+
+  /** Returns whether there was anything to close. */
+  private static boolean closeQuietly(@Nullable Closeable file) {
+    if (file == null) {
+      return false;
+    }
+    try {
+      file.close();
+    } catch (IOException e) { // it has no writes that still matter
+      LOG.debug("cannot close a file", e);
+    }
+    return true;
+  }
+}
