@@ -23,6 +23,17 @@ public final class Memberships {
             : put(broker, Membership.JOINING));
   }
 
+  /** Lets the brokers that are down get their share of new partitions when they are back. */
+  public static List<MetadataChange> passedOver(MetadataImage image) {
+    List<MetadataChange> changes = new ArrayList<>();
+    for (BrokerImage broker : image.cluster().brokers().values()) {
+      if (broker.membership() == Membership.SETTLED && image.takesReplicasLater(broker.id())) {
+        changes.add(put(broker.id(), Membership.JOINING));
+      }
+    }
+    return changes;
+  }
+
   /** The change when a broker is no longer fenced. */
   public static List<MetadataChange> returned(BrokerImage broker) {
     return broker.membership() == Membership.LOST

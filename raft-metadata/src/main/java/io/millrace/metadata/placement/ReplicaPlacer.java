@@ -18,7 +18,8 @@ import java.util.function.IntPredicate;
  * evenly over the racks. Deterministic for a seed.
  *
  * <p>If there are too few active brokers, the remaining replicas go to brokers that are down. So a
- * topic can be created with all its replicas during a rolling restart.
+ * topic can be created with all its replicas during a rolling restart. These brokers are also the
+ * preferred leaders of their share of the partitions, which they take over when they are back.
  */
 public final class ReplicaPlacer {
 
@@ -29,7 +30,7 @@ public final class ReplicaPlacer {
   public ReplicaPlacer(MetadataImage image, SplittableRandom random) {
     order = alternatingRacks(image, image::takesReplicas);
     absent = alternatingRacks(image, image::takesReplicasLater);
-    start = order.isEmpty() ? 0 : random.nextInt(order.size());
+    start = order.isEmpty() ? 0 : random.nextInt(order.size() * (absent.isEmpty() ? 1 : brokers()));
   }
 
   /** The number of brokers that can get replicas; 0 if none of them can lead. */
@@ -44,10 +45,15 @@ public final class ReplicaPlacer {
    */
   public List<Integer> place(int partition, int replicationFactor) {
     int count = order.size();
-    int first = (start + partition) % count;
+    int leaders = replicationFactor > count ? brokers() : count;
+    int turn = (start + partition) % leaders;
+    int round = (start + partition) / leaders;
+    // The active brokers take turns to stand in for an absent leader.
+    int first = turn < count ? turn : (round * absent.size() + turn) % count;
+    int firstAbsent = turn < count ? round * count + turn : turn - count;
     // After each round of leaders, the followers are shifted by one, so that no two brokers share
     // all partitions.
-    int shift = count > 1 ? (partition / count) % (count - 1) : 0;
+    int shift = count > 1 ? (partition / leaders) % (count - 1) : 0;
     List<Integer> replicas = new ArrayList<>(replicationFactor);
     Map<String, Integer> perRack = new HashMap<>();
     replicas.add(order.get(first).id());
@@ -60,9 +66,11 @@ public final class ReplicaPlacer {
     }
     for (int limit = 1; limit <= replicationFactor; limit++) {
       for (int i = 0; i < absent.size() && replicas.size() < replicationFactor; i++) {
-        addIfRackHasRoom(
-            absent.get((start + partition + i) % absent.size()), limit, replicas, perRack);
+        addIfRackHasRoom(absent.get((firstAbsent + i) % absent.size()), limit, replicas, perRack);
       }
+    }
+    if (turn >= count && replicas.remove((Integer) absent.get(firstAbsent).id())) {
+      replicas.add(0, absent.get(firstAbsent).id());
     }
     return replicas;
   }

@@ -68,6 +68,9 @@ public record CreatePartitions(List<Growth> topics, boolean validateOnly)
         answers.add(new TopicResult(growth.topic(), rejected.result()));
       }
     }
+    if (!changes.isEmpty()) {
+      changes.addAll(newPartitions.brokerChanges());
+    }
     return new ControlDecision<>(changes, new Response(answers));
   }
 

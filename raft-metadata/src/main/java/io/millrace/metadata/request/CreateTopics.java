@@ -2,6 +2,7 @@ package io.millrace.metadata.request;
 
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PersistentMap;
 import io.millrace.metadata.placement.ReplicaPlacer;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.ConfigRecord;
@@ -11,11 +12,10 @@ import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.TopicNames;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,17 +79,17 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
   public ControlDecision<Response> decide(MetadataImage image, DecisionContext context) {
     List<MetadataChange> changes = new ArrayList<>();
     List<CreatedTopic> answers = new ArrayList<>();
-    Set<String> created = new LinkedHashSet<>();
+    PersistentMap<String, Uuid> names = image.topics().idsByName();
     NewPartitions partitions = new NewPartitions(image, context);
     for (NewTopic topic : topics) {
       try {
-        checkName(image, created, topic.name());
+        checkName(names, topic.name());
         checkConfigs(context, topic);
         List<List<Integer>> assignment = assignment(context, topic, partitions);
         Uuid id = Uuid.random(context.random());
         List<MetadataChange> writes = writes(topic, id, assignment, partitions);
         partitions.accepted(assignment.size());
-        created.add(topic.name());
+        names = names.with(topic.name(), id);
         if (!validateOnly) {
           changes.addAll(writes);
         }
@@ -104,20 +104,23 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
         answers.add(new CreatedTopic(topic.name(), rejected.result(), null, -1, -1));
       }
     }
+    if (!changes.isEmpty()) {
+      changes.addAll(partitions.brokerChanges());
+    }
     return new ControlDecision<>(changes, new Response(answers));
   }
 
-  private static void checkName(MetadataImage image, Set<String> created, String name)
+  private static void checkName(PersistentMap<String, Uuid> names, String name)
       throws RejectedException {
     String problem = TopicNames.problem(name);
     if (problem != null) {
       throw new RejectedException(ErrorCode.INVALID_TOPIC_EXCEPTION, problem);
     }
-    if (image.topics().topic(name) != null || created.contains(name)) {
+    if (names.containsKey(name)) {
       throw new RejectedException(
           ErrorCode.TOPIC_ALREADY_EXISTS, "topic " + name + " already exists");
     }
-    if (collision(image, created, name) != null) {
+    if (collision(names, name) != null) {
       // The client may have no permission to see the other name.
       throw new RejectedException(
           ErrorCode.INVALID_TOPIC_EXCEPTION,
@@ -216,30 +219,26 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
   }
 
   /** A topic whose metrics would have the same name, because '.' becomes '_' there; or null. */
-  public static @Nullable String collision(
-      MetadataImage image, Iterable<String> alsoNew, String name) {
-    if (name.indexOf('.') < 0 && name.indexOf('_') < 0) {
-      return null;
+  public static @Nullable String collision(PersistentMap<String, Uuid> names, String name) {
+    // Tries both characters at each place, but goes on only where some topic begins like that.
+    String[] parts = name.split("[._]", -1);
+    List<String> spellings = List.of(parts[0]);
+    for (int i = 1; i < parts.length; i++) {
+      String part = parts[i];
+      spellings =
+          spellings.stream()
+              .flatMap(start -> Stream.of(start + '.' + part, start + '_' + part))
+              .filter(start -> anyStartsWith(names, start))
+              .toList();
     }
-    String flat = flatten(name);
-    for (Map.Entry<String, ?> topic : image.topics().idsByName()) {
-      if (collides(name, flat, topic.getKey())) {
-        return topic.getKey();
-      }
-    }
-    for (String other : alsoNew) {
-      if (collides(name, flat, other)) {
-        return other;
-      }
-    }
-    return null;
+    return spellings.stream()
+        .filter(other -> !other.equals(name) && names.containsKey(other))
+        .findFirst()
+        .orElse(null);
   }
 
-  private static boolean collides(String name, String flat, String other) {
-    return other.length() == name.length() && !other.equals(name) && flatten(other).equals(flat);
-  }
-
-  private static String flatten(String name) {
-    return name.replace('.', '_');
+  private static boolean anyStartsWith(PersistentMap<String, Uuid> names, String start) {
+    String last = names.floorKey(start + Character.MAX_VALUE);
+    return last != null && last.startsWith(start);
   }
 }

@@ -3,7 +3,9 @@ package io.millrace.metadata.request;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.placement.Memberships;
 import io.millrace.metadata.placement.ReplicaPlacer;
+import io.millrace.metadata.record.MetadataChange;
 import io.millrace.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -15,6 +17,7 @@ final class NewPartitions {
   private final MetadataImage image;
   private final DecisionContext context;
   private int left;
+  private boolean leftOutBrokers;
 
   NewPartitions(MetadataImage image, DecisionContext context) {
     this.image = image;
@@ -78,7 +81,13 @@ final class NewPartitions {
               + " take replicas"
               + others(placer));
     }
+    leftOutBrokers |= replicationFactor < placer.brokers();
     return placer;
+  }
+
+  /** The changes to write with the partitions. */
+  List<MetadataChange> brokerChanges() {
+    return leftOutBrokers ? Memberships.passedOver(image) : List.of();
   }
 
   /** Why other brokers are not used. */

@@ -63,6 +63,25 @@ class SelfBalancingTest {
     assertThat(membership(cluster, 14)).isEqualTo(Membership.SETTLED);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 4})
+  void brokerThatWasDownWhenATopicWasCreated_getsItsShareOfTheLeaders(int factor) {
+    SimulatedControllers cluster = cluster(1, 11, 12, 13, 14);
+    stopAndAwaitFencing(cluster, 14);
+    cluster.await(new CreateTopics(List.of(new NewTopic("u", PARTITIONS, factor)), false));
+
+    cluster.startBroker(14);
+    cluster.awaitActive(14);
+    settle(cluster);
+
+    long ofNewTopic =
+        Objects.requireNonNull(cluster.image().topics().topic("u")).partitions().stream()
+            .filter(state -> state.leader() == 14)
+            .count();
+    assertThat(ofNewTopic).isBetween(5L, 7L);
+    assertThat(leaders(cluster).get(14)).isBetween(5, 7);
+  }
+
   @Test
   void onlyAFewPartitions_areCopiedToABrokerAtATime() {
     SimulatedControllers cluster = cluster(1, 11, 12, 13);

@@ -232,9 +232,33 @@ class TopicOperationsTest {
     assertThat(topic.partitions())
         .allSatisfy(
             state -> {
-              assertThat(state.replicas()).hasSize(3).endsWith(2);
+              assertThat(state.replicas()).containsExactlyInAnyOrder(1, 2, 3);
               assertThat(state.isr()).containsExactlyInAnyOrder(1, 3);
             });
+  }
+
+  @Test
+  void brokerThatIsDown_isPreferredForItsShare_andTheOthersStandInEvenly() {
+    TopicImage topic = topic(created(Images.fenced(three, 2), new NewTopic("t", 6, 3)), "t");
+
+    assertThat(topic.partitions())
+        .map(state -> state.preferredLeader())
+        .containsExactlyInAnyOrder(1, 1, 2, 2, 3, 3);
+    assertThat(topic.partitions())
+        .map(state -> state.leader())
+        .containsExactlyInAnyOrder(1, 1, 1, 3, 3, 3);
+  }
+
+  @Test
+  void names_collideOnlyIfAllOtherCharactersAreEqual() {
+    var names =
+        created(three, new NewTopic("_a.b_c.", 1, 1), new NewTopic(".a.b_d", 1, 1))
+            .topics()
+            .idsByName();
+
+    assertThat(CreateTopics.collision(names, ".a_b_c_")).isEqualTo("_a.b_c.");
+    assertThat(List.of("_a.b_c.", ".a.b.c", "_a-b_c.", "_".repeat(249)))
+        .allMatch(name -> CreateTopics.collision(names, name) == null);
   }
 
   private MetadataImage created(MetadataImage image, NewTopic... topics) {

@@ -242,7 +242,7 @@ final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequest> {
     Result result = created.result();
     String other =
         result.error() == ErrorCode.INVALID_TOPIC_EXCEPTION
-            ? CreateTopics.collision(metadata.image(), List.of(), created.name())
+            ? CreateTopics.collision(metadata.image().topics().idsByName(), created.name())
             : null;
     return other != null && context.permissions().sees(other)
         ? Result.of(result.error(), result.message() + ". The other topic is " + other)
