@@ -80,6 +80,21 @@ public final class BudgetedMetadata implements MetadataClient {
     }
   }
 
+  /** Gives the limit in partitions where it can, because that is what the user has asked for. */
+  static String refusal(HeapBudget budget, long bytes, long partitions) {
+    String cause = budget.refusal("delete unused topics, configs and ACLs, add brokers");
+    if (partitions == 0) {
+      return "the request needs " + bytes + " bytes, but " + cause;
+    }
+    long room = (long) ((double) Math.max(0, budget.free()) / bytes * partitions);
+    return "the brokers have room for about "
+        + room
+        + " more partitions like these, but the request adds "
+        + partitions
+        + ". Beyond that, "
+        + cause;
+  }
+
   private synchronized boolean reserve(ControllerRequest<?> request, long bytes) {
     boolean changesWhatExists =
         request instanceof AlterConfigs alter
@@ -102,10 +117,7 @@ public final class BudgetedMetadata implements MetadataClient {
     if (!reserve(request, bytes)) {
       return CompletableFuture.failedFuture(
           new OverBudgetException(
-              "the request needs "
-                  + bytes
-                  + " bytes, but "
-                  + budget.refusal("delete unused topics, configs and ACLs, add brokers")));
+              refusal(budget, bytes, MetadataSize.addedPartitions(request, before))));
     }
     CompletableFuture<R> answer = metadata.send(request, actor, waiting, timeoutNanos);
     answer.whenComplete(

@@ -1,5 +1,6 @@
 package io.millrace.server.handler;
 
+import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.DelegationToken;
 import io.millrace.metadata.image.MetadataImage;
@@ -86,6 +87,24 @@ final class MetadataSize {
     return request instanceof CreateToken create ? token(create.token()) : 0;
   }
 
+  /** How many partitions a request would add. */
+  static long addedPartitions(ControllerRequest<?> request, MetadataImage image) {
+    long count = 0;
+    if (request instanceof CreateTopics create) {
+      for (CreateTopics.NewTopic topic : create.topics()) {
+        if (newTopic(topic, image) > 0) {
+          count += Math.max(topic.partitions(), topic.assignments().size());
+        }
+      }
+    } else if (request instanceof CreatePartitions create) {
+      for (CreatePartitions.Growth growth : create.topics()) {
+        TopicImage topic = image.topics().topic(growth.topic());
+        count += topic == null ? 0 : Math.max(0, growth.count() - topic.partitions().size());
+      }
+    }
+    return count;
+  }
+
   private static long newTopic(CreateTopics.NewTopic topic, MetadataImage image) {
     if (InternalTopics.isInternal(topic.name()) || image.topics().topic(topic.name()) != null) {
       return 0;
@@ -106,12 +125,18 @@ final class MetadataSize {
         ? 0
         : partitions(
             growth.count() - topic.partitions().size(),
-            topic.partitions().get(0).replicationFactor(),
+            growth.assignments().isEmpty()
+                ? topic.partitions().get(0).replicationFactor()
+                : Integer.MAX_VALUE,
             image);
   }
 
   private static long partitions(int count, int replicationFactor, MetadataImage image) {
-    int brokers = Math.max(1, image.cluster().brokers().size());
+    int open = 0;
+    for (BrokerImage broker : image.cluster().brokers().values()) {
+      open += image.takesReplicas(broker.id()) ? 1 : 0;
+    }
+    int brokers = Math.max(1, open);
     long each =
         ENTRY_BYTES
             + (long) REPLICA_BYTES * Math.max(1, Math.min(replicationFactor, brokers)) / brokers;

@@ -2,6 +2,7 @@ package io.millrace.server.handler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.ConfigsImage;
@@ -39,6 +40,19 @@ class MetadataSizeTest {
     assertThat(MetadataSize.growth(set("1"), MetadataImage.EMPTY))
         .isPositive()
         .isEqualTo(MetadataSize.of(IMAGE));
+  }
+
+  @Test
+  void refusedTopic_isToldHowManyPartitionsFit() {
+    var request = new CreateTopics(List.of(new CreateTopics.NewTopic("t", 1_000, 1)), false);
+    var budget = new HeapBudget("metadata", topic("t"));
+
+    assertThat(
+            BudgetedMetadata.refusal(
+                budget,
+                MetadataSize.growth(request, IMAGE),
+                MetadataSize.addedPartitions(request, IMAGE)))
+        .contains("room for about 100 more partitions", "adds 1000", "MILLRACE_HEAP");
   }
 
   @Test
