@@ -710,8 +710,16 @@ public final class PartitionRegistry implements ImageListener {
       boolean ofBroker =
           resource.equals(ConfigResource.BROKER_DEFAULT)
               || resource.equals(ConfigResource.broker(context.nodeId()));
-      for (ReplicatedPartition partition : partitions.values()) {
-        if (ofBroker || resource.equals(ConfigResource.topic(partition.id().topic()))) {
+      if (ofBroker) {
+        partitions.values().forEach(ReplicatedPartition::reconfigure);
+      }
+      TopicImage topic =
+          resource.type() == ConfigResource.Type.TOPIC
+              ? applied.topics().topic(resource.name())
+              : null;
+      for (int i = 0; topic != null && i < topic.partitions().size(); i++) {
+        ReplicatedPartition partition = partition(topic.id(), i);
+        if (partition != null) {
           partition.reconfigure();
         }
       }

@@ -2,7 +2,8 @@ package io.millrace.log.tail;
 
 import io.millrace.concurrent.ConfinedTo;
 import java.io.IOException;
-import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /**
  * The memory for the tails of all logs in a directory. At the limit, the oldest chunk of any log is
@@ -11,10 +12,8 @@ import java.util.ArrayDeque;
 @ConfinedTo("the append loop")
 public final class TailCache {
 
-  private record Held(LogTail owner, TailChunk chunk) {}
-
   private final long maxBytes;
-  private final ArrayDeque<Held> oldestFirst = new ArrayDeque<>();
+  private final Map<TailChunk, LogTail> oldestFirst = new LinkedHashMap<>();
   private long bytes;
 
   public TailCache(long maxBytes) {
@@ -22,25 +21,28 @@ public final class TailCache {
   }
 
   void add(LogTail owner, TailChunk chunk) {
-    oldestFirst.addLast(new Held(owner, chunk));
+    oldestFirst.put(chunk, owner);
     bytes += chunk.capacity();
   }
 
   /** Evicts chunks until the cache is within its limit. Called when nothing is staged. */
   public void trim() throws IOException {
     for (int looked = oldestFirst.size(); looked > 0 && bytes > maxBytes; looked--) {
-      Held held = oldestFirst.removeFirst();
-      if (held.chunk().stagedBytes() > 0) {
-        oldestFirst.addLast(held);
-      } else if (held.owner().letGo(held.chunk())) {
-        bytes -= held.chunk().capacity();
+      var oldest = oldestFirst.entrySet().iterator().next();
+      TailChunk chunk = oldest.getKey();
+      LogTail owner = oldest.getValue();
+      oldestFirst.remove(chunk);
+      if (chunk.stagedBytes() > 0) {
+        oldestFirst.put(chunk, owner);
+      } else if (owner.letGo(chunk)) {
+        bytes -= chunk.capacity();
       }
     }
   }
 
   /** Takes note that a log dropped a chunk by itself. */
   void removed(TailChunk chunk) {
-    if (oldestFirst.removeIf(held -> held.chunk() == chunk)) {
+    if (oldestFirst.remove(chunk) != null) {
       bytes -= chunk.capacity();
     }
   }
