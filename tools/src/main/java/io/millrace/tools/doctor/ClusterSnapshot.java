@@ -10,6 +10,7 @@ import io.millrace.client.MillraceException;
 import io.millrace.client.QuorumDescription;
 import io.millrace.client.TopicDescription;
 import io.millrace.client.TopicListing;
+import io.millrace.client.report.Moves;
 import io.millrace.protocol.ErrorCode;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -27,7 +28,8 @@ record ClusterSnapshot(
     @Nullable QuorumDescription quorum,
     List<TopicDescription> topics,
     Map<ConfigResource, List<ConfigEntry>> configs,
-    Map<Integer, List<LogDirectory>> disks) {
+    Map<Integer, List<LogDirectory>> disks,
+    Moves moves) {
 
   /** Asks the cluster. Each part that cannot be read adds a finding to the report. */
   static ClusterSnapshot read(Admin admin, Report report) {
@@ -43,6 +45,7 @@ record ClusterSnapshot(
             .toList();
     List<Integer> live =
         brokers.stream().filter(broker -> !broker.fenced()).map(BrokerInfo::id).toList();
+    var moves = Moves.read(admin);
     var topics = admin.describeTopics(names);
     var configs =
         admin.describeConfigs(
@@ -59,7 +62,8 @@ record ClusterSnapshot(
             .sorted(Comparator.comparing(TopicDescription::internal))
             .toList(),
         awaitAll("some configs", configs, report),
-        awaitAll("some disks", disks, report));
+        awaitAll("some disks", disks, report),
+        moves.join());
   }
 
   /** The value of a topic's config; empty if it is unknown. */

@@ -132,7 +132,7 @@ final class RiskChecks {
         "under-replicated",
         "topics with a replica that is not in sync",
         topicsWith((topic, partition) -> partition.hasLeader() && partition.isUnderReplicated()),
-        "This is normal for a while after a restart or during a move. For details: millrace cluster status");
+        "This is normal for a while after a restart. For details: millrace cluster status");
     if (findings.size() == before && !cluster.topics().isEmpty()) {
       findings.add(
           Finding.ok("partitions", "every partition has a leader and all replicas in sync"));
@@ -198,6 +198,7 @@ final class RiskChecks {
 
   private List<String> topicsWith(BiPredicate<TopicDescription, PartitionDescription> risk) {
     return cluster.topics().stream()
+        .map(cluster.moves()::withoutAddedReplicas)
         .filter(
             topic -> topic.partitions().stream().anyMatch(partition -> risk.test(topic, partition)))
         .map(TopicDescription::name)

@@ -3,6 +3,7 @@ package io.millrace.tools.topics;
 import io.millrace.client.Admin;
 import io.millrace.client.TopicDescription;
 import io.millrace.client.TopicListing;
+import io.millrace.client.report.Moves;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
@@ -53,7 +54,9 @@ final class TopicsListCommand implements Callable<Integer> {
         names.forEach(console::say);
         return ExitCode.OK;
       }
-      print(ListedTopics.describe(cluster, admin, names));
+      var moves = Moves.read(admin);
+      List<TopicDescription> topics = ListedTopics.describe(cluster, admin, names);
+      print(topics.stream().map(moves.join()::withoutAddedReplicas).toList());
       return ExitCode.OK;
     }
   }

@@ -7,7 +7,10 @@ import io.millrace.client.ConfigEntry;
 import io.millrace.client.ConfigResource;
 import io.millrace.client.LogDirectory;
 import io.millrace.client.PartitionDescription;
+import io.millrace.client.PartitionReassignment;
 import io.millrace.client.TopicDescription;
+import io.millrace.client.TopicPartition;
+import io.millrace.client.report.Moves;
 import io.millrace.protocol.Uuid;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +64,32 @@ class RiskChecksTest {
                     null,
                     List.of(topic),
                     Map.of(ConfigResource.topic("orders"), List.of(config)),
-                    Map.of())))
+                    Map.of(),
+                    Moves.NONE)))
+        .isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "3 1 2 4, 3 1 2 4, 1 2 4, 2, ''",
+    "3 1 2 4, 3 1 2 4, 1 4, 2, under-replicated",
+    "3 1 2 4, 3 1 2 4, 1 2 4, 3, min-isr-high",
+    "3 1, 3 1, 1, 1, one-replica",
+    "3 1, 3 1, 1, 2, one-replica",
+    "3 1 2 4, 3 1 4, 3 1 4, 2, ''"
+  })
+  void replicaThatAMoveAdds_countsWhenTheMoveHasEnded(
+      String duringMove, String replicas, String inSync, String minInSync, String expected) {
+    var partition = new PartitionDescription(0, 1, 0, ids(replicas), ids(inSync), List.of());
+    var topic = new TopicDescription("orders", Uuid.ZERO, false, List.of(partition));
+    var config =
+        new ConfigEntry(
+            "min.insync.replicas", minInSync, ConfigEntry.Source.TOPIC, false, false, null);
+    var configs = Map.of(ConfigResource.topic("orders"), List.of(config));
+    var move = new PartitionReassignment(ids(duringMove), List.of(3), List.of());
+    var moves = new Moves(Map.of(new TopicPartition("orders", 0), move));
+
+    assertThat(risks(new ClusterSnapshot(BROKERS, null, List.of(topic), configs, Map.of(), moves)))
         .isEqualTo(expected);
   }
 
@@ -77,7 +105,8 @@ class RiskChecksTest {
 
     assertThat(
             risks(
-                new ClusterSnapshot(BROKERS, null, List.of(), Map.of(), Map.of(1, List.of(disk)))))
+                new ClusterSnapshot(
+                    BROKERS, null, List.of(), Map.of(), Map.of(1, List.of(disk)), Moves.NONE)))
         .isEqualTo(expected);
   }
 }
