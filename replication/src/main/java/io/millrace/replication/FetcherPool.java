@@ -29,6 +29,7 @@ final class FetcherPool {
   private final FetcherSource connections;
   private final FetcherConfig config;
   private final ReplicationThrottle throttle;
+  private final ClientActivity clients;
   private final Clock clock;
   private final Map<Source, ReplicaFetcher> fetchers = new HashMap<>();
   private final Map<TopicPartitionId, Assignment> assignments = new HashMap<>();
@@ -43,6 +44,7 @@ final class FetcherPool {
     this.loop = loop;
     this.connections = connections;
     this.throttle = context.followerThrottle();
+    this.clients = context.clients();
     this.clock = context.clock();
     ReplicationConfig replication = context.config();
     this.config =
@@ -92,6 +94,7 @@ final class FetcherPool {
         throttle,
         id -> throttle.appliesTo(id, config.nodeId()),
         clock,
+        clients,
         () -> counts.getOrDefault(purpose, 0));
   }
 

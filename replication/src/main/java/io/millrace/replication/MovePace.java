@@ -13,6 +13,9 @@ import java.util.function.Predicate;
  * disks and processors involved is left to producers, and a busy machine is copied from more
  * slowly. The pauses grow with the number of leaders that this broker copies from, because one
  * fetcher works while another pauses. A throttle that an operator has set replaces the pauses.
+ *
+ * <p>While neither broker has clients to serve, there are no pauses, and fetches are as large as
+ * the settings allow.
  */
 @ConfinedTo("the fetcher's loop")
 final class MovePace implements CopyLimit {
@@ -48,7 +51,9 @@ final class MovePace implements CopyLimit {
   private final CopyLimit throttle;
   private final Predicate<TopicPartitionId> isThrottled;
   private final Clock clock;
+  private final ClientActivity clients;
   private final IntSupplier leaders;
+  private boolean leaderIdle;
   private long sentNanos;
   private long restUntilNanos;
   private long quickestNanos = Long.MAX_VALUE;
@@ -65,7 +70,9 @@ final class MovePace implements CopyLimit {
       CopyLimit throttle,
       Predicate<TopicPartitionId> isThrottled,
       Clock clock,
+      ClientActivity clients,
       IntSupplier leaders) {
+    this.clients = clients;
     this.speed = speed;
     this.throttle = throttle;
     this.isThrottled = isThrottled;
@@ -84,7 +91,7 @@ final class MovePace implements CopyLimit {
       long took = now - sentNanos;
       quickestNanos = Math.min(quickestNanos, took);
       long rest = took * speed.restFactor * Math.max(1, leaders.getAsInt());
-      restUntilNanos = now + Math.min(LONGEST_REST_NANOS, rest);
+      restUntilNanos = isIdle() ? now : now + Math.min(LONGEST_REST_NANOS, rest);
     }
     long wait = isThrottled.test(id) ? throttle.waitNanos(id) : Math.max(0, restUntilNanos - now);
     if (wait == 0) {
@@ -99,11 +106,23 @@ final class MovePace implements CopyLimit {
     if (isThrottled.test(id)) {
       return Math.min(MAX_BYTES_PER_FETCH, throttle.bytesPerFetch(id));
     }
+    if (isIdle()) {
+      return Integer.MAX_VALUE;
+    }
     if (fetches % FETCHES_PER_PROBE == 0) {
       return speed.minBytesPerFetch;
     }
     double bytes = quickestNanos / 1e6 * BYTES_PER_MILLISECOND;
     return (int) Math.max(speed.minBytesPerFetch, Math.min(MAX_BYTES_PER_FETCH, bytes));
+  }
+
+  @Override
+  public void leaderIsIdle(boolean idle) {
+    leaderIdle = idle;
+  }
+
+  private boolean isIdle() {
+    return leaderIdle && clients.isIdle();
   }
 
   /** The sooner a partition is complete, the sooner its former replica is removed. */

@@ -27,7 +27,8 @@ public record ReplicaContext(
     Supplier<BrokerStanding> standing,
     IsrProposer isrProposer,
     ReplicationThrottle leaderThrottle,
-    ReplicationThrottle followerThrottle) {
+    ReplicationThrottle followerThrottle,
+    ClientActivity clients) {
 
   /** With the throttles that the metadata configure. */
   public ReplicaContext(
@@ -49,6 +50,7 @@ public record ReplicaContext(
         standing,
         isrProposer,
         ReplicationThrottle.ofLeader(nodeId, image, clock),
-        ReplicationThrottle.ofFollower(nodeId, image, clock));
+        ReplicationThrottle.ofFollower(nodeId, image, clock),
+        new ClientActivity(clock));
   }
 }

@@ -367,7 +367,7 @@ public final class ReplicatedPartition {
       leader.onFollowerFetch(
           replica, request.replicaEpoch(), request.fetchOffset(), result.readableEnd());
     }
-    return result;
+    return noteActivity(request, result);
   }
 
   /** Whether this replica serves consumers in its rack without being the leader. Wait-free. */
@@ -395,7 +395,7 @@ public final class ReplicatedPartition {
     if (refusal != ErrorCode.NONE) {
       return ReadResult.failed(refusal, held.leaderId(), held.leaderEpoch());
     }
-    ReadResult result = reads.read(held, request);
+    ReadResult result = noteActivity(request, reads.read(held, request));
     if (role.now() != held) { // the records may have been truncated meanwhile
       result.records().release();
       return ReadResult.failed(
@@ -413,6 +413,18 @@ public final class ReplicatedPartition {
    */
   public long throttleNanos(int replicaId) {
     return isThrottled(replicaId) ? context.leaderThrottle().waitNanos() : 0;
+  }
+
+  /** Whether no producer or consumer uses any replica of this broker at the moment. Any thread. */
+  public boolean isBrokerIdle() {
+    return context.clients().isIdle();
+  }
+
+  private ReadResult noteActivity(ReadRequest request, ReadResult result) {
+    if (!request.isFollower() && result.records().sizeInBytes() > 0) {
+      context.clients().note();
+    }
+    return result;
   }
 
   private boolean isThrottled(int replicaId) {
@@ -554,8 +566,12 @@ public final class ReplicatedPartition {
     waiters.onDurable();
     PartitionRole now = role.now();
     if (now instanceof LeaderPartition leader) {
+      context.clients().note();
       leader.onDurable(durableEnd);
     } else if (now instanceof FollowerPartition follower) {
+      if (follower.isInSync()) {
+        context.clients().note();
+      }
       follower.onDurable();
     }
   }

@@ -16,12 +16,39 @@ class MovePaceTest {
 
   private final ManualClock clock = new ManualClock(1_700_000_000_000L);
 
+  private final ClientActivity clients = new ClientActivity(clock);
+
   private MovePace pace(Speed speed, int leaders) {
-    return new MovePace(speed, CopyLimit.NONE, id -> false, clock, () -> leaders);
+    return new MovePace(speed, CopyLimit.NONE, id -> false, clock, clients, () -> leaders);
   }
 
   private MovePace throttled(CopyLimit limit) {
-    return new MovePace(Speed.GENTLE, limit, id -> true, clock, () -> 1);
+    return new MovePace(Speed.GENTLE, limit, id -> true, clock, clients, () -> 1);
+  }
+
+  @Test
+  void copyRunsAtFullSpeed_onlyWhileBothBrokersAreIdle() {
+    MovePace pace = pace(Speed.GENTLE, 1);
+    clock.advanceMillis(1_000);
+    assertThat(restAfterFetch(pace, 10)).as("the leader is busy, or does not say").isPositive();
+
+    pace.leaderIsIdle(true);
+    assertThat(restAfterFetch(pace, 10)).isZero();
+    assertThat(pace.bytesPerFetch(MOVED)).isEqualTo(Integer.MAX_VALUE);
+
+    clients.note();
+    assertThat(restAfterFetch(pace, 10)).isPositive();
+    assertThat(pace.bytesPerFetch(MOVED)).isLessThanOrEqualTo(1 << 20);
+  }
+
+  @Test
+  void limitOfTheOperator_alsoAppliesToIdleBrokers() {
+    MovePace pace = throttled(limit(500));
+    clock.advanceMillis(1_000);
+    pace.leaderIsIdle(true);
+
+    assertThat(restAfterFetch(pace, FETCH_MS)).isEqualTo(500);
+    assertThat(pace.bytesPerFetch(MOVED)).isEqualTo(1_000);
   }
 
   @Test

@@ -33,6 +33,9 @@ public interface CopyLimit {
     return true;
   }
 
+  /** Takes note of whether the leader's last response said that it has no clients to serve. */
+  default void leaderIsIdle(boolean idle) {}
+
   /** Counts the records that a fetch returned for a partition. */
   void copied(TopicPartitionId id, long bytes);
 }

@@ -419,6 +419,7 @@ public final class ReplicaFetcher {
     if (group.inSession) {
       group.session.answered(response.sessionId());
     }
+    limit.leaderIsIdle(response.leaderIdle());
     Map<EventLoop, List<Runnable>> work = new HashMap<>();
     try {
       for (FetchableTopicResponse topic : response.responses()) {

@@ -45,6 +45,17 @@ final class FetchAnswer {
             partitions.image(), context.listener(), context.version() >= FIRST_WITH_LEADERS);
   }
 
+  /** Whether to tell a follower that clients do not use this broker at the moment. */
+  private static boolean isIdle(List<FetchAttempt.Outcome> outcomes) {
+    for (FetchAttempt.Outcome outcome : outcomes) {
+      // A consumer never gets the flag, because its read of records has ended the idle time.
+      if (outcome.partition() != null && outcome.hasRecords()) {
+        return outcome.partition().isBrokerIdle();
+      }
+    }
+    return false;
+  }
+
   /** Takes ownership of the outcomes' records. */
   FetchResponse build(List<FetchAttempt.Outcome> outcomes) {
     Map<TopicKey, List<PartitionData>> byTopic = new LinkedHashMap<>();
@@ -67,6 +78,7 @@ final class FetchAnswer {
                 ? FetchSession.NO_SESSION
                 : session.id())
         .responses(topics)
+        .leaderIdle(isIdle(outcomes))
         .nodeEndpoints(
             context.version() < FIRST_WITH_ENDPOINTS
                 ? List.of()
