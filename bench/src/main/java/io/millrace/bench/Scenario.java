@@ -6,6 +6,7 @@ import io.millrace.bench.workload.CreateTopics;
 import io.millrace.bench.workload.Failover;
 import io.millrace.bench.workload.FirstStart;
 import io.millrace.bench.workload.Latency;
+import io.millrace.bench.workload.Move;
 import io.millrace.bench.workload.Produce;
 import io.millrace.bench.workload.Receive;
 import io.millrace.bench.workload.SmallRequests;
@@ -33,6 +34,8 @@ public record Scenario(String name, int nodes, Workload workload) {
           new Scenario("commits", 3, new Commits()),
           new Scenario("transactions", 3, new Transactions()),
           new Scenario("queue", 3, new Receive()),
+          new Scenario("move-under-load", 3, Move.UNDER_LOAD),
+          new Scenario("move-idle", 3, Move.IDLE),
           new Scenario("create-topics", 3, new CreateTopics()),
           new Scenario("stop-leader", 3, Failover.STOP),
           new Scenario("kill-leader", 3, Failover.KILL));

@@ -1,0 +1,107 @@
+package io.millrace.bench.workload;
+
+import io.millrace.bench.cluster.Clients;
+import io.millrace.bench.cluster.Cluster;
+import io.millrace.bench.report.Figure;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Creates partitions on a single node, writes to each, kills the node, and reads everything back.
+ */
+public record ManyPartitions(int count, int perTopic) implements Workload {
+  private static final Pattern HEAP_TOTAL = Pattern.compile("Total\\s+\\d+\\s+(\\d+)");
+
+  @Override
+  public List<Figure> run(Cluster cluster, Duration length) throws Exception {
+    List<Figure> figures = new ArrayList<>();
+    List<TopicPartition> partitions = new ArrayList<>();
+    Meter meter = new Meter(cluster);
+    while (partitions.size() < count) {
+      String topic = "many." + partitions.size();
+      int size = Math.min(perTopic, count - partitions.size());
+      cluster.clients().createOnce(topic, size, 1);
+      partitions.addAll(Clients.partitions(topic, size));
+    }
+    figures.add(Figure.cost("creation, s", meter.seconds()));
+
+    meter = new Meter(cluster);
+    writeToEach(cluster, partitions);
+    figures.add(Figure.cost("a record to each, s", meter.seconds()));
+    long pid = cluster.process(1).pid();
+    figures.add(Figure.cost("resident MB", cluster.residentMegabytes()));
+    figures.add(Figure.cost("live heap, MB", liveHeapBytes(pid) / 1e6));
+    try (var files = Files.list(Path.of("/proc/" + pid + "/fd"))) {
+      figures.add(Figure.cost("open files", (double) files.count()));
+    }
+
+    cluster.kill(1);
+    cluster.launch(1);
+    meter = new Meter(cluster);
+    cluster.awaitNodes();
+    readEach(cluster, partitions);
+    figures.add(Figure.cost("from kill -9 until all are read, s", meter.seconds()));
+    return figures;
+  }
+
+  private static void writeToEach(Cluster cluster, List<TopicPartition> partitions)
+      throws Exception {
+    // Small batches and no backoff, or the producer's buffer and its metadata would set the pace.
+    try (var producer =
+        cluster.clients().producer(Map.of("batch.size", 512, "retry.backoff.ms", 1))) {
+      List<Future<?>> sent = new ArrayList<>();
+      for (TopicPartition one : partitions) {
+        sent.add(
+            producer.send(new ProducerRecord<>(one.topic(), one.partition(), null, new byte[100])));
+      }
+      for (Future<?> answer : sent) {
+        answer.get();
+      }
+    }
+  }
+
+  private static void readEach(Cluster cluster, List<TopicPartition> partitions)
+      throws IOException {
+    try (var consumer = cluster.clients().consumer(Map.of("max.poll.records", partitions.size()))) {
+      consumer.assign(partitions);
+      partitions.forEach(partition -> consumer.seek(partition, 0));
+      int missing = partitions.size();
+      while (missing > 0) {
+        int read = consumer.poll(Duration.ofMinutes(2)).count();
+        if (read == 0) {
+          throw new IOException(missing + " records did not come back after the restart");
+        }
+        missing -= read;
+      }
+    }
+  }
+
+  private static long liveHeapBytes(long pid) throws IOException {
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    Process tool =
+        new ProcessBuilder(jcmd, Long.toString(pid), "GC.class_histogram")
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(tool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    var total = HEAP_TOTAL.matcher(output);
+    if (!total.find()) {
+      throw new IOException("jcmd did not report the heap: " + output);
+    }
+    return Long.parseLong(total.group(1));
+  }
+
+  @Override
+  public boolean restartsNodes() {
+    return true;
+  }
+}

@@ -1,0 +1,82 @@
+package io.millrace.bench.workload;
+
+import io.millrace.bench.cluster.Cluster;
+import io.millrace.bench.cluster.Wait;
+import io.millrace.bench.report.Figure;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Moves a topic from the other nodes to the last one, without a throttle. The topic has 100 MB for
+ * each second of the run's length, and at most 2 GB. Each run has a new one, because a broker may
+ * still have the logs that it has given away.
+ */
+public enum Move implements Workload {
+  IDLE,
+
+  /** Beside a producer of 1,000 records/s, whose topic is on all nodes. */
+  UNDER_LOAD;
+
+  private static final int PARTITIONS = 4;
+  private static final int RECORD_BYTES = 100_000;
+  private static final int RECORDS_PER_SECOND = 1_000;
+
+  @Override
+  public List<Figure> run(Cluster cluster, Duration length) throws Exception {
+    String topic = "move-" + UUID.randomUUID();
+    Map<Integer, List<Integer>> replicas =
+        IntStream.range(0, PARTITIONS)
+            .boxed()
+            .collect(Collectors.toMap(i -> i, i -> List.of(1 + i % (cluster.size() - 1))));
+    var created = new NewTopic(topic, replicas).configs(Map.of("min.insync.replicas", "1"));
+    cluster.clients().admin().createTopics(List.of(created)).all().get();
+    long bytes = Math.min(20, length.toSeconds()) * 100_000_000;
+    new Produce(RECORD_BYTES).send(cluster, topic, sent -> sent * RECORD_BYTES < bytes);
+    new ProcessBuilder("sync").inheritIO().start().waitFor();
+    if (this == IDLE) {
+      Thread.sleep(1_000); // a cluster that has just been written to is not idle
+      return move(cluster, topic, bytes);
+    }
+    double usual;
+    try (var load = new SteadyLoad(cluster, RECORDS_PER_SECOND)) {
+      Thread.sleep(length.toMillis());
+      usual = load.millisAt(99);
+    }
+    try (var load = new SteadyLoad(cluster, RECORDS_PER_SECOND)) {
+      Figure rate = move(cluster, topic, bytes).get(0);
+      double during = load.millisAt(99);
+      return List.of(
+          rate,
+          Figure.cost("producer p99, ms", during),
+          Figure.cost("producer p99, times its usual value", during / usual));
+    }
+  }
+
+  private static List<Figure> move(Cluster cluster, String topic, long bytes) throws Exception {
+    Admin admin = cluster.clients().admin();
+    List<Integer> target = List.of(cluster.size());
+    Map<TopicPartition, Optional<NewPartitionReassignment>> moves = new HashMap<>();
+    for (int i = 0; i < PARTITIONS; i++) {
+      moves.put(new TopicPartition(topic, i), Optional.of(new NewPartitionReassignment(target)));
+    }
+    Meter meter = new Meter(cluster);
+    admin.alterPartitionReassignments(moves).all().get();
+    Wait.until(
+        "the end of the move",
+        () ->
+            cluster.clients().describe(topic).stream()
+                .flatMap(partition -> partition.replicas().stream())
+                .allMatch(node -> target.contains(node.id())));
+    return meter.ofBytes(bytes);
+  }
+}
