@@ -26,6 +26,9 @@ public enum Feature {
   SHARE_VERSION("share.version", 0, 2, 2),
   /** For Kafka's tools: the level of Kafka 4.4 (4.4-IV2). No stored format depends on it. */
   METADATA_VERSION("metadata.version", 33, 33, 33),
+  /** At level 1, topics can have records in remote storage; see {@link RemoteLog}. */
+  TIERED_STORAGE("millrace.tiered.storage", 0, 1, 0),
+
   /** At level 1, all nodes refuse the keys in {@link RevokedKey#CONFIG}. */
   REVOCATION("millrace.revocation", 0, 1, 0);
 

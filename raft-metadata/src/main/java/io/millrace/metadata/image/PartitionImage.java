@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  *     ISR is a majority of the replicas. See decision 151.
  * @param wiped the replicas that may have lost their records, and have not been in sync since.
  *     Excludes ISR members and brokers without a replica
+ * @param remote what is in remote storage. It changes without a new partition epoch, so that
+ *     uploads do not invalidate the leader's proposals for the ISR
  */
 public record PartitionImage(
     int partition,
@@ -33,9 +35,34 @@ public record PartitionImage(
     int partitionEpoch,
     @Nullable Reassignment reassignment,
     List<Integer> eligible,
-    List<Integer> wiped) {
+    List<Integer> wiped,
+    RemoteLog remote) {
 
   public static final int NO_LEADER = -1;
+
+  /** A partition that is not tiered. */
+  public PartitionImage(
+      int partition,
+      List<Integer> replicas,
+      List<Integer> isr,
+      int leader,
+      int leaderEpoch,
+      int partitionEpoch,
+      @Nullable Reassignment reassignment,
+      List<Integer> eligible,
+      List<Integer> wiped) {
+    this(
+        partition,
+        replicas,
+        isr,
+        leader,
+        leaderEpoch,
+        partitionEpoch,
+        reassignment,
+        eligible,
+        wiped,
+        RemoteLog.NONE);
+  }
 
   /** A partition that is not moved and has no eligible leader replicas. */
   public PartitionImage(
@@ -149,7 +176,8 @@ public record PartitionImage(
         partitionEpoch + 1,
         reassignment,
         eligibleBeside(newIsr),
-        wiped);
+        wiped,
+        remote);
   }
 
   private List<Integer> eligibleBeside(List<Integer> newIsr) {
@@ -194,7 +222,8 @@ public record PartitionImage(
         partitionEpoch + 1,
         reassignment,
         newEligible,
-        newWiped);
+        newWiped,
+        remote);
   }
 
   /**
@@ -218,7 +247,22 @@ public record PartitionImage(
         partitionEpoch + 1,
         newReassignment,
         eligible.stream().filter(newReplicas::contains).toList(),
-        wiped);
+        wiped,
+        remote);
+  }
+
+  public PartitionImage withRemote(RemoteLog newRemote) {
+    return new PartitionImage(
+        partition,
+        replicas,
+        isr,
+        leader,
+        leaderEpoch,
+        partitionEpoch,
+        reassignment,
+        eligible,
+        wiped,
+        newRemote);
   }
 
   /** The same state with the next leader epoch, which makes requests of the current one stale. */
@@ -232,6 +276,7 @@ public record PartitionImage(
         partitionEpoch + 1,
         reassignment,
         eligible,
-        wiped);
+        wiped,
+        remote);
   }
 }

@@ -7,6 +7,7 @@ import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.Membership;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.Reassignment;
+import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.record.MetadataRecord.AclRecord;
 import io.millrace.metadata.record.MetadataRecord.BrokerMembershipRecord;
 import io.millrace.metadata.record.MetadataRecord.BrokerRecord;
@@ -26,6 +27,7 @@ import io.millrace.metadata.record.proto.EndpointValue;
 import io.millrace.metadata.record.proto.OfflineReplicasValue;
 import io.millrace.metadata.record.proto.PartitionValue;
 import io.millrace.metadata.record.proto.ProducerIdsValue;
+import io.millrace.metadata.record.proto.RemoteLogValue;
 import io.millrace.metadata.record.proto.TopicValue;
 import io.millrace.metadata.record.proto.UuidValue;
 import io.millrace.protocol.Uuid;
@@ -172,6 +174,9 @@ public final class RecordValues {
             .setLeader(state.leader())
             .setLeaderEpoch(state.leaderEpoch())
             .setPartitionEpoch(state.partitionEpoch());
+    if (!state.remote().equals(RemoteLog.NONE)) {
+      value.setRemote(remote(state.remote()));
+    }
     Reassignment reassignment = state.reassignment();
     if (reassignment != null) {
       value
@@ -199,7 +204,29 @@ public final class RecordValues {
                 value.getTargetReplicasList(),
                 value.hasReassignmentReason() ? value.getReassignmentReason() : null),
         value.getEligibleReplicasList(),
-        value.getWipedReplicasList());
+        value.getWipedReplicasList(),
+        value.hasRemote() ? remote(value.getRemote()) : RemoteLog.NONE);
+  }
+
+  private static RemoteLogValue remote(RemoteLog remote) {
+    return RemoteLogValue.newBuilder()
+        .setSequence(remote.sequence())
+        .setManifest(remote.manifest())
+        .setStartOffset(remote.startOffset())
+        .setEndOffset(remote.endOffset())
+        .setLastEpoch(remote.lastEpoch())
+        .setBytes(remote.bytes())
+        .build();
+  }
+
+  private static RemoteLog remote(RemoteLogValue value) {
+    return new RemoteLog(
+        value.getSequence(),
+        value.getManifest(),
+        value.getStartOffset(),
+        value.getEndOffset(),
+        value.getLastEpoch(),
+        value.getBytes());
   }
 
   private static Membership membership(BrokerMembershipValue value) {

@@ -89,6 +89,9 @@ public record AlterConfigs(List<ResourceChange> resources, boolean validateOnly)
       answers.add(new ResourceResult(change.resource(), result));
       if (result.isOk() && !validateOnly) {
         wanted.forEach((key, value) -> changes.add(write(change.resource(), key, value)));
+        if (isTrue(wanted.get(Tiering.ENABLE))) {
+          changes.addAll(Tiering.turnOn(image));
+        }
         // Removing a topic's own "false" can allow it as well, because of the default.
         if (wanted.containsKey(MetadataImage.UNCLEAN_ELECTION)) {
           electIn.addAll(topicsUnder(image, change.resource()));
@@ -202,6 +205,9 @@ public record AlterConfigs(List<ResourceChange> resources, boolean validateOnly)
     wanted
         .entrySet()
         .removeIf(entry -> Objects.equals(entry.getValue(), present.get(entry.getKey())));
+    if (resource.type() == ConfigResource.Type.TOPIC) {
+      return Tiering.checkChange(image, context, resource.name(), wanted);
+    }
     return wanted.containsKey(RevokedKey.CONFIG)
         ? Revocations.plan(image, context, resource, wanted)
         : Result.OK;

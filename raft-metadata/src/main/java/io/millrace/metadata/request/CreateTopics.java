@@ -85,6 +85,10 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
       try {
         checkName(names, topic.name());
         checkConfigs(context, topic);
+        Result tiering = Tiering.check(image, context, topic.name(), Map.of(), topic.configs());
+        if (!tiering.isOk()) {
+          throw new RejectedException(tiering);
+        }
         List<List<Integer>> assignment = assignment(context, topic, partitions);
         Uuid id = Uuid.random(context.random());
         List<MetadataChange> writes = writes(topic, id, assignment, partitions);
@@ -92,6 +96,9 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
         names = names.with(topic.name(), id);
         if (!validateOnly) {
           changes.addAll(writes);
+          if (Tiering.isEnabled(topic.configs())) {
+            changes.addAll(Tiering.turnOn(image));
+          }
         }
         answers.add(
             new CreatedTopic(

@@ -36,7 +36,8 @@ public final class Operations {
           new Operation<>(22, ChangeVoters.class, Result.class),
           new Operation<>(27, ClaimStorage.class, Result.class),
           new Operation<>(30, CreateAcls.class, Result.class),
-          new Operation<>(31, DeleteAcls.class, DeleteAcls.Response.class));
+          new Operation<>(31, DeleteAcls.class, DeleteAcls.Response.class),
+          new Operation<>(29, CommitRemoteLog.class, Result.class));
 
   private static final Map<Integer, Operation<?>> BY_NUMBER = new HashMap<>();
   private static final Map<Class<?>, Operation<?>> BY_REQUEST = new HashMap<>();
