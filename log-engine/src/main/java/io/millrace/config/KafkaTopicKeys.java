@@ -3,9 +3,8 @@ package io.millrace.config;
 import java.util.List;
 
 /**
- * Kafka's topic keys that have no effect here. Those that only tune Kafka's files or its tiered
- * storage accept any valid value. For the others, the default describes what happens, and other
- * values are refused.
+ * Kafka's topic keys that have no effect here. Those that only tune Kafka's files accept any valid
+ * value. For the others, the default describes what happens, and other values are refused.
  */
 final class KafkaTopicKeys {
   private static final String SENTENCE = "Not implemented yet; only the default is accepted.";
@@ -15,8 +14,6 @@ final class KafkaTopicKeys {
   private KafkaTopicKeys() {}
 
   static void addTo(List<TopicConfigKey> keys) {
-    accept(keys, ConfigKey.bigInteger("local.retention.bytes", -2, -2, Long.MAX_VALUE, TUNING));
-    accept(keys, ConfigKey.bigInteger("local.retention.ms", -2, -2, Long.MAX_VALUE, TUNING));
     add(
         keys,
         ConfigKey.integer(
@@ -26,11 +23,6 @@ final class KafkaTopicKeys {
             2_147_483_639,
             SENTENCE + " The actual limit is 128 MiB."));
     accept(keys, ConfigKey.bool("preallocate", false, TUNING));
-    accept(keys, ConfigKey.bigInteger("remote.copy.lag.bytes", -1, -1, Long.MAX_VALUE, TUNING));
-    accept(keys, ConfigKey.bigInteger("remote.copy.lag.ms", 0, -1, Long.MAX_VALUE, TUNING));
-    accept(keys, ConfigKey.bool("remote.log.copy.disable", false, TUNING));
-    accept(keys, ConfigKey.bool("remote.log.delete.on.disable", false, TUNING));
-    add(keys, ConfigKey.bool("remote.storage.enable", false, SENTENCE));
     accept(
         keys, ConfigKey.integer("segment.index.bytes", 10_485_760, 4, Integer.MAX_VALUE, TUNING));
     accept(keys, ConfigKey.bigInteger("segment.jitter.ms", 0, 0, Long.MAX_VALUE, TUNING));

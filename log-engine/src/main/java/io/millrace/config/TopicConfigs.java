@@ -338,6 +338,13 @@ public final class TopicConfigs {
     keys.add(new TopicConfigKey(DEAD_LETTERS_ENABLED, null, true));
     works(keys, SHARE_HEADERS, "share.headers.enable");
     works(keys, SHARE_DELAY_MAX_MS, "share.delay.max.ms");
+    keys.add(new TopicConfigKey(TierKeys.ENABLE, null, true));
+    works(keys, TierKeys.LOCAL_RETENTION_MS, "log.local.retention.ms");
+    works(keys, TierKeys.LOCAL_RETENTION_BYTES, "log.local.retention.bytes");
+    works(keys, TierKeys.COPY_LAG_MS, "log.remote.copy.lag.ms");
+    works(keys, TierKeys.COPY_LAG_BYTES, "log.remote.copy.lag.bytes");
+    keys.add(new TopicConfigKey(TierKeys.COPY_DISABLE, null, true));
+    keys.add(new TopicConfigKey(TierKeys.DELETE_ON_DISABLE, null, true));
     KafkaTopicKeys.addTo(keys);
     return List.copyOf(keys);
   }

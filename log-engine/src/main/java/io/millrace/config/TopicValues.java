@@ -3,6 +3,7 @@ package io.millrace.config;
 import io.millrace.log.CompactionConfig;
 import io.millrace.log.LogConfig;
 import io.millrace.log.QueueHold;
+import io.millrace.log.TierConfig;
 import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.Recompression;
 import java.util.List;
@@ -64,6 +65,7 @@ public record TopicValues(Map<String, String> own, Map<String, String> nodeDefau
   /** The settings for the topic's logs. */
   public LogConfig log() {
     List<String> policies = get(TopicConfigs.CLEANUP_POLICY);
+    TierConfig tier = TierKeys.read(this);
     return new LogConfig(
         isSet(TopicConfigs.INTERNAL_SEGMENT_BYTES)
             ? get(TopicConfigs.INTERNAL_SEGMENT_BYTES)
@@ -80,12 +82,13 @@ public record TopicValues(Map<String, String> own, Map<String, String> nodeDefau
         get(TopicConfigs.INDEX_INTERVAL),
         get(TopicConfigs.FILE_DELETE_DELAY),
         new CompactionConfig(
-            policies.contains("compact"),
+            policies.contains("compact") && !tier.enabled(), // the nodes' default may have changed
             get(TopicConfigs.MIN_DIRTY_RATIO),
             get(TopicConfigs.DELETE_RETENTION_MS),
             get(TopicConfigs.MIN_COMPACTION_LAG_MS),
             get(TopicConfigs.MAX_COMPACTION_LAG_MS)),
-        hold());
+        hold(),
+        tier);
   }
 
   /**

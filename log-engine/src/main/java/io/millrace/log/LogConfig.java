@@ -19,6 +19,7 @@ package io.millrace.log;
  *     in flight
  * @param compaction whether and how old values of a key are removed
  * @param hold what must not remove the unfinished messages of a queue
+ * @param tier whether and how records move to remote storage
  */
 public record LogConfig(
     int segmentBytes,
@@ -32,7 +33,8 @@ public record LogConfig(
     int indexIntervalBytes,
     long fileDeleteDelayMs,
     CompactionConfig compaction,
-    QueueHold hold) {
+    QueueHold hold,
+    TierConfig tier) {
 
   /** No record batch fits in a smaller segment. */
   public static final int MIN_SEGMENT_BYTES = 14;
@@ -66,7 +68,38 @@ public record LogConfig(
         indexIntervalBytes,
         fileDeleteDelayMs,
         compaction,
-        hold);
+        hold,
+        tier);
+  }
+
+  /** For a topic that is not tiered. */
+  public LogConfig(
+      int segmentBytes,
+      long segmentMs,
+      long retentionMs,
+      long retentionBytes,
+      boolean delete,
+      int maxMessageBytes,
+      boolean logAppendTime,
+      boolean flushBeforeAck,
+      int indexIntervalBytes,
+      long fileDeleteDelayMs,
+      CompactionConfig compaction,
+      QueueHold hold) {
+    this(
+        segmentBytes,
+        segmentMs,
+        retentionMs,
+        retentionBytes,
+        delete,
+        maxMessageBytes,
+        logAppendTime,
+        flushBeforeAck,
+        indexIntervalBytes,
+        fileDeleteDelayMs,
+        compaction,
+        hold,
+        TierConfig.DISABLED);
   }
 
   /** For a topic that is not a queue. */

@@ -295,4 +295,9 @@ public interface PartitionLog {
 
   /** Sets the first record to which the {@link QueueHold} applies; 0 until then. Any thread. */
   default void keepUnfinishedFrom(long offset) {}
+
+  /** What tiered storage needs of this log. Any thread. */
+  default LocalTier localTier() {
+    throw new UnsupportedOperationException(this + " cannot be tiered");
+  }
 }

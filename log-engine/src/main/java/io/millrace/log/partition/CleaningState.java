@@ -11,7 +11,7 @@ final class CleaningState {
    * Everything below was cleaned: each key has at most one record there. Never above the
    * checkpointed recovery point; lowered by a truncation before anything new is written.
    */
-  long cleanedTo;
+  volatile long cleanedTo;
 
   /** When the next tombstone may be removed, as the last cleaning saw it. */
   long nextHorizonMs = Long.MAX_VALUE;

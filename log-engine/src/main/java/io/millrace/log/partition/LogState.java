@@ -2,6 +2,7 @@ package io.millrace.log.partition;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.log.EpochEnd;
 import io.millrace.log.LogConfig;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.epoch.LeaderEpochs;
@@ -66,6 +67,9 @@ public final class LogState {
 
   /** The first record that a queue may still need. Not stored, so a log opens with all held. */
   volatile long unfinishedFrom;
+
+  /** The end of the committed uploads. Not stored, so a log opens with all its segments held. */
+  volatile EpochEnd uploaded = EpochEnd.UNKNOWN;
 
   private final String directory;
 
@@ -137,6 +141,17 @@ public final class LogState {
   void publishLastStable() {
     long stable = producers.lastStableOffset(offsets.highWatermarkAcquire());
     offsets.releaseLastStable(Math.max(stable, offsets.logStartAcquire()));
+  }
+
+  /**
+   * The records before this offset are in remote storage. After an unclean election this log may
+   * have other records than those, and then none counts. Any thread.
+   */
+  long uploadedEnd() {
+    EpochEnd end = uploaded;
+    return config.tier().enabled() && epochs.epochAt(end.endOffset() - 1) == end.epoch()
+        ? end.endOffset()
+        : -1;
   }
 
   /** Moves the log start forward, at most to the high watermark. */

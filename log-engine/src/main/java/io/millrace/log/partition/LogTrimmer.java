@@ -27,6 +27,8 @@ final class LogTrimmer {
   /** Deciding whether a segment has expired may read its index, so each step is limited. */
   private static final int SEGMENTS_PER_STEP = 64;
 
+  private static final long EVICTED_DELETE_DELAY_MS = 500;
+
   private final SegmentedLog log;
   private final LogState state;
   private final LogHost host;
@@ -41,6 +43,9 @@ final class LogTrimmer {
   private long storedStart;
 
   private boolean storingStart;
+
+  /** Uploaded segments before this offset are removed early, because the disk is filling up. */
+  private long evictedEnd = -1;
 
   LogTrimmer(SegmentedLog log, LogState state, LogHost host) {
     this.log = log;
@@ -114,6 +119,17 @@ final class LogTrimmer {
   }
 
   void truncateFullyAndStartAt(long offset) throws IOException {
+    // A tiered log cannot replay the records before its first segment, so it keeps their snapshot.
+    boolean keepsProducers =
+        state.config.tier().enabled() && offset == state.segments.first().baseOffset();
+    truncateFullyAndStartAt(
+        offset, keepsProducers ? AtomicFile.read(state.storage, snapshotPath(offset)) : null);
+  }
+
+  /**
+   * @param producers a snapshot of the producers at the offset, or null
+   */
+  void truncateFullyAndStartAt(long offset, byte @Nullable [] producers) throws IOException {
     LOG.info("emptying partition={} end={} startAt={}", state.id, state.nextOffset, offset);
     long formerStart = state.offsets.logStartAcquire();
     state.tail.writeOut();
@@ -129,7 +145,14 @@ final class LogTrimmer {
     for (int i = removed.size() - 1; i >= 0; i--) {
       remove(removed.get(i));
     }
-    removeSnapshots(0, Long.MAX_VALUE);
+    if (producers == null) {
+      removeSnapshots(0, Long.MAX_VALUE);
+    } else {
+      // After a crash here, the log can still begin at its former start and need the snapshot
+      // there.
+      removeSnapshots(offset + 1, Long.MAX_VALUE);
+      AtomicFile.writeUnsynced(state.storage, snapshotPath(offset), producers);
+    }
     state.storage.syncDirectory(state.directory());
     for (Segment segment : removed) {
       segment.aborted().delete();
@@ -139,6 +162,17 @@ final class LogTrimmer {
     state.storage.syncDirectory(state.directory());
     state.changeEpochs(LeaderEpochs.EMPTY);
     state.producers.clear();
+    if (producers != null) {
+      removeSnapshots(0, offset - 1);
+      ProducerReplay.rebuild(
+          state.storage,
+          state.directory(),
+          List.of(offset),
+          List.of(active),
+          state.producers,
+          0,
+          state.clock.wallMillis());
+    }
     lowerOffsets(offset, offset);
     forgetDamage(0, offset);
     state.offsets.releaseHighWatermark(offset);
@@ -221,7 +255,12 @@ final class LogTrimmer {
     removeExpired(state.clock.wallMillis());
   }
 
-  /** Applies the topic's retention. */
+  void evictBefore(long offset) throws IOException {
+    evictedEnd = Math.max(evictedEnd, offset);
+    removeExpired(state.clock.wallMillis());
+  }
+
+  /** Applies the topic's retention, or its local retention if it is tiered. */
   void retain(long nowMs) throws IOException {
     LogConfig config = state.config;
     Segment active = state.segments.active();
@@ -234,9 +273,10 @@ final class LogTrimmer {
   }
 
   private boolean isExpired(Segment segment, LogConfig config, long nowMs) throws IOException {
-    if (!config.delete()
-        || config.retentionMs() < 0
-        || (config.hold().againstTime() && isUnfinished(segment))) {
+    boolean tiered = config.tier().enabled();
+    long retentionMs = tiered ? config.tier().localRetentionMs() : config.retentionMs();
+    boolean held = !config.delete() || (config.hold().againstTime() && isUnfinished(segment));
+    if (retentionMs < 0 || (held && !tiered)) {
       return false;
     }
     try {
@@ -248,7 +288,7 @@ final class LogTrimmer {
           && (state.isSettled(segment) || segment.equals(state.segments.active()))) {
         newest = segment.modifiedMs();
       }
-      return newest >= 0 && nowMs - newest > config.retentionMs();
+      return newest >= 0 && nowMs - newest > retentionMs;
     } catch (DamagedSegmentException e) {
       log.suspect(e.offset());
       return false;
@@ -371,6 +411,11 @@ final class LogTrimmer {
 
   private boolean mayGo(Segment segment, long bytesAfter, long nowMs) throws IOException {
     LogConfig config = state.config;
+    if (config.tier().enabled()) {
+      return isCommitted(segment)
+          && (segment.nextOffset() <= state.offsets.logStartAcquire()
+              || isSurplusCopy(segment, bytesAfter, nowMs));
+    }
     boolean tooMuch =
         config.delete()
             && config.retentionBytes() >= 0
@@ -380,6 +425,15 @@ final class LogTrimmer {
         && (segment.nextOffset() <= state.offsets.logStartAcquire()
             || tooMuch
             || isExpired(segment, config, nowMs));
+  }
+
+  /** The retention of both tiers is up to the leader, which moves the log start. */
+  private boolean isSurplusCopy(Segment segment, long bytesAfter, long nowMs) throws IOException {
+    long mostBytes = state.config.tier().localRetentionBytes();
+    return segment.nextOffset() <= state.uploadedEnd()
+        && (segment.nextOffset() <= evictedEnd
+            || (mostBytes >= 0 && bytesAfter >= mostBytes)
+            || isExpired(segment, state.config, nowMs));
   }
 
   private boolean isUnfinished(Segment segment) {
@@ -392,7 +446,10 @@ final class LogTrimmer {
 
   private void remove(Segment segment) throws IOException {
     segment.markDeleted();
-    host.removeLater(segment, state.config.fileDeleteDelayMs());
+    long delayMs = state.config.fileDeleteDelayMs();
+    host.removeLater(
+        segment,
+        segment.nextOffset() <= evictedEnd ? Math.min(delayMs, EVICTED_DELETE_DELAY_MS) : delayMs);
   }
 
   /**
@@ -409,10 +466,13 @@ final class LogTrimmer {
     for (long offset : snapshots) {
       if (offset >= from && offset <= to) {
         any = true;
-        state.storage.delete(
-            AtomicFile.join(state.directory(), SegmentFiles.name(offset, SegmentFiles.PRODUCERS)));
+        state.storage.delete(snapshotPath(offset));
       }
     }
     return any;
+  }
+
+  private String snapshotPath(long offset) {
+    return AtomicFile.join(state.directory(), SegmentFiles.name(offset, SegmentFiles.PRODUCERS));
   }
 }

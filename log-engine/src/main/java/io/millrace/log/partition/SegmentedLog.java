@@ -5,6 +5,7 @@ import io.millrace.concurrent.SingleWriter;
 import io.millrace.log.AbortedTransaction;
 import io.millrace.log.AppendResult;
 import io.millrace.log.EpochEnd;
+import io.millrace.log.LocalTier;
 import io.millrace.log.LogConfig;
 import io.millrace.log.LogRead;
 import io.millrace.log.LogStorageException;
@@ -81,7 +82,7 @@ public final class SegmentedLog implements PartitionLog {
     this.reader = new LogReader(state, host.readers(), this::suspect);
   }
 
-  private void onDisk(String operation, DiskWork work) {
+  void onDisk(String operation, DiskWork work) {
     assert appendLoop.owns(operation);
     if (state.isOffline()) {
       throw new LogStorageException(operation + " refused: " + state.offlineReason);
@@ -843,6 +844,11 @@ public final class SegmentedLog implements PartitionLog {
   @Override
   public void keepUnfinishedFrom(long offset) {
     state.unfinishedFrom = offset;
+  }
+
+  @Override
+  public LocalTier localTier() {
+    return new SegmentedTier(this, state, trimmer, host);
   }
 
   public void closeFiles() throws IOException {

@@ -82,7 +82,7 @@ public final class Segment {
   private long stagedPosition;
   private long stagedMaxTimestamp = -1;
   private long lastIndexed;
-  private long firstAppendMs = -1;
+  private volatile long firstAppendMs = -1; // also read for the lag of uploads
   private boolean hasIndexFiles; // from the last clean stop, while the segment is active
 
   private Segment(LogStorage storage, String directory, long baseOffset) {

@@ -1,0 +1,21 @@
+package io.millrace.log;
+
+/**
+ * The topic settings for tiered storage. In all limits, -1 means that there is none.
+ *
+ * @param enabled {@code remote.storage.enable}
+ * @param uploads false with {@code remote.log.copy.disable}
+ * @param localRetentionMs the age at which uploaded segments leave the local disk
+ * @param localRetentionBytes the size of a log above which they do
+ * @param copyLagMs a closed segment is uploaded when its newest record is this old
+ * @param copyLagBytes or when this many bytes follow it
+ */
+public record TierConfig(
+    boolean enabled,
+    boolean uploads,
+    long localRetentionMs,
+    long localRetentionBytes,
+    long copyLagMs,
+    long copyLagBytes) {
+  public static final TierConfig DISABLED = new TierConfig(false, false, -1, -1, 0, -1);
+}
