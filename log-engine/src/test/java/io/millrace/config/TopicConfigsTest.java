@@ -53,11 +53,8 @@ class TopicConfigsTest {
 
   @Test
   void keyThatIsNotImplemented_takesOnlyItsDefault() {
-    assertThatCode(() -> TopicConfigs.check("remote.storage.enable", "false"))
-        .doesNotThrowAnyException();
-    assertThatThrownBy(() -> TopicConfigs.check("remote.storage.enable", "true"))
-        .isInstanceOf(ConfigException.class)
-        .hasMessageContaining("remote.storage.enable=true is not implemented yet");
+    assertThatCode(() -> TopicConfigs.check("max.decompressed.message.bytes", "2147483639")).doesNotThrowAnyException();
+assertThatThrownBy(() -> TopicConfigs.check("max.decompressed.message.bytes", "5")).isInstanceOf(ConfigException.class).hasMessageContaining("max.decompressed.message.bytes=5 is not implemented yet");
   }
 
   @ParameterizedTest

@@ -13,6 +13,9 @@ import io.millrace.replication.follower.FetchPosition;
 import io.millrace.replication.follower.FetchTarget;
 import io.millrace.replication.follower.FetchedData;
 import io.millrace.replication.follower.TruncationRule;
+import io.millrace.replication.tier.PartitionTier;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +34,11 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
 
   private static final Logger LOG = LoggerFactory.getLogger(FollowerPartition.class);
 
+  /** The fetcher's other partitions wait for this one, so it waits only briefly for the store. */
+  private static final long STORE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
   private final PartitionLog log;
+  private final PartitionTier tier;
   private final PartitionWaiters waiters;
   private final EventLoop loop;
   private final int leaderId;
@@ -56,6 +63,9 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
 
   private @Nullable Listener waiting;
 
+  /** The download for {@link #skipUploaded}. It can outlast several fetches. */
+  private @Nullable CompletableFuture<PartitionTier.Restart> restart;
+
   /** Written on the append loop. */
   private volatile boolean closed;
 
@@ -69,6 +79,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
    */
   FollowerPartition(
       PartitionLog log,
+      PartitionTier tier,
       PartitionWaiters waiters,
       PartitionImage state,
       int nodeId,
@@ -76,6 +87,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
       CopyProgress progress,
       BiConsumer<FollowerPartition, Purpose> onPurpose) {
     this.log = log;
+    this.tier = tier;
     this.waiters = waiters;
     this.loop = log.appendLoop();
     this.leaderId = state.leader();
@@ -92,6 +104,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
 
   private FollowerPartition(FollowerPartition before, Purpose purpose) {
     this.log = before.log;
+    this.tier = before.tier;
     this.waiters = before.waiters;
     this.loop = before.loop;
     this.leaderId = before.leaderId;
@@ -217,6 +230,11 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
         return;
       }
       waiting = listener;
+      if (data.movedToRemote()) {
+        skipUploaded();
+        return;
+      }
+      restart = null;
       if (data.outOfRange()) {
         restartAt(data.logStartOffset());
       } else if (data.diverging() != null) {
@@ -415,6 +433,43 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
         leaderEpoch);
     log.truncateFullyAndStartAt(leadersLogStart);
     appendedEnd = log.logEndOffset();
+  }
+
+  /** Continues after the uploaded records instead of copying them. */
+  private void skipUploaded() {
+    if (!tier.remote().hasRecords()) {
+      refuse("the metadata here do not show the uploads of leader " + leaderId + " yet");
+    } else if (restart != null && !restart.isCompletedExceptionally()) {
+      finishSkip(restart);
+    } else {
+      boolean mayWait = restart == null;
+      CompletableFuture<PartitionTier.Restart> download = tier.prepareRestart();
+      restart = download;
+      CompletableFuture<Void> waited = new CompletableFuture<>();
+      waited.thenRun(() -> finishSkip(download));
+      loop.schedule(() -> waited.complete(null), mayWait ? STORE_WAIT_NANOS : 0);
+      download.whenComplete((ready, failure) -> waited.complete(null));
+    }
+  }
+
+  private void finishSkip(CompletableFuture<PartitionTier.Restart> download) {
+    if (closed || !download.isDone() || download.isCompletedExceptionally()) {
+      refuse("waiting for the manifest from remote storage");
+      return;
+    }
+    restart = null;
+    PartitionTier.Restart ready = download.join();
+    if (ready.offset() == appendedEnd && ready.offset() == log.logStartOffset()) {
+      refuse("leader " + leaderId + " has uploaded more in the meantime");
+      return;
+    }
+    try {
+      ready.run();
+      appendedEnd = log.logEndOffset();
+      tellWhenDurable();
+    } catch (RuntimeException | Error e) {
+      refuse(e.toString());
+    }
   }
 
   private void refuse(String reason) {

@@ -11,6 +11,7 @@ import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.RecordBatch;
 import io.millrace.replication.leader.HighWatermarkRule;
 import io.millrace.replication.leader.ReplicaProgress;
+import io.millrace.replication.tier.PartitionTier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -41,6 +42,7 @@ final class LeaderPartition implements PartitionRole {
   private static final long MIN_FLUSH_WAIT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   private final PartitionLog log;
+  private final PartitionTier tier;
   private final EventLoop loop;
   private final ReplicaContext context;
   private final PartitionWaiters waiters;
@@ -76,11 +78,13 @@ final class LeaderPartition implements PartitionRole {
 
   LeaderPartition(
       PartitionLog log,
+      PartitionTier tier,
       ReplicaContext context,
       PartitionWaiters waiters,
       PartitionImage state,
       long logEnd) {
     this.log = log;
+    this.tier = tier;
     this.loop = log.appendLoop();
     this.context = context;
     this.waiters = waiters;
@@ -89,7 +93,8 @@ final class LeaderPartition implements PartitionRole {
     this.appendedEnd = logEnd;
     this.progress = Map.of();
     this.inSync = new InSyncControl(this, log, context, state);
-    this.deletions = new RecordDeletions(log, context, waiters, this::startsEverywhere);
+    this.deletions =
+        new RecordDeletions(log, tier, leaderEpoch, context, waiters, this::startsEverywhere);
     this.truncations = new TruncationGuard(log, logEnd, this::isClosed);
     this.transactionStarts = new TransactionStarts(this, log);
     this.snapshot = snapshotOf(state.isr());
@@ -282,7 +287,7 @@ final class LeaderPartition implements PartitionRole {
         acks,
         appendedEnd,
         deadlineNanos,
-        success(appended.baseOffset(), appended.logAppendTime(), appended.logStartOffset()),
+        success(appended.baseOffset(), appended.logAppendTime()),
         done);
   }
 
@@ -316,7 +321,7 @@ final class LeaderPartition implements PartitionRole {
           acks,
           duplicate.lastOffset() + 1,
           deadlineNanos,
-          success(duplicate.baseOffset(), duplicate.logAppendTime(), duplicate.logStartOffset()),
+          success(duplicate.baseOffset(), duplicate.logAppendTime()),
           done);
     } else if (result instanceof AppendResult.Rejected rejected) {
       answerRejected(
@@ -415,8 +420,8 @@ final class LeaderPartition implements PartitionRole {
     }
   }
 
-  private static ProduceResult success(long baseOffset, long logAppendTime, long logStartOffset) {
-    return new ProduceResult(ErrorCode.NONE, baseOffset, logAppendTime, logStartOffset, null);
+  private ProduceResult success(long baseOffset, long logAppendTime) {
+    return new ProduceResult(ErrorCode.NONE, baseOffset, logAppendTime, tier.startOffset(), null);
   }
 
   private void answerWhenSafe(

@@ -5,8 +5,10 @@ import io.millrace.log.LogRead;
 import io.millrace.log.LogStorageException;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.TimestampOffset;
+import io.millrace.metadata.image.RemoteLog;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.replication.tier.PartitionTier;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,17 +24,49 @@ final class LeaderReads {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeaderReads.class);
 
-  /** The ListOffsets timestamp for the local log start, which here equals the log start. */
+  // The timestamps with which ListOffsets asks for the borders of the tiers.
   private static final long EARLIEST_LOCAL_TIMESTAMP = -4;
+  private static final long LAST_UPLOADED_TIMESTAMP = -5;
+  private static final long FIRST_TO_UPLOAD_TIMESTAMP = -6;
 
   private final PartitionLog log;
+  private final PartitionTier tier;
 
-  LeaderReads(PartitionLog log) {
+  LeaderReads(PartitionLog log, PartitionTier tier) {
     this.log = log;
+    this.tier = tier;
   }
 
   /** The records that a request asks for. */
   ReadResult read(PartitionRole role, ReadRequest request) {
+    ReadResult result = readRecords(role, request);
+    if (!request.isFollower() || !tier.remote().hasRecords()) {
+      return result;
+    }
+    // Checked afterwards, because local retention may remove the records during the read.
+    long localStart = log.logStartOffset();
+    boolean skips =
+        tier.mustSkipUploaded(
+            request.fetchOffset(),
+            request.lastFetchedEpoch(),
+            role.snapshot().isr().contains(request.replicaId()));
+    if (!skips && request.fetchOffset() >= localStart) {
+      return result;
+    }
+    result.records().release();
+    return new ReadResult(
+        skips ? ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE : ErrorCode.OFFSET_OUT_OF_RANGE,
+        MemoryRecords.EMPTY,
+        -1,
+        -1,
+        -1,
+        localStart,
+        null,
+        role.leaderId(),
+        role.leaderEpoch());
+  }
+
+  private ReadResult readRecords(PartitionRole role, ReadRequest request) {
     long highWatermark = log.highWatermark();
     long readableEnd = endFor(request.isolation());
     long logEnd = log.logEndOffset();
@@ -53,9 +87,15 @@ final class LeaderReads {
       return answer(role, nothingAt(offset), readableEnd, highWatermark, null);
     }
     LogRead read =
-        request.isolation() == ReadIsolation.COMMITTED
-            ? log.readCommitted(offset, request.maxBytes(), readableEnd, request.minOneBatch())
-            : log.read(offset, request.maxBytes(), readableEnd, request.minOneBatch());
+        request.isFollower()
+            ? log.read(offset, request.maxBytes(), readableEnd, request.minOneBatch())
+            : tier.reads()
+                .read(
+                    offset,
+                    request.maxBytes(),
+                    readableEnd,
+                    request.minOneBatch(),
+                    request.isolation() == ReadIsolation.COMMITTED);
     return answer(role, read, readableEnd, highWatermark, null);
   }
 
@@ -76,7 +116,7 @@ final class LeaderReads {
         readableEnd,
         data == null ? -1 : highWatermark,
         data == null ? -1 : Math.min(log.lastStableOffset(), highWatermark),
-        log.logStartOffset(),
+        tier.startOffset(),
         diverging,
         role.leaderId(),
         role.leaderEpoch(),
@@ -86,7 +126,8 @@ final class LeaderReads {
 
   /** Whether there is a record at or after an offset for a reader of that isolation. */
   boolean isReadable(long offset, ReadIsolation isolation) {
-    return offset < endFor(isolation);
+    return offset < endFor(isolation)
+        && (isolation != ReadIsolation.LOG_END || offset >= log.logStartOffset());
   }
 
   private long endFor(ReadIsolation isolation) {
@@ -95,6 +136,17 @@ final class LeaderReads {
       case COMMITTED -> log.lastStableOffset();
       case LOG_END -> log.logEndOffset();
     };
+  }
+
+  private OffsetLookup lookupUploaded(long timestamp) {
+    RemoteLog remote = tier.remote();
+    if (remote.endOffset() == 0) {
+      return new OffsetLookup(ErrorCode.NONE, -1, -1, -1);
+    }
+    return timestamp == LAST_UPLOADED_TIMESTAMP
+        ? new OffsetLookup(ErrorCode.NONE, -1, remote.endOffset() - 1, remote.lastEpoch())
+        : new OffsetLookup(
+            ErrorCode.NONE, -1, remote.nextOffset(), log.localTier().epochAt(remote.nextOffset()));
   }
 
   /** Finds an offset by time, or one of the ends that ListOffsets names by a negative time. */
@@ -108,11 +160,15 @@ final class LeaderReads {
           ? new OffsetLookup(ErrorCode.NONE, -1, end, leader.leaderEpoch())
           : OffsetLookup.failed(ErrorCode.OFFSET_NOT_AVAILABLE);
     }
+    if (timestamp == LAST_UPLOADED_TIMESTAMP || timestamp == FIRST_TO_UPLOAD_TIMESTAMP) {
+      return lookupUploaded(timestamp);
+    }
     TimestampOffset found;
     try {
       found =
-          log.offsetForTimestamp(
-              timestamp == EARLIEST_LOCAL_TIMESTAMP ? PartitionLog.EARLIEST_TIMESTAMP : timestamp);
+          timestamp == EARLIEST_LOCAL_TIMESTAMP
+              ? log.offsetForTimestamp(PartitionLog.EARLIEST_TIMESTAMP)
+              : tier.reads().offsetForTimestamp(timestamp);
     } catch (LogStorageException e) {
       LOG.error("search by time failed partition={}", log.id(), e);
       return OffsetLookup.failed(ErrorCode.KAFKA_STORAGE_ERROR);

@@ -5,6 +5,7 @@ import io.millrace.concurrent.EventLoop;
 import io.millrace.log.LogStorageException;
 import io.millrace.log.PartitionLog;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.replication.tier.PartitionTier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The pending DeleteRecords requests of a leader. The leader advances its log start immediately,
  * and followers learn it from their fetches. A request completes when all in-sync replicas have the
- * new start on disk.
+ * new start on disk. The start of a tiered partition is committed in the metadata first.
  */
 @ConfinedTo("the append loop of the partition's log, except isEmpty()")
 final class RecordDeletions {
@@ -28,6 +29,8 @@ final class RecordDeletions {
   private record Pending(long offset, CompletableFuture<DeleteRecordsResult> done) {}
 
   private final PartitionLog log;
+  private final PartitionTier tier;
+  private final int leaderEpoch;
   private final ReplicaContext context;
   private final PartitionWaiters waiters;
   private final LongPredicate startsEverywhere;
@@ -45,11 +48,15 @@ final class RecordDeletions {
    */
   RecordDeletions(
       PartitionLog log,
+      PartitionTier tier,
+      int leaderEpoch,
       ReplicaContext context,
       PartitionWaiters waiters,
       LongPredicate startsEverywhere) {
     this.log = log;
-    this.confirmedStart = log.logStartOffset();
+    this.tier = tier;
+    this.leaderEpoch = leaderEpoch;
+    this.confirmedStart = tier.startOffset();
     this.context = context;
     this.waiters = waiters;
     this.startsEverywhere = startsEverywhere;
@@ -70,25 +77,22 @@ final class RecordDeletions {
       done.complete(DeleteRecordsResult.failed(ErrorCode.OFFSET_OUT_OF_RANGE));
       return;
     }
-    try {
-      log.advanceLogStart(start);
-    } catch (LogStorageException e) {
-      LOG.error("cannot delete records partition={} before={}", log.id(), start, e);
-      done.complete(DeleteRecordsResult.failed(ErrorCode.KAFKA_STORAGE_ERROR));
-      return;
-    }
-    waiters.logStartMoved();
-    Pending added = new Pending(start, done);
-    pending.add(added);
+    pending.add(new Pending(start, done));
     empty = false;
-    if (start > storedStart) {
-      log.storeLogStart(
-          () -> {
-            storedStart = Math.max(storedStart, start);
-            onProgress();
-          });
+    if (tier.isTiered() && start > tier.startOffset()) {
+      tier.deleteBefore(start, leaderEpoch)
+          .whenComplete(
+              (committed, failure) -> {
+                if (failure != null) {
+                  done.complete(DeleteRecordsResult.failed(ErrorCode.REQUEST_TIMED_OUT));
+                  onProgress();
+                } else if (!done.isDone()) {
+                  deleteLocally(start, done);
+                }
+              });
+    } else {
+      deleteLocally(start, done);
     }
-    onProgress();
     if (!done.isDone()) {
       EventLoop.Timer timer =
           log.appendLoop()
@@ -97,6 +101,25 @@ final class RecordDeletions {
                   Math.max(0, deadlineNanos - context.clock().monotonicNanos()));
       done.whenComplete((result, failure) -> timer.cancel());
     }
+  }
+
+  private void deleteLocally(long start, CompletableFuture<DeleteRecordsResult> done) {
+    try {
+      log.advanceLogStart(start);
+    } catch (LogStorageException e) {
+      LOG.error("cannot delete records partition={} before={}", log.id(), start, e);
+      done.complete(DeleteRecordsResult.failed(ErrorCode.KAFKA_STORAGE_ERROR));
+      return;
+    }
+    waiters.logStartMoved();
+    if (start > storedStart) {
+      log.storeLogStart(
+          () -> {
+            storedStart = Math.max(storedStart, start);
+            onProgress();
+          });
+    }
+    onProgress();
   }
 
   /**
@@ -132,7 +155,7 @@ final class RecordDeletions {
               && one.offset <= storedStart
               && startsEverywhere.test(one.offset)) {
             confirmedStart = Math.max(confirmedStart, one.offset);
-            one.done.complete(new DeleteRecordsResult(ErrorCode.NONE, log.logStartOffset()));
+            one.done.complete(new DeleteRecordsResult(ErrorCode.NONE, tier.startOffset()));
           }
           return one.done.isDone();
         });

@@ -3,6 +3,7 @@ package io.millrace.replication;
 import io.millrace.concurrent.Clock;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.replication.leader.IsrProposer;
+import io.millrace.replication.tier.TierContext;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -16,6 +17,7 @@ import java.util.function.Supplier;
  * @param isrProposer sends proposals to the controller
  * @param leaderThrottle limits what replicas that are not in sync fetch from this broker
  * @param followerThrottle limits what this broker fetches for replicas that are not in sync
+ * @param tier the node's remote storage
  */
 public record ReplicaContext(
     int nodeId,
@@ -28,7 +30,17 @@ public record ReplicaContext(
     IsrProposer isrProposer,
     ReplicationThrottle leaderThrottle,
     ReplicationThrottle followerThrottle,
-    ClientActivity clients) {
+    ClientActivity clients,
+    TierContext tier) {
+
+  public ReplicaContext withTier(TierContext newTier) {
+    return new ReplicaContext(nodeId, clock, config, topicConfigs, image, brokerEpoch, standing, isrProposer, leaderThrottle, followerThrottle, clients, newTier);
+  }
+
+  /** Without remote storage. */
+  public ReplicaContext(int nodeId, Clock clock, ReplicationConfig config, PartitionConfigSource topicConfigs, Supplier<MetadataImage> image, LongSupplier brokerEpoch, Supplier<BrokerStanding> standing, IsrProposer isrProposer, ReplicationThrottle leaderThrottle, ReplicationThrottle followerThrottle, ClientActivity clients) {
+    this(nodeId, clock, config, topicConfigs, image, brokerEpoch, standing, isrProposer, leaderThrottle, followerThrottle, clients, TierContext.NONE);
+  }
 
   /** With the throttles that the metadata configure. */
   public ReplicaContext(

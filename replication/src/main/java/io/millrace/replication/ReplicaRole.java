@@ -7,7 +7,9 @@ import io.millrace.protocol.ErrorCode;
 import io.millrace.replication.follower.CopyProgress;
 import io.millrace.replication.follower.FetchTarget;
 import io.millrace.replication.follower.FetchTarget.Purpose;
+import io.millrace.replication.tier.PartitionTier;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,7 +32,10 @@ final class ReplicaRole {
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaRole.class);
 
+  private static final long STORE_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final ReplicatedPartition partition;
+  private final PartitionTier tier;
   private final PartitionLog log;
   private final ReplicaContext context;
   private final PartitionWaiters waiters;
@@ -49,6 +54,9 @@ final class ReplicaRole {
   /** The newest applied state that has a leader; null before the first. */
   private volatile @Nullable PartitionImage lastWithLeader;
 
+  /** The state in which this replica will lead, once its log continues the uploaded records. */
+  private @Nullable PartitionImage waitingToLead;
+
   private int partitionEpoch = -1;
   private boolean stopped;
 
@@ -62,6 +70,7 @@ final class ReplicaRole {
       PartitionWaiters waiters,
       int endedEpoch) {
     this.partition = partition;
+    this.tier = partition.tier();
     this.log = log;
     this.context = context;
     this.waiters = waiters;
@@ -146,9 +155,16 @@ final class ReplicaRole {
    *     follows no leader
    */
   void apply(PartitionImage state, Consumer<@Nullable FetchTarget> onNewRole) {
-    if (!isServing() || state.partitionEpoch() <= partitionEpoch) {
+    if (!isServing() || state.partitionEpoch() < partitionEpoch) {
       return;
     }
+    if (tier.apply(state.remote())) {
+      waiters.logStartMoved();
+    }
+    if (state.partitionEpoch() == partitionEpoch) {
+      return;
+    }
+    waitingToLead = null;
     onRole = onNewRole;
     partitionEpoch = state.partitionEpoch();
     log.setAllReplicasInSync(state.isr().containsAll(state.replicas()));
@@ -157,7 +173,7 @@ final class ReplicaRole {
     }
     PartitionRole now = role;
     if (state.leaderEpoch() > now.leaderEpoch()) {
-      onRole.accept(become(now, state));
+      enter(state);
     } else if (now instanceof LeaderPartition leader) {
       leader.onState(state);
     } else if (now instanceof FollowerPartition follower) {
@@ -166,6 +182,33 @@ final class ReplicaRole {
     if (state.hasLeader()) {
       lastWithLeader = state;
     }
+  }
+
+  private void enter(PartitionImage state) {
+    if (state.leader() != context.nodeId() || tier.continuesUploaded()) {
+      onRole.accept(become(role, state));
+      return;
+    }
+    end(RoleSnapshot.Role.NONE, "it must continue after the uploaded records before it leads");
+    onRole.accept(null);
+    waitingToLead = state;
+    leadAfterUploaded(state);
+  }
+
+  private void leadAfterUploaded(PartitionImage state) {
+    tier.prepareRestart()
+        .whenComplete(
+            (restart, failure) -> {
+              if (!isServing() || !state.equals(waitingToLead)) {
+                return;
+              }
+              if (failure != null) {
+                log.appendLoop().schedule(() -> leadAfterUploaded(state), STORE_RETRY_NANOS);
+                return;
+              }
+              restart.run();
+              onRole.accept(become(role, state));
+            });
   }
 
   /** The newest partition epoch that is known; -1 while a proposal of this leader is in flight. */
@@ -202,7 +245,8 @@ final class ReplicaRole {
       // appended here and know of every epoch, so the log must show both.
       log.startEpoch(state.leaderEpoch());
       lastLedEpoch = state.leaderEpoch();
-      next = leader = new LeaderPartition(log, context, waiters, state, logEnd);
+      tier.prepareToLead();
+      next = leader = new LeaderPartition(log, tier, context, waiters, state, logEnd);
     } else if (state.hasLeader()) {
       if (mustCopyAgain(state, logEnd)) {
         log.truncateFullyAndStartAt(0);
@@ -212,6 +256,7 @@ final class ReplicaRole {
           follower =
               new FollowerPartition(
                   log,
+                  tier,
                   waiters,
                   state,
                   context.nodeId(),
@@ -253,6 +298,7 @@ final class ReplicaRole {
     if (leader != null) {
       leader.start();
     }
+    tier.onLeadership(leader == null ? null : new TierLeadership(this, leader, context.clock()));
     return follower;
   }
 
@@ -270,7 +316,7 @@ final class ReplicaRole {
       return false;
     }
     // Without a record, we cannot tell whether an uncleanly elected leader has other ones.
-    boolean isUnverifiable = log.logStartOffset() == logEnd;
+    boolean isUnverifiable = log.logStartOffset() == logEnd && logEnd != state.remote().endOffset();
     boolean hasNewSource =
         before == null
             || before.leader() != state.leader()
@@ -308,6 +354,7 @@ final class ReplicaRole {
 
   private void end(RoleSnapshot.Role kind, String reason) {
     PartitionRole before = role;
+    tier.onLeadership(null);
     role = new IdlePartition(new RoleSnapshot(kind, -1, before.leaderEpoch(), List.of()));
     LOG.info(
         "role ends partition={} from={} because={}", log.id(), before.snapshot().role(), reason);

@@ -12,6 +12,9 @@ import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.replication.delayed.DelayedFetch;
 import io.millrace.replication.follower.FetchTarget;
 import io.millrace.replication.leader.ReplicaProgress;
+import io.millrace.replication.tier.PartitionTier;
+import io.millrace.replication.tier.TierStatus;
+import io.millrace.replication.tier.TieredReads;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -32,6 +35,7 @@ public final class ReplicatedPartition {
   private final EventLoop loop;
   private final ReplicaContext context;
   private final PartitionWaiters waiters;
+  private final PartitionTier tier;
   private final LeaderReads reads;
   private final ReplicaRole role;
 
@@ -51,7 +55,13 @@ public final class ReplicatedPartition {
     this.loop = log.appendLoop();
     this.context = context;
     this.waiters = new PartitionWaiters(log);
-    this.reads = new LeaderReads(log);
+    this.tier =
+        new PartitionTier(
+            log,
+            context.tier(),
+            context.clock(),
+            () -> context.topicConfigs().logConfig(log.id().topic()));
+    this.reads = new LeaderReads(log, tier);
     this.role = new ReplicaRole(this, log, context, waiters, endedEpoch);
   }
 
@@ -92,6 +102,20 @@ public final class ReplicatedPartition {
   /** The log, for its published offsets and its size; writes must go through this class. */
   public PartitionLog log() {
     return log;
+  }
+
+  /** The records of both tiers. The {@link #log} has only the local ones. */
+  public TieredReads records() {
+    return tier.reads();
+  }
+
+  /** Null if the partition is not tiered. */
+  public @Nullable TierStatus tierStatus() {
+    return tier.status();
+  }
+
+  PartitionTier tier() {
+    return tier;
   }
 
   int lastLedEpoch() {
@@ -439,7 +463,7 @@ public final class ReplicatedPartition {
    */
   public boolean needsDisk(long fetchOffset, int maxBytes, ReadIsolation isolation) {
     return (role.now().asLeader() != null || servesNearby())
-        && log.needsDisk(fetchOffset, maxBytes, isolation == ReadIsolation.COMMITTED)
+        && records().needsLoad(fetchOffset, maxBytes, isolation == ReadIsolation.COMMITTED)
         && reads.isReadable(fetchOffset, isolation);
   }
 
@@ -448,7 +472,7 @@ public final class ReplicatedPartition {
    * block.
    */
   public CompletableFuture<Void> load(long fetchOffset, int maxBytes) {
-    return log.load(fetchOffset, maxBytes);
+    return records().load(fetchOffset, maxBytes);
   }
 
   /**
@@ -485,7 +509,7 @@ public final class ReplicatedPartition {
   public EpochLookup lookupEpoch(int epoch, int currentLeaderEpoch) {
     ErrorCode refusal = role.refusalToLead(role.now(), currentLeaderEpoch);
     return refusal == ErrorCode.NONE
-        ? new EpochLookup(ErrorCode.NONE, log.endOffsetForEpoch(epoch))
+        ? new EpochLookup(ErrorCode.NONE, records().endOffsetForEpoch(epoch))
         : new EpochLookup(refusal, EpochEnd.UNKNOWN);
   }
 
@@ -517,6 +541,7 @@ public final class ReplicatedPartition {
         () -> {
           if (role.isServing()) {
             log.reconfigure(context.topicConfigs().logConfig(id.topic()));
+            tier.refresh();
           }
         });
   }

@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.replication.DiskRelief;
 import io.millrace.concurrent.DeferredWakeUps;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.HeapBudget;
@@ -121,7 +122,7 @@ final class BrokerRuntime {
             metadata::image,
             metadata::brokerEpoch,
             () -> standing(metadata),
-            new ControllerIsrProposer(metadata::alterPartition));
+            new ControllerIsrProposer(metadata::alterPartition)).withTier(TierSetup.context(node, metadata));
     this.registry = new PartitionRegistry(context, logs, loops.start("registry"), fetchers);
     EventLoop timers = loops.start("timers");
     PartitionEnds ends = new PartitionEnds(brokers, config.replication().fetch().requestTimeout());
@@ -164,7 +165,8 @@ final class BrokerRuntime {
     this.storage =
         new StorageKeeper(
             context, logs, registry, new ControllerStorageReporter(nodeId, metadata), timers);
-    new InternalTopicGrowth(config, metadata, timers).start();
+    if (node.remoteStorage() != null) { new DiskRelief(logs, registry, timers).start(); }
+new InternalTopicGrowth(config, metadata, timers).start();
     this.sizes = new SizeReporter(nodeId, metadata, registry, logs, timers);
     RequestDispatcher handlers =
         Handlers.create(
@@ -229,7 +231,9 @@ final class BrokerRuntime {
     return new BrokerRuntime(node, network, budgets, security, metadata, settings, logs);
   }
 
-  /** Fails if this broker's file lacks important settings that the others have. */
+  PartitionRegistry registry() { return registry; }
+
+/** Fails if this broker's file lacks important settings that the others have. */
   CompletableFuture<Void> checkFileSettings() {
     return new FileSettingsCheck(brokers, config).run();
   }

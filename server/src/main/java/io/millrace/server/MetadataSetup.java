@@ -1,6 +1,8 @@
 package io.millrace.server;
 
 import io.millrace.config.ClientMetricsConfigs;
+import io.millrace.config.TierKeys;
+import io.millrace.server.config.RemoteStorageConfig;
 import io.millrace.config.ConfigException;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.DynamicBrokerConfigs;
@@ -68,7 +70,7 @@ final class MetadataSetup {
         bindAddress(config),
         MAX_CONTROLLER_CONNECTIONS,
         controller(config),
-        new Validator(config.topicConfigDefaults()),
+        new Validator(config.topicConfigDefaults(), RemoteStorageConfig.of(config).isEnabled()),
         security.trust(),
         security.login(),
         config.quorum().heartbeatInterval());
@@ -106,7 +108,7 @@ final class MetadataSetup {
    *
    * @param topicDefaults the defaults of topics in the node's file
    */
-  private record Validator(Map<String, String> topicDefaults) implements ConfigValidator {
+  private record Validator(Map<String, String> topicDefaults, boolean hasStore) implements ConfigValidator {
 
     @Override
     public Result validate(ConfigResource resource, String key, String value) {
@@ -118,7 +120,10 @@ final class MetadataSetup {
           case CLIENT_METRICS -> ClientMetricsConfigs.check(key, value);
           case QUOTA -> QuotaRules.check(resource, key, value);
         }
-        return Result.OK;
+        if (key.equals(TierKeys.ENABLE.name()) && TierKeys.ENABLE.parse(value) && !hasStore) {
+throw new ConfigException(key + "=true needs remote.storage.url in the file of every node, such as" + " s3://bucket/prefix or file:///dir. The active controller has none");
+}
+return Result.OK;
       } catch (ConfigException e) {
         return Result.of(ErrorCode.INVALID_CONFIG, String.valueOf(e.getMessage()));
       }

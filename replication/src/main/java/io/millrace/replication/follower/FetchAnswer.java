@@ -37,6 +37,9 @@ final class FetchAnswer {
     if (error == ErrorCode.OFFSET_OUT_OF_RANGE && data.logStartOffset() >= 0) {
       return new FetchedData(asked, MemoryRecords.EMPTY, -1, data.logStartOffset(), null, true);
     }
+    if (error == ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE) {
+      return new FetchedData(asked, MemoryRecords.EMPTY, -1, -1, null, true, true);
+    }
     // Leadership errors end with the next image; the others may be transient.
     LOG.debug("refused by leader={} partition={} error={}", leaderId, id, error);
     return null;

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *     records
  * @param outOfRange whether the leader no longer has the requested offset: the follower restarts at
  *     the leader's log start
+ * @param movedToRemote whether it restarts after the uploaded records instead
  */
 public record FetchedData(
     FetchPosition position,
@@ -20,7 +21,18 @@ public record FetchedData(
     long highWatermark,
     long logStartOffset,
     @Nullable EpochEnd diverging,
-    boolean outOfRange) {
+    boolean outOfRange,
+    boolean movedToRemote) {
+
+  public FetchedData(
+      FetchPosition position,
+      MemoryRecords records,
+      long highWatermark,
+      long logStartOffset,
+      @Nullable EpochEnd diverging,
+      boolean outOfRange) {
+    this(position, records, highWatermark, logStartOffset, diverging, outOfRange, false);
+  }
 
   /** Whether the follower need not do anything before its next fetch. */
   boolean isNoNews() {

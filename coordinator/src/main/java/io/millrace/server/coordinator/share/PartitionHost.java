@@ -259,7 +259,9 @@ final class PartitionHost {
           CompletableFuture.completedFuture(latest >= 0 ? latest : log.latest(committed));
       case BY_DURATION ->
           CompletableFuture.completedFuture(since)
-              .thenApplyAsync(time -> log.offsetAt(time, committed), log.readers());
+              .thenApplyAsync(
+                  time -> log.offsetAt(time, committed),
+                  log.readers(log.readable(committed).from()));
     };
   }
 

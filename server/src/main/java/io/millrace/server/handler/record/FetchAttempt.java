@@ -1,7 +1,6 @@
 package io.millrace.server.handler.record;
 
 import io.millrace.concurrent.Clock;
-import io.millrace.concurrent.EventLoop;
 import io.millrace.log.PartitionLog;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
@@ -102,11 +101,14 @@ final class FetchAttempt {
 
   /**
    * The loads of the records that the last read skipped, by directory, identified by its append
-   * loop.
+   * loop. Each load from remote storage has its own entry, under its partition.
    */
-  private Map<EventLoop, List<CompletableFuture<Void>>> loading = Map.of();
+  private Map<Object, List<CompletableFuture<Void>>> loading = Map.of();
 
   private long loadingBytes;
+
+  /** Counted apart, so that a slow store does not keep records on disk from being loaded. */
+  private long downloadingBytes;
 
   /** How long the throttled partitions of the last read must wait; the shortest of them. */
   private long throttleNanos;
@@ -292,6 +294,7 @@ final class FetchAttempt {
   private List<Outcome> read() {
     loading = Map.of();
     loadingBytes = 0;
+    downloadingBytes = 0;
     throttleNanos = Long.MAX_VALUE;
     if (session == null) {
       return readAll(wishes, maxBytes, this::read);
@@ -390,15 +393,21 @@ final class FetchAttempt {
 
   /** Loads at most one response's worth; the rest could be evicted before it is sent. */
   private void load(ReplicatedPartition partition, long offset, int bytes) {
-    if (loadingBytes >= maxBytes && !loading.isEmpty()) {
+    boolean remote = partition.records().isRemote(offset);
+    if ((remote ? downloadingBytes : loadingBytes) >= maxBytes && !loading.isEmpty()) {
       return;
     }
-    loadingBytes += bytes;
+    if (remote) {
+      downloadingBytes += bytes;
+    } else {
+      loadingBytes += bytes;
+    }
     if (loading.isEmpty()) {
       loading = new HashMap<>();
     }
     loading
-        .computeIfAbsent(partition.log().appendLoop(), directory -> new ArrayList<>())
+        .computeIfAbsent(
+            remote ? partition : partition.log().appendLoop(), source -> new ArrayList<>())
         .add(partition.load(offset, bytes));
   }
 

@@ -82,13 +82,11 @@ final class ListOffsetsHandler implements RequestHandler<ListOffsetsRequest> {
       return failed(found.error());
     }
     boolean unsupported = time < EARLIEST_PENDING_UPLOAD || version < firstVersionOf(time);
-    if (unsupported || time < EARLIEST_LOCAL) {
-      // Unknown, or an offset in tiered storage, which does not exist here. Only the leader may
-      // answer this.
+    if (unsupported) { // only the leader may say so
       OffsetLookup end =
           partition.lookupOffset(LATEST, isolation(request), wanted.currentLeaderEpoch());
       return end.error() == ErrorCode.NONE
-          ? failed(unsupported ? ErrorCode.UNSUPPORTED_VERSION : ErrorCode.NONE)
+          ? failed(ErrorCode.UNSUPPORTED_VERSION)
           : CompletableFuture.completedFuture(end);
     }
     CompletableFuture<OffsetLookup> done = new CompletableFuture<>();
@@ -106,7 +104,7 @@ final class ListOffsetsHandler implements RequestHandler<ListOffsetsRequest> {
       return done;
     }
     try {
-      partition.log().readers().execute(search);
+      partition.records().readers(partition.records().startOffset()).execute(search);
     } catch (RejectedExecutionException tooManyWait) {
       return failed(ErrorCode.OFFSET_NOT_AVAILABLE);
     }

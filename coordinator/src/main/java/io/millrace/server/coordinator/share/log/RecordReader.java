@@ -68,6 +68,7 @@ public final class RecordReader {
       selector.takeFrom(open);
     }
     return run(
+        selector.next(),
         selector.isDone()
             || (offsets.size() <= MAX_RANGES_TO_SELECT_AT_ONCE
                 && log.isInMemory(selector.next(), committed)),
@@ -110,6 +111,7 @@ public final class RecordReader {
   public CompletableFuture<Scan> scan(long from) {
     boolean small = log.readable(committed).to() - from <= MAX_RECORDS_TO_SCAN_AT_ONCE;
     return run(
+        from,
         small && log.isInMemory(from, committed),
         () -> {
           try (Chunk chunk = Chunk.read(log, from, SCAN_BYTES, committed)) {
@@ -158,7 +160,7 @@ public final class RecordReader {
     return hash == Scan.NO_KEY ? HASH_START : hash;
   }
 
-  private <T> CompletableFuture<T> run(boolean atOnce, Supplier<T> read) {
+  private <T> CompletableFuture<T> run(long offset, boolean atOnce, Supplier<T> read) {
     CompletableFuture<T> done = new CompletableFuture<>();
     if (atOnce) {
       attempt(read, done).run();
@@ -166,7 +168,7 @@ public final class RecordReader {
     }
     try {
       // Through a future, which swallows the rejection by a loop that has stopped.
-      CompletableFuture.runAsync(() -> loop.execute(attempt(read, done)), log.readers());
+      CompletableFuture.runAsync(() -> loop.execute(attempt(read, done)), log.readers(offset));
     } catch (RejectedExecutionException overloaded) {
       done.completeExceptionally(overloaded);
     }

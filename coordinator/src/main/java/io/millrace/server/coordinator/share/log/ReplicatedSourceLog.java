@@ -41,7 +41,8 @@ public record ReplicatedSourceLog(
   public OffsetRange readable(boolean committed) {
     PartitionLog log = partition.log();
     return new OffsetRange(
-        log.logStartOffset(), committed ? log.lastStableOffset() : log.highWatermark());
+        partition.records().startOffset(),
+        committed ? log.lastStableOffset() : log.highWatermark());
   }
 
   @Override
@@ -60,13 +61,14 @@ public record ReplicatedSourceLog(
 
   @Override
   public long endOfEpoch(int epoch) {
-    EpochEnd end = partition.log().endOffsetForEpoch(epoch);
+    EpochEnd end = partition.records().endOffsetForEpoch(epoch);
     return end.epoch() < 0 ? partition.log().logEndOffset() : end.endOffset();
   }
 
   @Override
   public boolean isInMemory(long offset, boolean committed) {
-    return !partition.log().needsDisk(offset, Integer.MAX_VALUE, committed);
+    return !partition.log().needsDisk(offset, Integer.MAX_VALUE, committed)
+        && !partition.records().isRemote(offset);
   }
 
   @Override
@@ -75,8 +77,13 @@ public record ReplicatedSourceLog(
   }
 
   @Override
+  public Executor readers(long offset) {
+    return partition.records().readers(offset);
+  }
+
+  @Override
   public LogRead read(long offset, int maxBytes, boolean committed) {
-    return partition.log().readAtRandom(offset, maxBytes, committed);
+    return partition.records().readAtRandom(offset, maxBytes, committed);
   }
 
   @Override

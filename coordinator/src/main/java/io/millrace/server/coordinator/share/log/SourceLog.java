@@ -43,6 +43,11 @@ public interface SourceLog {
   /** Threads that may wait for the disk. They reject tasks when too many wait. */
   Executor readers();
 
+  /** The same for a read from an offset on, which may have to wait for remote storage. */
+  default Executor readers(long offset) {
+    return readers();
+  }
+
   /** Reads whole batches: at least one, if the offset is readable. */
   LogRead read(long offset, int maxBytes, boolean committed);
 

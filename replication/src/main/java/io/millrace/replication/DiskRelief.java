@@ -1,0 +1,67 @@
+package io.millrace.replication;
+
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.concurrent.EventLoop;
+import io.millrace.log.DirectoryStatus;
+import io.millrace.log.LogManager;
+import io.millrace.log.PartitionLog;
+import io.millrace.replication.tier.PartitionTier;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps disks from filling up with records that remote storage has too. When less than a tenth of a
+ * disk is free, uploaded segments are removed before their local retention ends, from the replicas
+ * that have the most of them.
+ */
+@ConfinedTo("the loop passed to the constructor")
+public final class DiskRelief {
+  private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final double LOW_FREE_SHARE = 0.10;
+  private static final double WANTED_FREE_SHARE = 0.15;
+
+  private record Candidate(PartitionTier tier, long uploadedBytes) {}
+
+  private final LogManager logs;
+  private final PartitionRegistry registry;
+  private final EventLoop loop;
+
+  public DiskRelief(LogManager logs, PartitionRegistry registry, EventLoop loop) {
+    this.logs = logs;
+    this.registry = registry;
+    this.loop = loop;
+  }
+
+  /** Checks the disks until the loop ends. */
+  public void start() {
+    loop.schedule(
+        () -> {
+          start();
+          logs.directories().forEach(this::relieve);
+        },
+        LOOK_NANOS);
+  }
+
+  private void relieve(DirectoryStatus directory) {
+    if (!directory.isOnline()
+        || directory.usableBytes() < 0
+        || directory.usableBytes() >= directory.totalBytes() * LOW_FREE_SHARE) {
+      return;
+    }
+    List<Candidate> candidates = new ArrayList<>();
+    for (PartitionLog log : directory.logs()) {
+      ReplicatedPartition replica = registry.partition(log.id().topicId(), log.id().partition());
+      if (replica != null && log.config().tier().enabled()) {
+        candidates.add(new Candidate(replica.tier(), log.localTier().uploadedBytes()));
+      }
+    }
+    candidates.sort(Comparator.comparingLong(Candidate::uploadedBytes).reversed());
+    long missing = (long) (directory.totalBytes() * WANTED_FREE_SHARE) - directory.usableBytes();
+    for (Candidate candidate : candidates) {
+      candidate.tier.freeSpace(missing);
+      missing -= candidate.uploadedBytes;
+    }
+  }
+}

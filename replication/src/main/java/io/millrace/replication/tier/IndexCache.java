@@ -1,0 +1,86 @@
+package io.millrace.replication.tier;
+
+import io.millrace.store.ObjectStore;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A node's recently used manifests, pages and indexes, parsed. Readers share a download.
+ * Thread-safe.
+ */
+final class IndexCache {
+  /** Parsed objects take about twice their stored size, plus this. */
+  private static final int ENTRY_BYTES = 512;
+
+  /** A read needs a manifest, a page and an index at once, however large they are. */
+  private static final int MIN_ENTRIES = 3;
+
+  private record Entry(Object value, long bytes) {}
+
+  private final long capacityBytes;
+  private final Map<String, Entry> leastRecentFirst = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<String, CompletableFuture<?>> downloads = new HashMap<>();
+  private long usedBytes;
+
+  IndexCache(long capacityBytes) {
+    this.capacityBytes = capacityBytes;
+  }
+
+  /** Already complete if the object is cached. */
+  @SuppressWarnings("unchecked") // the suffix of a key determines its type
+  <T> CompletableFuture<T> get(ObjectStore store, String key, ObjectFormat.Reader<T> reader) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    synchronized (this) {
+      Entry cached = leastRecentFirst.get(key);
+      if (cached != null) {
+        return CompletableFuture.completedFuture((T) cached.value);
+      }
+      CompletableFuture<?> running = downloads.putIfAbsent(key, result);
+      if (running != null) {
+        return (CompletableFuture<T>) running;
+      }
+    }
+    store
+        .getAll(key, ObjectFormat.MAX_BYTES)
+        .thenApply(
+            bytes -> {
+              T value = ObjectFormat.decode(key, bytes, reader);
+              put(key, value, bytes.remaining());
+              return value;
+            })
+        .whenComplete(
+            (value, failure) -> {
+              synchronized (this) {
+                downloads.remove(key);
+              }
+              if (failure == null) {
+                result.complete(value);
+              } else {
+                result.completeExceptionally(failure);
+              }
+            });
+    return result;
+  }
+
+  synchronized void put(String key, Object value, int storedBytes) {
+    remove(key);
+    Entry entry = new Entry(value, ENTRY_BYTES + 2L * storedBytes);
+    leastRecentFirst.put(key, entry);
+    usedBytes += entry.bytes;
+    while (usedBytes > capacityBytes && leastRecentFirst.size() > MIN_ENTRIES) {
+      remove(leastRecentFirst.keySet().iterator().next());
+    }
+  }
+
+  synchronized void remove(String key) {
+    Entry removed = leastRecentFirst.remove(key);
+    usedBytes -= removed == null ? 0 : removed.bytes;
+  }
+
+  /** Whether indexes may be loaded before they are needed, without displacing those in use. */
+  boolean hasRoomAhead(SegmentIndex typical) {
+    return 64L * (typical.blocks().size() + typical.aborted().size()) < capacityBytes / 16;
+  }
+}

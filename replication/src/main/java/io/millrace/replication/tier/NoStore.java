@@ -1,0 +1,55 @@
+package io.millrace.replication.tier;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.store.ChunkCache;
+import io.millrace.store.ListedObject;
+import io.millrace.store.ObjectContent;
+import io.millrace.store.ObjectStore;
+import io.millrace.store.RemoteStorage;
+import io.millrace.store.StoreException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The store of a node that has none configured. Each call fails and says so. */
+final class NoStore implements ObjectStore {
+  static final RemoteStorage STORAGE =
+      new RemoteStorage(new NoStore(), new ChunkCache(new NoStore(), Clock.system(), 1, 1));
+
+  static <T> CompletableFuture<T> refuse() {
+    return CompletableFuture.failedFuture(
+        new StoreException(
+            StoreException.Kind.DENIED,
+            "this node has no remote.storage.url; set it as on the other nodes and restart"));
+  }
+
+  @Override
+  public CompletableFuture<Void> put(String key, ObjectContent content) {
+    return refuse();
+  }
+
+  @Override
+  public CompletableFuture<ByteBuffer> get(String key, long position, int length) {
+    return refuse();
+  }
+
+  @Override
+  public CompletableFuture<ByteBuffer> getAll(String key, int maxBytes) {
+    return refuse();
+  }
+
+  @Override
+  public CompletableFuture<List<ListedObject>> list(String prefix, String after) {
+    return refuse();
+  }
+
+  @Override
+  public CompletableFuture<Void> delete(List<String> keys) {
+    return refuse();
+  }
+
+  @Override
+  public CompletableFuture<Integer> abortUploads(long beforeMillis) {
+    return refuse();
+  }
+}

@@ -1,0 +1,279 @@
+package io.millrace.replication.tier;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.SingleWriter;
+import io.millrace.log.LocalSegment;
+import io.millrace.log.LogConfig;
+import io.millrace.log.PartitionLog;
+import io.millrace.metadata.image.RemoteLog;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects a replica's log with the remote tier of its partition. Every replica has one, and it
+ * does nothing unless the topic is or was tiered.
+ *
+ * <p>Uploaded records are final. A log that lacks them, or has others in their place, is emptied
+ * and continues after them. That one rule serves new replicas, unclean elections and restored
+ * clusters.
+ */
+@SingleWriter
+public final class PartitionTier {
+  final PartitionLog log;
+  final TierContext context;
+  final Clock clock;
+  final RemoteObjects objects;
+  final TierErrors errors;
+  final LongAdder uploadedBytes = new LongAdder();
+
+  /** The append loop, without its bounded queue: a lost answer would stop the uploads for good. */
+  final Executor loop;
+
+  private final Supplier<LogConfig> config;
+  private final TieredReads reads;
+  private volatile RemoteLog remote = RemoteLog.NONE;
+
+  /** A start that the controller has confirmed, but the metadata here may not show yet. */
+  private volatile long deletedBefore;
+
+  private volatile @Nullable Uploader uploader;
+
+  /** When this replica saw the uploaded end move, or was opened. */
+  private volatile long advancedMs;
+
+  private @Nullable Leadership leadership;
+
+  /**
+   * @param config the topic's settings in the newest metadata
+   */
+  public PartitionTier(
+      PartitionLog log, TierContext context, Clock clock, Supplier<LogConfig> config) {
+    this.log = log;
+    this.context = context;
+    this.clock = clock;
+    this.config = config;
+    this.loop = task -> log.appendLoop().schedule(task, 0);
+    this.objects =
+        new RemoteObjects(
+            context.storage.store(), context.indexes, log.id().topicId(), log.id().partition());
+    this.errors = new TierErrors(log.id(), clock);
+    this.advancedMs = clock.wallMillis();
+    this.reads = new TieredReads(this);
+  }
+
+  // ---- any thread
+
+  public TieredReads reads() {
+    return reads;
+  }
+
+  public RemoteLog remote() {
+    return remote;
+  }
+
+  LogConfig config() {
+    return config.get();
+  }
+
+  public boolean isTiered() {
+    return remote.isActive() || config().tier().enabled();
+  }
+
+  /** The first offset in either tier. */
+  public long startOffset() {
+    long localStart = log.logStartOffset(); // first: it moves only after the remote end has
+    RemoteLog now = remote;
+    return now.hasRecords() ? Math.max(now.startOffset(), deletedBefore) : localStart;
+  }
+
+  /** Null if the partition is not tiered. */
+  public @Nullable TierStatus status() {
+    if (!isTiered()) {
+      return null;
+    }
+    RemoteLog now = remote;
+    long lagBytes = 0;
+    long nowMs = clock.wallMillis();
+    long oldestMs = nowMs;
+    for (LocalSegment segment : log.localTier().segmentsFrom(now.nextOffset())) {
+      double share =
+          Math.min(
+              1,
+              (double) (segment.endOffset() - now.nextOffset())
+                  / (segment.endOffset() - segment.baseOffset()));
+      lagBytes += (long) (share * segment.sizeInBytes());
+      oldestMs =
+          Math.min(
+              oldestMs,
+              share == 1 && segment.firstAppendMs() >= 0 ? segment.firstAppendMs() : advancedMs);
+    }
+    return new TierStatus(
+        log.logStartOffset(),
+        log.sizeInBytes(),
+        now.bytes(),
+        now.endOffset(),
+        lagBytes,
+        nowMs - oldestMs,
+        uploadedBytes.sum(),
+        errors.uploads(),
+        errors.reads(),
+        errors.recent());
+  }
+
+  /**
+   * On the leader: whether a follower must empty its log and continue after the uploaded records.
+   *
+   * @param lastEpoch of the follower's last record; -1 if it has none
+   */
+  public boolean mustSkipUploaded(long fetchOffset, int lastEpoch, boolean inSync) {
+    long localStart = log.logStartOffset();
+    RemoteLog now = remote;
+    if (!now.hasRecords()) {
+      return false;
+    }
+    if (fetchOffset < localStart) {
+      return fetchOffset < now.endOffset();
+    }
+    if (lastEpoch < 0) { // a new replica saves the copy, unless the store is down
+      Uploader running = uploader;
+      return fetchOffset <= now.startOffset() && running != null && !running.isFailing();
+    }
+    // The logs may diverge before this one starts, where it has no epochs to compare.
+    return !inSync
+        && lastEpoch != now.lastEpoch()
+        && lastEpoch < log.localTier().epochAt(localStart);
+  }
+
+  /** Removes uploaded segments, and lets a leader upload the others soon. */
+  public void freeSpace(long bytes) {
+    loop.execute(
+        () -> {
+          if (bytes > 0) {
+            log.localTier().evict(bytes);
+          }
+          Uploader running = uploader;
+          if (running != null) {
+            running.hurry();
+          }
+        });
+  }
+
+  // ---- append loop
+
+  /** Takes the state of the next image, and returns whether the start has moved. */
+  public boolean apply(RemoteLog next) {
+    RemoteLog before = remote;
+    if (next.equals(before)) {
+      return false;
+    }
+    remote = next;
+    if (next.endOffset() != before.endOffset()) {
+      advancedMs = clock.wallMillis();
+    }
+    log.localTier().setUploaded(next.endOffset(), next.lastEpoch());
+    refresh();
+    return next.startOffset() != before.startOffset();
+  }
+
+  /** Call this only if the log {@link #continuesUploaded}, and before it serves clients. */
+  public void prepareToLead() {
+    if (remote.isActive()) {
+      log.setHighWatermark(Math.min(remote.nextOffset(), log.durableEndOffset()));
+      log.advanceLogStart(remote.startOffset());
+    }
+  }
+
+  /**
+   * @param next null if this replica no longer leads
+   */
+  public void onLeadership(@Nullable Leadership next) {
+    Uploader running = uploader;
+    if (running != null) {
+      running.close();
+    }
+    uploader = null;
+    leadership = next;
+    refresh();
+  }
+
+  /** Reacts to new metadata or settings. */
+  public void refresh() {
+    if (leadership == null || (remote.equals(RemoteLog.NONE) && !isTiered())) {
+      return;
+    }
+    log.advanceLogStart(remote.startOffset());
+    Uploader running = uploader;
+    if (running == null) {
+      running = new Uploader(this, leadership);
+      uploader = running;
+      running.start();
+    } else {
+      running.look();
+    }
+  }
+
+  /** Commits a new start of both tiers. Needs no store. Completes on the append loop. */
+  public CompletableFuture<Void> deleteBefore(long offset, int leaderEpoch) {
+    return context
+        .committer
+        .commit(log.id(), leaderEpoch, remote.startingAt(offset))
+        .whenCompleteAsync(
+            (done, failure) -> {
+              if (failure == null) {
+                deletedBefore = Math.max(deletedBefore, offset);
+              }
+            },
+            loop);
+  }
+
+  /** Whether the log reaches the end of the uploaded records, and agrees with them. */
+  public boolean continuesUploaded() {
+    RemoteLog now = remote;
+    if (!now.isActive()) {
+      return true;
+    }
+    int epoch = log.localTier().epochAt(now.endOffset() - 1);
+    return log.logEndOffset() >= now.nextOffset()
+        && (epoch < 0 || now.lastEpoch() < 0 || epoch == now.lastEpoch());
+  }
+
+  /**
+   * Downloads what the log needs to continue after the uploaded records. Completes on the append
+   * loop.
+   */
+  public CompletableFuture<Restart> prepareRestart() {
+    RemoteLog now = remote;
+    return objects
+        .manifest(now.startOffset() > now.endOffset() ? "" : now.manifest())
+        .thenApply(manifest -> new Restart(now.nextOffset(), manifest.end().producers()))
+        .whenCompleteAsync(
+            (restart, failure) -> {
+              if (failure != null) {
+                errors.readFailed(failure);
+              }
+            },
+            loop);
+  }
+
+  /** Empties the log, so that it continues after the uploaded records. */
+  public final class Restart {
+    private final long offset;
+    private final byte[] producers;
+
+    private Restart(long offset, byte[] producers) {
+      this.offset = offset;
+      this.producers = producers;
+    }
+
+    public long offset() {
+      return offset;
+    }
+
+    public void run() {
+      log.localTier().restartAt(offset, producers);
+    }
+  }
+}

@@ -1,0 +1,171 @@
+package io.millrace.replication.tier;
+
+import io.millrace.protocol.Uuid;
+import io.millrace.store.ListedObject;
+import io.millrace.store.ObjectContent;
+import io.millrace.store.ObjectRef;
+import io.millrace.store.ObjectStore;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The objects of one partition, under {@code topics/TOPIC-ID/PARTITION/}. Any thread.
+ *
+ * <pre>
+ *   NAME.manifest       the list of segments and pages
+ *   NAME.page           a part of that list which no longer changes
+ *   NAME-OFFSET.log     record batches, as in a segment file
+ *   NAME-OFFSET.index   their offsets, times, checksums and aborted transactions
+ *   committed/NAME      empty; tells a restore that the metadata accepted this manifest
+ * </pre>
+ *
+ * <p>NAME is {@code SEQUENCE-EPOCH-RANDOM}, and is new for each attempt to write a manifest. So no
+ * object ever changes, and late or repeated calls to the store do no harm.
+ */
+public final class RemoteObjects {
+  private static final String COMMITTED = "committed/";
+  private static final Pattern NAME =
+      Pattern.compile(
+          "(?:committed/)?00(\\d{18})-\\d+-\\p{XDigit}{16}(?:\\.manifest|\\.page|-(\\d{1,18})\\.(?:log|index))?");
+
+  private final ObjectStore store;
+  private final IndexCache cache;
+  private final String prefix;
+
+  public RemoteObjects(ObjectStore store, Uuid topicId, int partition) {
+    this(store, new IndexCache(0), topicId, partition);
+  }
+
+  RemoteObjects(ObjectStore store, IndexCache cache, Uuid topicId, int partition) {
+    this.store = store;
+    this.cache = cache;
+    this.prefix = "topics/" + topicId + "/" + partition + "/";
+  }
+
+  /** The newest committed manifest, found without the cluster's metadata. */
+  public CompletableFuture<Optional<Manifest>> latest() {
+    return latestAfter("", "");
+  }
+
+  private CompletableFuture<Optional<Manifest>> latestAfter(String after, String newest) {
+    return store
+        .list(prefix + COMMITTED, after)
+        .thenCompose(
+            page -> {
+              if (page.isEmpty()) {
+                return newest.isEmpty()
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : manifest(newest).thenApply(Optional::of);
+              }
+              String name =
+                  page.stream()
+                      .map(object -> object.key().substring(prefix.length() + COMMITTED.length()))
+                      .filter(found -> sequenceOf(found) >= 0)
+                      .reduce(newest, (earlier, later) -> later);
+              return latestAfter(page.get(page.size() - 1).key(), name);
+            });
+  }
+
+  static String newName(long sequence, int leaderEpoch, long random) {
+    return String.format(Locale.ROOT, "%020d-%d-%016x", sequence, leaderEpoch, random);
+  }
+
+  /** The sequence of the manifest for which an object was written; -1 if the name is not ours. */
+  static long sequenceOf(String name) {
+    Matcher parts = NAME.matcher(name);
+    return parts.matches() ? Long.parseLong(parts.group(1)) : -1;
+  }
+
+  long sequenceOfKey(String key) {
+    return sequenceOf(key.substring(prefix.length()));
+  }
+
+  /** The base offset in the key of a segment or its index; -1 for other keys. */
+  long offsetOfKey(String key) {
+    Matcher parts = NAME.matcher(key.substring(prefix.length()));
+    return parts.matches() && parts.group(2) != null ? Long.parseLong(parts.group(2)) : -1;
+  }
+
+  List<String> keysOfManifest(String name) {
+    return name.isEmpty() ? List.of() : List.of(prefix + COMMITTED + name, manifestKey(name));
+  }
+
+  /** For a page, this leaves out the segments that it lists. */
+  List<String> keysOf(Extent extent) {
+    return extent.isPage()
+        ? List.of(pageKey(extent))
+        : List.of(records(extent).key(), indexKey(extent));
+  }
+
+  ObjectRef records(Extent segment) {
+    return new ObjectRef(prefix + segment.name() + ".log", segment.bytes());
+  }
+
+  CompletableFuture<Manifest> manifest(String name) {
+    return name.isEmpty()
+        ? CompletableFuture.completedFuture(Manifest.EMPTY)
+        : cache.get(store, manifestKey(name), Manifest::read);
+  }
+
+  /** The segments of a page, or the segment itself. */
+  CompletableFuture<List<Extent>> segments(Extent extent) {
+    return extent.isPage()
+        ? cache.get(store, pageKey(extent), Extent::readAll)
+        : CompletableFuture.completedFuture(List.of(extent));
+  }
+
+  CompletableFuture<SegmentIndex> index(Extent segment) {
+    return cache.get(store, indexKey(segment), SegmentIndex::read);
+  }
+
+  CompletableFuture<Void> putSegment(Extent segment, ObjectContent records, SegmentIndex index) {
+    String key = indexKey(segment);
+    ObjectContent encoded = ObjectContent.of(ObjectFormat.encode(key, index, SegmentIndex::write));
+    return CompletableFuture.allOf(
+        store.put(records(segment).key(), records), store.put(key, encoded));
+  }
+
+  CompletableFuture<Void> putPage(Extent page, List<Extent> segments) {
+    String key = pageKey(page);
+    return store.put(key, ObjectContent.of(ObjectFormat.encode(key, segments, Extent::writeAll)));
+  }
+
+  CompletableFuture<Void> putManifest(Manifest manifest) {
+    String key = manifestKey(manifest.name());
+    byte[] bytes = ObjectFormat.encode(key, manifest, Manifest::write);
+    return store
+        .put(key, ObjectContent.of(bytes))
+        .thenRun(() -> cache.put(key, manifest, bytes.length));
+  }
+
+  CompletableFuture<Void> markCommitted(String name) {
+    return name.isEmpty()
+        ? CompletableFuture.completedFuture(null)
+        : store.put(prefix + COMMITTED + name, ObjectContent.of(new byte[0]));
+  }
+
+  CompletableFuture<List<ListedObject>> list(String after) {
+    return store.list(prefix, after);
+  }
+
+  CompletableFuture<Void> delete(List<String> keys) {
+    keys.forEach(cache::remove);
+    return keys.isEmpty() ? CompletableFuture.completedFuture(null) : store.delete(keys);
+  }
+
+  private String manifestKey(String name) {
+    return prefix + name + ".manifest";
+  }
+
+  private String pageKey(Extent page) {
+    return prefix + page.name() + ".page";
+  }
+
+  private String indexKey(Extent segment) {
+    return prefix + segment.name() + ".index";
+  }
+}

@@ -1,0 +1,110 @@
+package io.millrace.replication.tier;
+
+import io.millrace.log.AbortedTransaction;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.zip.CRC32C;
+
+/**
+ * Divides an uploaded segment into blocks of whole batches. A block has its own checksum, because
+ * that of a batch covers neither its offset nor its leader epoch.
+ *
+ * @param aborted every aborted transaction with records in the segment, by its first offset. So a
+ *     read needs neither later segments nor the local log
+ */
+record SegmentIndex(List<Block> blocks, List<AbortedTransaction> aborted) {
+
+  /**
+   * @param endOffset one past its last record
+   */
+  record Block(int position, int size, long endOffset, long maxTimestamp, int checksum) {
+    int endPosition() {
+      return position + size;
+    }
+
+    boolean matches(ByteBuffer bytes) {
+      CRC32C crc = new CRC32C();
+      crc.update(bytes.duplicate());
+      return (int) crc.getValue() == checksum;
+    }
+
+    private void write(DataOutputStream out) throws IOException {
+      out.writeInt(position);
+      out.writeInt(size);
+      out.writeLong(endOffset);
+      out.writeLong(maxTimestamp);
+      out.writeInt(checksum);
+    }
+  }
+
+  /** The blocks from an offset on that fit into a size, and at least one if there are any. */
+  List<Block> blocksFrom(long offset, int maxBytes) {
+    int first = firstWhere(block -> block.endOffset > offset);
+    if (first == blocks.size()) {
+      return List.of();
+    }
+    long limit = (long) blocks.get(first).position + maxBytes;
+    return blocks.subList(
+        first, Math.max(first + 1, firstWhere(block -> block.endPosition() > limit)));
+  }
+
+  Block blockAt(long position) {
+    return blocks.get(firstWhere(block -> block.endPosition() > position));
+  }
+
+  List<AbortedTransaction> abortedBetween(long from, long to) {
+    return aborted.stream()
+        .takeWhile(transaction -> transaction.firstOffset() < to)
+        .filter(transaction -> transaction.lastOffset() >= from)
+        .toList();
+  }
+
+  private int firstWhere(Predicate<Block> holdsFromThereOn) {
+    int low = 0;
+    int high = blocks.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (holdsFromThereOn.test(blocks.get(middle))) {
+        high = middle;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return low;
+  }
+
+  void write(DataOutputStream out) throws IOException {
+    ObjectFormat.writeList(blocks, out, Block::write);
+    ObjectFormat.writeList(
+        aborted,
+        out,
+        (transaction, to) -> {
+          to.writeLong(transaction.producerId());
+          to.writeLong(transaction.firstOffset());
+          to.writeLong(transaction.lastOffset());
+          to.writeLong(transaction.lastStableOffset());
+        });
+  }
+
+  static SegmentIndex read(DataInputStream in) throws IOException {
+    return new SegmentIndex(
+        ObjectFormat.readList(
+            in,
+            from ->
+                new Block(
+                    from.readInt(),
+                    from.readInt(),
+                    from.readLong(),
+                    from.readLong(),
+                    from.readInt())),
+        ObjectFormat.readList(
+            in,
+            from ->
+                new AbortedTransaction(
+                    from.readLong(), from.readLong(), from.readLong(), from.readLong())));
+  }
+}

@@ -1,0 +1,128 @@
+package io.millrace.replication.tier;
+
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.metadata.image.RemoteLog;
+import io.millrace.store.ListedObject;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * Deletes the objects of a partition that are no longer needed.
+ *
+ * <p>A manifest refers only to what its predecessor did, and to objects that were written for its
+ * own sequence. So if a committed manifest does not refer to an object of its own or an earlier
+ * sequence, no later one will. That stays true however late the deletion arrives, and whoever leads
+ * by then.
+ */
+@ConfinedTo("the append loop of the partition's log")
+final class Sweeper {
+  /** A write that timed out can create its object much later, and only a listing finds that. */
+  private static final int TICKS_PER_LISTING = 120;
+
+  private static final int MAX_KEYS = 1000;
+
+  private final RemoteObjects objects;
+  private final Leadership leadership;
+  private final Executor loop;
+  private final List<String> garbage = new ArrayList<>();
+  private int ticksToListing;
+
+  Sweeper(RemoteObjects objects, Leadership leadership, Executor loop) {
+    this.objects = objects;
+    this.leadership = leadership;
+    this.loop = loop;
+  }
+
+  void discard(List<String> keys) {
+    if (garbage.size() + keys.size() <= MAX_KEYS) {
+      garbage.addAll(keys);
+    } else {
+      listSoon();
+    }
+  }
+
+  void listSoon() {
+    ticksToListing = 0;
+  }
+
+  /** Counts a tick, and returns whether there is work. */
+  boolean tick() {
+    return --ticksToListing <= 0 || !garbage.isEmpty();
+  }
+
+  /**
+   * @param committed a state that a restore would find, so that it needs no earlier one
+   */
+  CompletableFuture<Void> sweep(RemoteLog committed) {
+    List<String> keys = List.copyOf(garbage);
+    CompletableFuture<Void> deleted =
+        delete(keys).thenRunAsync(() -> garbage.subList(0, keys.size()).clear(), loop);
+    if (ticksToListing > 0) {
+      return deleted;
+    }
+    ticksToListing = TICKS_PER_LISTING;
+    return objects
+        .manifest(committed.manifest())
+        .thenCombine(deleted, (manifest, done) -> manifest)
+        .thenCompose(manifest -> sweepAfter("", committed.sequence(), manifest))
+        .whenCompleteAsync(
+            (done, failure) -> {
+              if (failure != null) {
+                listSoon();
+              }
+            },
+            loop);
+  }
+
+  private CompletableFuture<Void> sweepAfter(String after, long sequence, Manifest manifest) {
+    return objects
+        .list(after)
+        .thenComposeAsync(
+            page -> {
+              if (page.isEmpty()) {
+                return CompletableFuture.completedFuture(null);
+              }
+              return unused(page, sequence, manifest)
+                  .thenCompose(this::delete)
+                  .thenCompose(
+                      done -> sweepAfter(page.get(page.size() - 1).key(), sequence, manifest));
+            },
+            loop);
+  }
+
+  /** Fails if a page cannot be read, whatever the error: its segments must not look unused. */
+  private CompletableFuture<List<String>> unused(
+      List<ListedObject> listed, long sequence, Manifest manifest) {
+    List<String> candidates =
+        listed.stream()
+            .map(ListedObject::key)
+            .filter(
+                key -> objects.sequenceOfKey(key) >= 0 && objects.sequenceOfKey(key) <= sequence)
+            .toList();
+    long[] offsets = candidates.stream().mapToLong(objects::offsetOfKey).toArray();
+    Set<String> used = new HashSet<>(objects.keysOfManifest(manifest.name()));
+    manifest.extents().forEach(extent -> used.addAll(objects.keysOf(extent)));
+    CompletableFuture<Void> read = CompletableFuture.completedFuture(null);
+    for (Extent extent : manifest.extents()) {
+      if (extent.isPage()
+          && Arrays.stream(offsets)
+              .anyMatch(offset -> offset >= extent.baseOffset() && offset < extent.endOffset())) {
+        read =
+            read.thenCompose(done -> objects.segments(extent))
+                .thenAccept(
+                    segments -> segments.forEach(segment -> used.addAll(objects.keysOf(segment))));
+      }
+    }
+    return read.thenApply(done -> candidates.stream().filter(key -> !used.contains(key)).toList());
+  }
+
+  private CompletableFuture<Void> delete(List<String> keys) {
+    leadership.require();
+    return objects.delete(keys);
+  }
+}

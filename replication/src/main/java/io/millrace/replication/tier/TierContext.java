@@ -1,0 +1,76 @@
+package io.millrace.replication.tier;
+
+import io.millrace.log.TopicPartitionId;
+import io.millrace.metadata.image.RemoteLog;
+import io.millrace.store.RemoteStorage;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** What the tiered partitions of a node share. Any thread. */
+public final class TierContext {
+  /** For a node without {@code remote.storage.url}. It keeps all records of tiered topics. */
+  public static final TierContext NONE =
+      new TierContext(
+          NoStore.STORAGE,
+          new Settings(30_000, Long.MAX_VALUE, 0),
+          (id, leaderEpoch, wanted) -> NoStore.refuse(),
+          Runnable::run,
+          Runnable::run,
+          new SplittableRandom(0));
+
+  /**
+   * @param intervalMs how often a leader looks for work
+   * @param maxLagMs how long a record may wait for its upload
+   * @param indexCacheBytes the heap for parsed manifests and indexes
+   */
+  public record Settings(long intervalMs, long maxLagMs, long indexCacheBytes) {
+    long tickMs() {
+      return Math.max(1, Math.min(intervalMs, maxLagMs / 4));
+    }
+
+    /** Leaves one tick to notice the age, one to find the segment flushed, and one to upload it. */
+    long rollAgeMs() {
+      return maxLagMs - 3 * tickMs();
+    }
+  }
+
+  /** Sends a leader's change to the controller. */
+  public interface Committer {
+    /** Fails if the controller refuses or does not answer. The change may be made all the same. */
+    CompletableFuture<Void> commit(TopicPartitionId id, int leaderEpoch, RemoteLog wanted);
+  }
+
+  final RemoteStorage storage;
+  final Settings settings;
+  final Committer committer;
+  final Executor uploaders;
+  final Executor readers;
+  final IndexCache indexes;
+  final UploadSlots slots = new UploadSlots();
+  private final SplittableRandom random;
+
+  /**
+   * @param uploaders threads that may wait for the disk
+   * @param readers threads that may wait for the store
+   */
+  public TierContext(
+      RemoteStorage storage,
+      Settings settings,
+      Committer committer,
+      Executor uploaders,
+      Executor readers,
+      SplittableRandom random) {
+    this.storage = storage;
+    this.settings = settings;
+    this.committer = committer;
+    this.uploaders = uploaders;
+    this.readers = readers;
+    this.indexes = new IndexCache(settings.indexCacheBytes);
+    this.random = random;
+  }
+
+  synchronized long nextRandom() {
+    return random.nextLong();
+  }
+}

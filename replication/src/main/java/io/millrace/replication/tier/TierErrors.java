@@ -1,0 +1,78 @@
+package io.millrace.replication.tier;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.log.TopicPartitionId;
+import java.io.UncheckedIOException;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Counts a partition's failures with the store, and logs one a minute. Thread-safe. */
+final class TierErrors {
+  private static final Logger LOG = LoggerFactory.getLogger(TierErrors.class);
+  private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final TopicPartitionId id;
+  private final Clock clock;
+  private long uploads;
+  private long reads;
+  private @Nullable String last;
+  private long lastNanos;
+  private long loggedNanos;
+
+  TierErrors(TopicPartitionId id, Clock clock) {
+    this.id = id;
+    this.clock = clock;
+  }
+
+  synchronized void uploadFailed(Throwable failure) {
+    uploads++;
+    note("update", failure);
+  }
+
+  synchronized void readFailed(Throwable failure) {
+    reads++;
+    note("read", failure);
+  }
+
+  synchronized long uploads() {
+    return uploads;
+  }
+
+  synchronized long reads() {
+    return reads;
+  }
+
+  /** The last failure, unless it is more than five minutes old. */
+  synchronized @Nullable String recent() {
+    return clock.monotonicNanos() - lastNanos > 5 * MINUTE_NANOS ? null : last;
+  }
+
+  static String describe(Throwable failure) {
+    Throwable cause = failure;
+    while ((cause instanceof CompletionException
+            || cause instanceof ExecutionException
+            || cause instanceof UncheckedIOException)
+        && cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    return Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+  }
+
+  private void note(String action, Throwable failure) {
+    lastNanos = clock.monotonicNanos();
+    if (last == null || lastNanos - loggedNanos >= MINUTE_NANOS) {
+      loggedNanos = lastNanos;
+      LOG.warn(
+          "cannot {} remote storage, will try again partition={} reason={}",
+          action,
+          id,
+          describe(failure));
+    }
+    last = describe(failure);
+  }
+}

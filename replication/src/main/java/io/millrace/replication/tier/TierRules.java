@@ -1,0 +1,102 @@
+package io.millrace.replication.tier;
+
+import io.millrace.log.LocalSegment;
+import io.millrace.log.LogConfig;
+import io.millrace.log.TierConfig;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Decides which records have expired and which segments are due for their upload.
+ *
+ * @param local the log's segments that are not completely uploaded
+ * @param settledEnd see {@link LocalTier#settledEnd}
+ */
+record TierRules(LogConfig config, List<LocalSegment> local, long settledEnd, long nowMs) {
+  private static final int SEGMENTS_PER_MANIFEST = 16;
+  private static final long BYTES_PER_MANIFEST = 256 << 20;
+
+  /**
+   * Where the partition starts after retention. Only committed uploads count as its size, and no
+   * record counts twice.
+   *
+   * @param unfinishedFrom the first record that a queue may still need
+   */
+  long startAfterRetention(Manifest manifest, long startOffset, long unfinishedFrom)
+      throws IOException {
+    List<Extent> uploaded = Extent.from(manifest.extents(), startOffset);
+    long next = Math.max(startOffset, manifest.endOffset());
+    long bytes =
+        Extent.bytesOf(uploaded)
+            + local.stream().mapToLong(segment -> bytesIfAfter(next, segment)).sum();
+    long start = startOffset;
+    for (Extent extent : uploaded) {
+      bytes -= extent.bytes();
+      if (!isExpired(extent.newestMs(), bytes, extent.endOffset() > unfinishedFrom)) {
+        return start;
+      }
+      start = extent.endOffset();
+    }
+    for (LocalSegment segment : local) {
+      bytes -= bytesIfAfter(next, segment);
+      if (segment.endOffset() > settledEnd
+          || !isExpired(segment.newestMs(), bytes, segment.endOffset() > unfinishedFrom)) {
+        break;
+      }
+      start = segment.endOffset();
+    }
+    return start;
+  }
+
+  private static long bytesIfAfter(long offset, LocalSegment segment) {
+    return segment.baseOffset() >= offset ? segment.sizeInBytes() : 0;
+  }
+
+  private boolean isExpired(long newestMs, long bytesAfter, boolean unfinished) {
+    boolean tooOld =
+        config.retentionMs() >= 0
+            && nowMs - newestMs > config.retentionMs()
+            && !(unfinished && config.hold().againstTime());
+    boolean tooMuch =
+        config.retentionBytes() >= 0
+            && bytesAfter >= config.retentionBytes()
+            && !(unfinished && config.hold().againstSize());
+    return config.delete() && (tooOld || tooMuch);
+  }
+
+  /**
+   * The segments for the next manifest.
+   *
+   * @param urgent whether to ignore the topic's copy lag
+   */
+  List<LocalSegment> due(long startOffset, long lastStableOffset, boolean urgent)
+      throws IOException {
+    List<LocalSegment> due = new ArrayList<>();
+    long bytesAfter = local.stream().mapToLong(LocalSegment::sizeInBytes).sum();
+    long bytes = 0;
+    for (LocalSegment segment : local) {
+      bytesAfter -= segment.sizeInBytes();
+      if (segment.endOffset() <= startOffset) {
+        continue;
+      }
+      if (!config.tier().uploads()
+          || due.size() == SEGMENTS_PER_MANIFEST
+          || bytes >= BYTES_PER_MANIFEST
+          || segment.endOffset() > Math.min(settledEnd, lastStableOffset)
+          || !(urgent || hasWaited(segment, bytesAfter))) {
+        break;
+      }
+      due.add(segment);
+      bytes += segment.sizeInBytes();
+    }
+    return due;
+  }
+
+  private boolean hasWaited(LocalSegment segment, long bytesAfter) throws IOException {
+    TierConfig tier = config.tier();
+    return tier.copyLagMs() == 0
+        || (tier.copyLagBytes() >= 0 && bytesAfter >= tier.copyLagBytes())
+        || (tier.copyLagMs() > 0 && nowMs - segment.newestMs() >= tier.copyLagMs());
+  }
+}

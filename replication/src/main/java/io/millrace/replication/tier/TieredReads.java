@@ -1,0 +1,148 @@
+package io.millrace.replication.tier;
+
+import io.millrace.log.EpochEnd;
+import io.millrace.log.LogRead;
+import io.millrace.log.LogStorageException;
+import io.millrace.log.PartitionLog;
+import io.millrace.log.TimestampOffset;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a partition from whichever tier has the offset; the local log if both do. The methods are
+ * those of {@link PartitionLog}. Any thread.
+ */
+public final class TieredReads {
+  private final PartitionTier tier;
+  private final PartitionLog log;
+  private final RemoteReader remote;
+
+  TieredReads(PartitionTier tier) {
+    this.tier = tier;
+    this.log = tier.log;
+    this.remote = new RemoteReader(tier);
+  }
+
+  public long startOffset() {
+    return tier.startOffset();
+  }
+
+  /** Whether only remote storage has an offset. */
+  public boolean isRemote(long offset) {
+    return offset < log.logStartOffset() && offset >= tier.startOffset();
+  }
+
+  public boolean needsLoad(long offset, int maxBytes, boolean committed) {
+    return isRemote(offset)
+        ? remote.needsLoad(offset, maxBytes)
+        : log.needsDisk(offset, maxBytes, committed);
+  }
+
+  public CompletableFuture<Void> load(long offset, int maxBytes) {
+    return isRemote(offset) ? remote.load(offset, maxBytes) : log.load(offset, maxBytes);
+  }
+
+  /** The threads that may wait for an offset. A slow store must not occupy those of the disk. */
+  public Executor readers(long offset) {
+    return isRemote(offset) ? tier.context.readers : log.readers();
+  }
+
+  /** Never waits for the store: uploaded records are returned only after {@link #load}. */
+  public LogRead read(
+      long offset, int maxBytes, long upToOffset, boolean minOneBatch, boolean committed) {
+    long from = offset;
+    while (true) {
+      LogRead local =
+          committed
+              ? log.readCommitted(from, maxBytes, upToOffset, minOneBatch)
+              : log.read(from, maxBytes, upToOffset, minOneBatch);
+      if (!isRemote(from)) {
+        return local;
+      }
+      // Checked afterwards, because a read skips a segment that is removed meanwhile.
+      local.asRecords().release();
+      long localStart = log.logStartOffset();
+      LogRead uploaded = remote.read(from, maxBytes, minOneBatch, committed);
+      if (uploaded != null) {
+        return uploaded;
+      }
+      from = localStart;
+    }
+  }
+
+  /** Waits for the store, so it belongs on the {@link #readers}. */
+  public LogRead readAtRandom(long offset, int maxBytes, boolean committed) {
+    LogRead local = log.readAtRandom(offset, maxBytes, committed);
+    if (!isRemote(offset)) {
+      return local;
+    }
+    local.asRecords().release();
+    long localStart = log.logStartOffset();
+    LogRead uploaded = remote.readWaiting(offset, maxBytes, committed);
+    return uploaded != null ? uploaded : readAtRandom(localStart, maxBytes, committed);
+  }
+
+  /**
+   * A search waits for the store, so it belongs on the {@link #readers} of the start offset.
+   *
+   * @throws LogStorageException if a tier cannot be read
+   */
+  public @Nullable TimestampOffset offsetForTimestamp(long timestamp) {
+    TimestampOffset local = log.offsetForTimestamp(timestamp);
+    long localStart = log.logStartOffset(); // afterwards, so that no segment is missed by both
+    long start = startOffset();
+    if (start >= localStart) {
+      return local;
+    }
+    if (timestamp == PartitionLog.EARLIEST_TIMESTAMP) {
+      int epoch =
+          uploadedEpochs().stream()
+              .filter(end -> end.endOffset() > start)
+              .mapToInt(EpochEnd::epoch)
+              .findFirst()
+              .orElse(-1);
+      return new TimestampOffset(-1, start, epoch);
+    }
+    try {
+      List<Extent> extents =
+          RemoteReader.await(tier.objects.manifest(tier.remote().manifest())).extents();
+      TimeSearch search =
+          new TimeSearch(tier.objects, tier.context.storage.cache(), start, localStart);
+      long wanted =
+          timestamp == PartitionLog.MAX_TIMESTAMP
+              ? Math.max(search.maxTimestamp(extents), local == null ? 0 : local.timestamp())
+              : timestamp;
+      TimestampOffset uploaded = search.find(extents, wanted);
+      return uploaded != null ? uploaded : local;
+    } catch (CompletionException | UncheckedIOException e) {
+      tier.errors.readFailed(e);
+      throw new LogStorageException(
+          "search by time in remote storage failed: " + TierErrors.describe(e), e);
+    }
+  }
+
+  /**
+   * The log takes its own start for the end of all earlier epochs. That is an upper bound, which is
+   * also the answer until the manifest is loaded.
+   */
+  public EpochEnd endOffsetForEpoch(int epoch) {
+    EpochEnd end = log.endOffsetForEpoch(epoch);
+    if (end.epoch() >= 0
+        && end.endOffset() <= log.logStartOffset()
+        && epoch < tier.remote().lastEpoch()) {
+      for (EpochEnd uploaded : uploadedEpochs()) {
+        end = uploaded.epoch() <= epoch ? uploaded : end;
+      }
+    }
+    return end;
+  }
+
+  private List<EpochEnd> uploadedEpochs() {
+    CompletableFuture<Manifest> manifest = tier.objects.manifest(tier.remote().manifest());
+    return RemoteReader.hasValue(manifest) ? manifest.join().end().epochs() : List.of();
+  }
+}

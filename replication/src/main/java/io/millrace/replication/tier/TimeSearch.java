@@ -1,0 +1,94 @@
+package io.millrace.replication.tier;
+
+import static io.millrace.replication.tier.RemoteReader.await;
+
+import io.millrace.log.TimestampOffset;
+import io.millrace.protocol.record.Record;
+import io.millrace.protocol.record.RecordBatch;
+import io.millrace.replication.tier.SegmentIndex.Block;
+import io.millrace.store.ChunkCache;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Searches uploaded records by time. Waits for the store.
+ *
+ * @param start the records before it are deleted
+ * @param localStart segments from here on are left to the search of the local log
+ */
+record TimeSearch(RemoteObjects objects, ChunkCache cache, long start, long localStart) {
+
+  /** The first record that is not older than a timestamp, or null. */
+  @Nullable TimestampOffset find(List<Extent> extents, long timestamp) {
+    for (Extent extent : inRange(extents)) {
+      if (extent.maxTimestamp() >= timestamp) {
+        TimestampOffset found =
+            extent.isPage()
+                ? find(await(objects.segments(extent)), timestamp)
+                : findIn(extent, timestamp);
+        if (found != null) {
+          return found;
+        }
+      }
+    }
+    return null;
+  }
+
+  /** The largest timestamp, or -1. */
+  long maxTimestamp(List<Extent> extents) {
+    long largest = -1;
+    for (Extent extent : inRange(extents)) {
+      largest =
+          Math.max(
+              largest, extent.baseOffset() > start ? extent.maxTimestamp() : maxAfterStart(extent));
+    }
+    return largest;
+  }
+
+  private List<Extent> inRange(List<Extent> extents) {
+    return Extent.from(extents, start).stream()
+        .filter(extent -> extent.baseOffset() < localStart)
+        .toList();
+  }
+
+  private @Nullable TimestampOffset findIn(Extent segment, long timestamp) {
+    SegmentIndex index = await(objects.index(segment));
+    for (Block block : index.blocksFrom(start, Integer.MAX_VALUE)) {
+      if (block.maxTimestamp() < timestamp) {
+        continue;
+      }
+      for (RecordBatch batch : batches(segment, index, block)) {
+        for (Record record : batch.records()) {
+          if (record.offset() >= start && record.timestamp() >= timestamp) {
+            return new TimestampOffset(
+                record.timestamp(), record.offset(), batch.partitionLeaderEpoch());
+          }
+        }
+      }
+    }
+    return null;
+  }
+
+  private long maxAfterStart(Extent extent) {
+    if (extent.isPage()) {
+      return maxTimestamp(await(objects.segments(extent)));
+    }
+    SegmentIndex index = await(objects.index(extent));
+    List<Block> blocks = index.blocksFrom(start, Integer.MAX_VALUE);
+    if (blocks.isEmpty()) {
+      return -1;
+    }
+    long largest = blocks.stream().skip(1).mapToLong(Block::maxTimestamp).max().orElse(-1);
+    for (RecordBatch batch : batches(extent, index, blocks.get(0))) {
+      for (Record record : batch.records()) {
+        largest = record.offset() >= start ? Math.max(largest, record.timestamp()) : largest;
+      }
+    }
+    return largest;
+  }
+
+  private List<RecordBatch> batches(Extent segment, SegmentIndex index, Block block) {
+    RemoteRange range = new RemoteRange(objects.records(segment), index, List.of(block), List.of());
+    return range.batches(await(cache.read(range.object(), block.position(), block.size())), cache);
+  }
+}

@@ -1,0 +1,279 @@
+package io.millrace.replication.tier;
+
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.concurrent.EventLoop;
+import io.millrace.log.LocalSegment;
+import io.millrace.log.LocalTier;
+import io.millrace.log.LogConfig;
+import io.millrace.log.PartitionLog;
+import io.millrace.log.ProducerState;
+import io.millrace.log.TierConfig;
+import io.millrace.log.TransactionMarker;
+import io.millrace.metadata.image.RemoteLog;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A leader's work on the remote tier, one step at a time.
+ *
+ * <pre>
+ *   write segments and manifest --> commit it in the metadata --> mark it in the store --> sweep
+ * </pre>
+ *
+ * <p>The next step follows from the metadata, so a new leader continues wherever the last one
+ * ended.
+ */
+@ConfinedTo("the append loop of the partition's log")
+final class Uploader {
+  /**
+   * A change that was sent to the controller. It is repeated until the metadata have its sequence.
+   *
+   * @param writer null if it ends the tiering
+   */
+  private record Proposal(RemoteLog wanted, @Nullable ManifestWriter writer) {}
+
+  private record Plan(Manifest previous, long startOffset, List<LocalSegment> due) {}
+
+  private final PartitionTier tier;
+  private final PartitionLog log;
+  private final TierContext context;
+  private final Leadership leadership;
+  private final Executor loop;
+  private final Sweeper sweeper;
+
+  private @Nullable Proposal proposal;
+  private @Nullable RemoteLog marked;
+  private EventLoop.@Nullable Timer timer;
+  private boolean working;
+  private boolean sweeping;
+  private boolean lookAgain;
+  private boolean urgent;
+  private boolean closed;
+  private volatile boolean failing;
+
+  Uploader(PartitionTier tier, Leadership leadership) {
+    this.tier = tier;
+    this.log = tier.log;
+    this.context = tier.context;
+    this.leadership = leadership;
+    this.loop = tier.loop;
+    this.sweeper = new Sweeper(tier.objects, leadership, loop);
+  }
+
+  void start() {
+    timer = log.appendLoop().schedule(this::tick, 0);
+  }
+
+  void close() {
+    closed = true;
+    if (timer != null) {
+      timer.cancel();
+    }
+  }
+
+  /** Whether the last step failed. Any thread. */
+  boolean isFailing() {
+    return failing;
+  }
+
+  /** Uploads the closed segments without waiting for the copy lag or the next tick. */
+  void hurry() {
+    urgent = true;
+    if (!failing) {
+      look();
+    }
+  }
+
+  private void tick() {
+    // Up to a quarter early, so that the partitions of a node spread out.
+    long nanos = TimeUnit.MILLISECONDS.toNanos(context.settings.tickMs());
+    timer =
+        log.appendLoop()
+            .schedule(this::tick, nanos - Math.floorMod(context.nextRandom(), nanos / 4));
+    if (!leadership.isHeld()) {
+      return;
+    }
+    TierConfig config = tier.config().tier();
+    if (config.uploads() && config.copyLagMs() >= 0) {
+      log.localTier().rollIfOlder(Math.max(context.settings.rollAgeMs(), config.copyLagMs()));
+    }
+    sweep();
+    look();
+  }
+
+  private void sweep() {
+    if (marked == null || sweeping || !sweeper.tick()) {
+      return;
+    }
+    sweeping = true;
+    context
+        .slots
+        .run(loop, () -> sweeper.sweep(Objects.requireNonNull(marked)))
+        .whenCompleteAsync(
+            (done, failure) -> {
+              sweeping = false;
+              if (failure != null && leadership.isHeld()) {
+                tier.errors.uploadFailed(failure);
+              }
+            },
+            loop);
+  }
+
+  /** Takes the next step, if there is one. */
+  void look() {
+    lookAgain = working;
+    if (working || closed || !leadership.isHeld()) {
+      return;
+    }
+    working = true;
+    context
+        .slots
+        .run(loop, this::step)
+        .whenCompleteAsync(
+            (done, failure) -> {
+              working = false;
+              failing = failure != null;
+              if (failure == null && lookAgain) {
+                look();
+              } else if (failure != null && leadership.isHeld()) {
+                tier.errors.uploadFailed(failure);
+              }
+            },
+            loop);
+  }
+
+  private CompletableFuture<Void> step() {
+    leadership.require();
+    RemoteLog remote = tier.remote();
+    LogConfig config = tier.config();
+    if (proposal != null && proposal.wanted.sequence() > remote.sequence()) {
+      if (proposal.wanted.isActive() == config.tier().enabled()) {
+        return commit(proposal.wanted);
+      }
+      proposal = null; // the controller refuses it
+    }
+    if (!config.tier().enabled() && remote.isActive()) {
+      return propose(new Proposal(remote.ended(), null));
+    }
+    if (marked == null || marked.sequence() < remote.sequence()) {
+      return tier.objects
+          .markCommitted(remote.manifest())
+          .thenRunAsync(() -> onMarked(remote), loop);
+    }
+    if (!config.tier().enabled()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return tier.objects
+        .manifest(remote.manifest())
+        .thenComposeAsync(manifest -> plan(remote, manifest, config), loop)
+        .thenComposeAsync(plan -> carryOut(remote, plan), loop);
+  }
+
+  private void onMarked(RemoteLog remote) {
+    ManifestWriter writer =
+        proposal != null && proposal.wanted.manifest().equals(remote.manifest())
+            ? proposal.writer
+            : null;
+    if (writer != null) {
+      sweeper.discard(writer.obsolete());
+      tier.uploadedBytes.add(writer.uploadedBytes());
+    }
+    if (writer == null || writer.droppedPage()) {
+      sweeper.listSoon();
+    }
+    proposal = null;
+    marked = remote;
+    lookAgain = true;
+  }
+
+  private CompletableFuture<Plan> plan(RemoteLog remote, Manifest manifest, LogConfig config) {
+    leadership.require();
+    endLostTransactions(manifest.end());
+    LocalTier local = log.localTier();
+    long start = Math.max(remote.startOffset(), tier.startOffset());
+    TierRules rules =
+        new TierRules(
+            config,
+            local.segmentsFrom(Math.max(start, remote.endOffset())),
+            local.settledEnd(),
+            tier.clock.wallMillis());
+    long lastStable = log.lastStableOffset();
+    boolean ignoresLag = urgent;
+    urgent = false;
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try { // the age of a segment may have to be read from the disk
+            long newStart = rules.startAfterRetention(manifest, start, local.unfinishedFrom());
+            return new Plan(manifest, newStart, rules.due(newStart, lastStable, ignoresLag));
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        },
+        context.uploaders);
+  }
+
+  /**
+   * After a restore or an unclean election, the marker of an uploaded transaction can be lost. Its
+   * coordinator will not send it again.
+   */
+  private void endLostTransactions(EndState end) {
+    if (log.lastStableOffset() > end.offset()) {
+      return;
+    }
+    for (ProducerState producer : log.producers()) {
+      if (producer.transactionStart() >= 0 && producer.transactionStart() < end.offset()) {
+        leadership.append(
+            new TransactionMarker(
+                producer.producerId(),
+                producer.producerEpoch(),
+                !end.aborting().contains(producer.producerId()),
+                Math.max(0, producer.coordinatorEpoch()),
+                false));
+      }
+    }
+  }
+
+  private CompletableFuture<Void> carryOut(RemoteLog remote, Plan plan) {
+    if (plan.due.isEmpty() && plan.startOffset <= Math.max(0, plan.previous.startOffset())) {
+      return CompletableFuture.completedFuture(null);
+    }
+    if (failing && plan.startOffset > tier.startOffset()) {
+      return commit(remote.startingAt(plan.startOffset)); // retention need not wait for the store
+    }
+    ManifestWriter writer =
+        new ManifestWriter(
+            context,
+            tier.objects,
+            leadership,
+            plan.previous,
+            remote.sequence() + 1,
+            plan.startOffset);
+    // While the store is down, each attempt would read many segments in vain.
+    List<LocalSegment> segments = failing ? plan.due.stream().limit(1).toList() : plan.due;
+    return writer
+        .write(segments, tier.errors::uploadFailed)
+        .whenCompleteAsync(
+            (manifest, failure) -> {
+              if (failure != null) {
+                sweeper.discard(writer.written());
+              }
+            },
+            loop)
+        .thenComposeAsync(manifest -> propose(new Proposal(manifest.pointer(), writer)), loop);
+  }
+
+  private CompletableFuture<Void> propose(Proposal next) {
+    proposal = next;
+    return commit(next.wanted);
+  }
+
+  private CompletableFuture<Void> commit(RemoteLog wanted) {
+    return context.committer.commit(log.id(), leadership.epoch(), wanted);
+  }
+}
