@@ -54,15 +54,13 @@ public final class TierKeys {
   private TierKeys() {}
 
   static TierConfig read(TopicValues values) {
-    if (!values.get(ENABLE)) {
-      return TierConfig.DISABLED;
-    }
+    boolean enabled = values.get(ENABLE);
     long localMs = local(values.get(LOCAL_RETENTION_MS), values.get(TopicConfigs.RETENTION_MS));
     long localBytes =
         local(values.get(LOCAL_RETENTION_BYTES), values.get(TopicConfigs.RETENTION_BYTES));
     return new TierConfig(
-        true,
-        !values.get(COPY_DISABLE),
+        enabled,
+        enabled && !values.get(COPY_DISABLE),
         localMs,
         localBytes,
         lower(values.get(COPY_LAG_MS), localMs),

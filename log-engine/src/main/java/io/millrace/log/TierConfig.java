@@ -17,5 +17,6 @@ public record TierConfig(
     long localRetentionBytes,
     long copyLagMs,
     long copyLagBytes) {
-  public static final TierConfig DISABLED = new TierConfig(false, false, -1, -1, 0, -1);
+  /** The defaults of the keys. */
+  public static final TierConfig DISABLED = new TierConfig(false, false, 604_800_000L, -1, 0, -1);
 }

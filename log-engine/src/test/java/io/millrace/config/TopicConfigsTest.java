@@ -52,9 +52,12 @@ class TopicConfigsTest {
   }
 
   @Test
-  void keyThatIsNotImplemented_takesOnlyItsDefault() {
-    assertThatCode(() -> TopicConfigs.check("max.decompressed.message.bytes", "2147483639")).doesNotThrowAnyException();
-assertThatThrownBy(() -> TopicConfigs.check("max.decompressed.message.bytes", "5")).isInstanceOf(ConfigException.class).hasMessageContaining("max.decompressed.message.bytes=5 is not implemented yet");
+  void keyThatIsNotImplemented_acceptsOnlyItsDefault() {
+    assertThatCode(() -> TopicConfigs.check("max.decompressed.message.bytes", "2147483639"))
+        .doesNotThrowAnyException();
+    assertThatThrownBy(() -> TopicConfigs.check("max.decompressed.message.bytes", "5"))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining("max.decompressed.message.bytes=5 is not implemented yet");
   }
 
   @ParameterizedTest

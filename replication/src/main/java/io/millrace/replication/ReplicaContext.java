@@ -34,12 +34,47 @@ public record ReplicaContext(
     TierContext tier) {
 
   public ReplicaContext withTier(TierContext newTier) {
-    return new ReplicaContext(nodeId, clock, config, topicConfigs, image, brokerEpoch, standing, isrProposer, leaderThrottle, followerThrottle, clients, newTier);
+    return new ReplicaContext(
+        nodeId,
+        clock,
+        config,
+        topicConfigs,
+        image,
+        brokerEpoch,
+        standing,
+        isrProposer,
+        leaderThrottle,
+        followerThrottle,
+        clients,
+        newTier);
   }
 
-  /** Without remote storage. */
-  public ReplicaContext(int nodeId, Clock clock, ReplicationConfig config, PartitionConfigSource topicConfigs, Supplier<MetadataImage> image, LongSupplier brokerEpoch, Supplier<BrokerStanding> standing, IsrProposer isrProposer, ReplicationThrottle leaderThrottle, ReplicationThrottle followerThrottle, ClientActivity clients) {
-    this(nodeId, clock, config, topicConfigs, image, brokerEpoch, standing, isrProposer, leaderThrottle, followerThrottle, clients, TierContext.NONE);
+  /** For a node without remote storage. */
+  public ReplicaContext(
+      int nodeId,
+      Clock clock,
+      ReplicationConfig config,
+      PartitionConfigSource topicConfigs,
+      Supplier<MetadataImage> image,
+      LongSupplier brokerEpoch,
+      Supplier<BrokerStanding> standing,
+      IsrProposer isrProposer,
+      ReplicationThrottle leaderThrottle,
+      ReplicationThrottle followerThrottle,
+      ClientActivity clients) {
+    this(
+        nodeId,
+        clock,
+        config,
+        topicConfigs,
+        image,
+        brokerEpoch,
+        standing,
+        isrProposer,
+        leaderThrottle,
+        followerThrottle,
+        clients,
+        TierContext.NONE);
   }
 
   /** With the throttles that the metadata configure. */

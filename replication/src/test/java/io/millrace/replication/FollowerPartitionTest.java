@@ -508,6 +508,7 @@ class FollowerPartitionTest {
     FollowerPartition follower =
         new FollowerPartition(
             log,
+            node.partition.tier(),
             new PartitionWaiters(log),
             new PartitionImage(0, List.of(1, 2), List.of(1, 2), 2, 3, 0),
             1,

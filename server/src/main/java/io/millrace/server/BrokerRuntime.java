@@ -1,7 +1,6 @@
 package io.millrace.server;
 
 import io.millrace.concurrent.Clock;
-import io.millrace.replication.DiskRelief;
 import io.millrace.concurrent.DeferredWakeUps;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.HeapBudget;
@@ -23,6 +22,7 @@ import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.replication.BrokerSettings;
 import io.millrace.replication.BrokerStanding;
+import io.millrace.replication.DiskRelief;
 import io.millrace.replication.LeadershipListener;
 import io.millrace.replication.PartitionRegistry;
 import io.millrace.replication.ReplicaContext;
@@ -115,14 +115,15 @@ final class BrokerRuntime {
         new BrokerFetchers(brokers, config.replication().fetch().requestTimeout());
     ReplicaContext context =
         new ReplicaContext(
-            nodeId,
-            clock,
-            replicationConfig(config),
-            settings,
-            metadata::image,
-            metadata::brokerEpoch,
-            () -> standing(metadata),
-            new ControllerIsrProposer(metadata::alterPartition)).withTier(TierSetup.context(node, metadata));
+                nodeId,
+                clock,
+                replicationConfig(config),
+                settings,
+                metadata::image,
+                metadata::brokerEpoch,
+                () -> standing(metadata),
+                new ControllerIsrProposer(metadata::alterPartition))
+            .withTier(TierSetup.context(node, metadata));
     this.registry = new PartitionRegistry(context, logs, loops.start("registry"), fetchers);
     EventLoop timers = loops.start("timers");
     PartitionEnds ends = new PartitionEnds(brokers, config.replication().fetch().requestTimeout());
@@ -165,8 +166,10 @@ final class BrokerRuntime {
     this.storage =
         new StorageKeeper(
             context, logs, registry, new ControllerStorageReporter(nodeId, metadata), timers);
-    if (node.remoteStorage() != null) { new DiskRelief(logs, registry, timers).start(); }
-new InternalTopicGrowth(config, metadata, timers).start();
+    if (node.remoteStorage() != null) {
+      new DiskRelief(logs, registry, timers).start();
+    }
+    new InternalTopicGrowth(config, metadata, timers).start();
     this.sizes = new SizeReporter(nodeId, metadata, registry, logs, timers);
     RequestDispatcher handlers =
         Handlers.create(
@@ -231,9 +234,12 @@ new InternalTopicGrowth(config, metadata, timers).start();
     return new BrokerRuntime(node, network, budgets, security, metadata, settings, logs);
   }
 
-  PartitionRegistry registry() { return registry; }
+  /** The replicas of this broker. */
+  PartitionRegistry registry() {
+    return registry;
+  }
 
-/** Fails if this broker's file lacks important settings that the others have. */
+  /** Fails if this broker's file lacks important settings that the others have. */
   CompletableFuture<Void> checkFileSettings() {
     return new FileSettingsCheck(brokers, config).run();
   }

@@ -1,11 +1,10 @@
 package io.millrace.server;
 
 import io.millrace.config.ClientMetricsConfigs;
-import io.millrace.config.TierKeys;
-import io.millrace.server.config.RemoteStorageConfig;
 import io.millrace.config.ConfigException;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.DynamicBrokerConfigs;
+import io.millrace.config.TierKeys;
 import io.millrace.config.TopicConfigKey;
 import io.millrace.config.TopicConfigs;
 import io.millrace.config.TopicValues;
@@ -20,6 +19,7 @@ import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.server.config.ClusterIdConfig;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.config.RemoteStorageConfig;
 import io.millrace.server.coordinator.group.membership.GroupSettings;
 import io.millrace.server.quota.QuotaRules;
 import java.net.InetSocketAddress;
@@ -107,8 +107,10 @@ final class MetadataSetup {
    * version.
    *
    * @param topicDefaults the defaults of topics in the node's file
+   * @param hasStore whether that file names an object store
    */
-  private record Validator(Map<String, String> topicDefaults, boolean hasStore) implements ConfigValidator {
+  private record Validator(Map<String, String> topicDefaults, boolean hasStore)
+      implements ConfigValidator {
 
     @Override
     public Result validate(ConfigResource resource, String key, String value) {
@@ -121,9 +123,12 @@ final class MetadataSetup {
           case QUOTA -> QuotaRules.check(resource, key, value);
         }
         if (key.equals(TierKeys.ENABLE.name()) && TierKeys.ENABLE.parse(value) && !hasStore) {
-throw new ConfigException(key + "=true needs remote.storage.url in the file of every node, such as" + " s3://bucket/prefix or file:///dir. The active controller has none");
-}
-return Result.OK;
+          throw new ConfigException(
+              key
+                  + "=true needs remote.storage.url in the file of every node, such as"
+                  + " s3://bucket/prefix or file:///dir. The active controller has none");
+        }
+        return Result.OK;
       } catch (ConfigException e) {
         return Result.of(ErrorCode.INVALID_CONFIG, String.valueOf(e.getMessage()));
       }

@@ -1,14 +1,14 @@
 package io.millrace.server;
 
-import io.millrace.metadata.request.CommitRemoteLog;
 import io.millrace.metadata.publish.MetadataClient;
-import io.millrace.store.RemoteStorage;
-import io.millrace.server.config.RemoteStorageConfig;
+import io.millrace.metadata.request.CommitRemoteLog;
 import io.millrace.metadata.request.Result;
 import io.millrace.replication.tier.TierContext;
+import io.millrace.server.config.RemoteStorageConfig;
+import io.millrace.store.RemoteStorage;
 import java.util.concurrent.TimeUnit;
 
-/** Connects a broker's replicas with the node's object store and the controller. */
+/** Connects a broker's replicas to the node's object store and the controller. */
 final class TierSetup {
   private static final long COMMIT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
@@ -16,15 +16,29 @@ final class TierSetup {
 
   static TierContext context(NodeContext node, MetadataClient metadata) {
     RemoteStorage storage = node.remoteStorage();
-    if (storage == null) { return TierContext.NONE; }
+    if (storage == null) {
+      return TierContext.NONE;
+    }
     RemoteStorageConfig config = RemoteStorageConfig.of(node.config());
     int nodeId = node.config().quorum().nodeId();
-    return new TierContext(storage, new TierContext.Settings(config.taskIntervalMs(), config.maxLagMs(), config.cacheBytes() / 4),
-        (id, leaderEpoch, wanted) -> metadata.send(new CommitRemoteLog(nodeId, id.topicId(), id.partition(), leaderEpoch, wanted), COMMIT_TIMEOUT_NANOS).thenAccept(TierSetup::requireOk),
-        node.loops().startReaders("tier-upload"), node.loops().startReaders("tier-read"), node.random().split());
+    return new TierContext(
+        storage,
+        new TierContext.Settings(
+            config.taskIntervalMs(), config.maxLagMs(), config.cacheBytes() / 4),
+        (id, leaderEpoch, wanted) ->
+            metadata
+                .send(
+                    new CommitRemoteLog(nodeId, id.topicId(), id.partition(), leaderEpoch, wanted),
+                    COMMIT_TIMEOUT_NANOS)
+                .thenAccept(TierSetup::requireOk),
+        node.loops().startReaders("tier-upload"),
+        node.loops().startReaders("tier-read"),
+        node.random().split());
   }
 
   private static void requireOk(Result result) {
-    if (!result.isOk()) { throw new IllegalStateException("the controller refused the change: " + result.message()); }
+    if (!result.isOk()) {
+      throw new IllegalStateException("the controller refused the change: " + result.message());
+    }
   }
 }

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  */
 final class ManifestWriter {
   /** Segments per page. Without pages, each upload would write the list of all segments again. */
-  static final int PAGE_SEGMENTS = 256;
+  static final int PAGE_SEGMENTS = 64;
 
   private final TierContext context;
   private final RemoteObjects objects;

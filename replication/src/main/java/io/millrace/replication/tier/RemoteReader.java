@@ -216,7 +216,7 @@ final class RemoteReader {
   }
 
   private void readAhead(RemoteRange range) {
-    long position = range.position() + range.length();
+    long position = (long) range.position() + range.length();
     List<ObjectRef> ahead = new ArrayList<>(List.of(range.object()));
     long bytes = range.object().size() - position;
     for (Extent next : range.following()) {

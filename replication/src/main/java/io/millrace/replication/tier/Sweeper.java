@@ -1,5 +1,6 @@
 package io.millrace.replication.tier;
 
+import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.store.ListedObject;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Deletes the objects of a partition that are no longer needed.
@@ -22,7 +24,7 @@ import java.util.concurrent.Executor;
 @ConfinedTo("the append loop of the partition's log")
 final class Sweeper {
   /** A write that timed out can create its object much later, and only a listing finds that. */
-  private static final int TICKS_PER_LISTING = 120;
+  private static final long LISTING_NANOS = TimeUnit.HOURS.toNanos(1);
 
   private static final int MAX_KEYS = 1000;
 
@@ -30,9 +32,12 @@ final class Sweeper {
   private final Leadership leadership;
   private final Executor loop;
   private final List<String> garbage = new ArrayList<>();
-  private int ticksToListing;
+  private final Clock clock;
+  private long nextListingNanos;
 
-  Sweeper(RemoteObjects objects, Leadership leadership, Executor loop) {
+  Sweeper(RemoteObjects objects, Leadership leadership, Executor loop, Clock clock) {
+    this.clock = clock;
+    this.nextListingNanos = clock.monotonicNanos();
     this.objects = objects;
     this.leadership = leadership;
     this.loop = loop;
@@ -47,12 +52,15 @@ final class Sweeper {
   }
 
   void listSoon() {
-    ticksToListing = 0;
+    nextListingNanos = clock.monotonicNanos();
   }
 
-  /** Counts a tick, and returns whether there is work. */
-  boolean tick() {
-    return --ticksToListing <= 0 || !garbage.isEmpty();
+  boolean hasWork() {
+    return isListingDue() || !garbage.isEmpty();
+  }
+
+  private boolean isListingDue() {
+    return clock.monotonicNanos() - nextListingNanos >= 0;
   }
 
   /**
@@ -62,10 +70,10 @@ final class Sweeper {
     List<String> keys = List.copyOf(garbage);
     CompletableFuture<Void> deleted =
         delete(keys).thenRunAsync(() -> garbage.subList(0, keys.size()).clear(), loop);
-    if (ticksToListing > 0) {
+    if (!isListingDue()) {
       return deleted;
     }
-    ticksToListing = TICKS_PER_LISTING;
+    nextListingNanos = clock.monotonicNanos() + LISTING_NANOS;
     return objects
         .manifest(committed.manifest())
         .thenCombine(deleted, (manifest, done) -> manifest)

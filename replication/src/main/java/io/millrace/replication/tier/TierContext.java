@@ -29,9 +29,9 @@ public final class TierContext {
       return Math.max(1, Math.min(intervalMs, maxLagMs / 4));
     }
 
-    /** Leaves one tick to notice the age, one to find the segment flushed, and one to upload it. */
+    /** Leaves time to notice the age, to flush the segment and to upload it. */
     long rollAgeMs() {
-      return maxLagMs - 3 * tickMs();
+      return maxLagMs - Math.max(3 * tickMs(), maxLagMs / 10);
     }
   }
 

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("the append loop of the partition's log")
 final class Uploader {
+  private static final long MAX_IDLE_MS = TimeUnit.MINUTES.toMillis(5);
+
   /**
    * A change that was sent to the controller. It is repeated until the metadata have its sequence.
    *
@@ -46,6 +48,8 @@ final class Uploader {
   private final Leadership leadership;
   private final Executor loop;
   private final Sweeper sweeper;
+  private final Retries steps;
+  private final Retries sweeps;
 
   private @Nullable Proposal proposal;
   private @Nullable RemoteLog marked;
@@ -55,7 +59,9 @@ final class Uploader {
   private boolean lookAgain;
   private boolean urgent;
   private boolean closed;
-  private volatile boolean failing;
+
+  /** Until then, ticks do not need the manifest, which may have left the cache. */
+  private long idleUntilMs;
 
   Uploader(PartitionTier tier, Leadership leadership) {
     this.tier = tier;
@@ -63,7 +69,9 @@ final class Uploader {
     this.context = tier.context;
     this.leadership = leadership;
     this.loop = tier.loop;
-    this.sweeper = new Sweeper(tier.objects, leadership, loop);
+    this.sweeper = new Sweeper(tier.objects, leadership, loop, tier.clock);
+    this.steps = new Retries(context.settings.tickMs());
+    this.sweeps = new Retries(context.settings.tickMs());
   }
 
   void start() {
@@ -79,15 +87,12 @@ final class Uploader {
 
   /** Whether the last step failed. Any thread. */
   boolean isFailing() {
-    return failing;
+    return steps.isFailing();
   }
 
-  /** Uploads the closed segments without waiting for the copy lag or the next tick. */
+  /** Uploads the closed segments without waiting for the copy lag. */
   void hurry() {
     urgent = true;
-    if (!failing) {
-      look();
-    }
   }
 
   private void tick() {
@@ -104,11 +109,19 @@ final class Uploader {
       log.localTier().rollIfOlder(Math.max(context.settings.rollAgeMs(), config.copyLagMs()));
     }
     sweep();
-    look();
+    boolean hasClosedSegments =
+        log.localTier().settledEnd() > Math.max(tier.remote().nextOffset(), log.logStartOffset());
+    if (steps.tick()
+        && (isFailing()
+            || proposal != null
+            || hasClosedSegments
+            || tier.clock.wallMillis() >= idleUntilMs)) {
+      look();
+    }
   }
 
   private void sweep() {
-    if (marked == null || sweeping || !sweeper.tick()) {
+    if (marked == null || sweeping || !sweeps.tick() || !sweeper.hasWork()) {
       return;
     }
     sweeping = true;
@@ -118,6 +131,7 @@ final class Uploader {
         .whenCompleteAsync(
             (done, failure) -> {
               sweeping = false;
+              sweeps.ended(failure != null);
               if (failure != null && leadership.isHeld()) {
                 tier.errors.uploadFailed(failure);
               }
@@ -127,6 +141,7 @@ final class Uploader {
 
   /** Takes the next step, if there is one. */
   void look() {
+    idleUntilMs = 0;
     lookAgain = working;
     if (working || closed || !leadership.isHeld()) {
       return;
@@ -138,7 +153,7 @@ final class Uploader {
         .whenCompleteAsync(
             (done, failure) -> {
               working = false;
-              failing = failure != null;
+              steps.ended(failure != null);
               if (failure == null && lookAgain) {
                 look();
               } else if (failure != null && leadership.isHeld()) {
@@ -167,6 +182,7 @@ final class Uploader {
           .thenRunAsync(() -> onMarked(remote), loop);
     }
     if (!config.tier().enabled()) {
+      idleUntilMs = Long.MAX_VALUE;
       return CompletableFuture.completedFuture(null);
     }
     return tier.objects
@@ -194,6 +210,7 @@ final class Uploader {
 
   private CompletableFuture<Plan> plan(RemoteLog remote, Manifest manifest, LogConfig config) {
     leadership.require();
+    idleUntilMs = nextExpiryMs(manifest, config);
     endLostTransactions(manifest.end());
     LocalTier local = log.localTier();
     long start = Math.max(remote.startOffset(), tier.startOffset());
@@ -218,6 +235,15 @@ final class Uploader {
         context.uploaders);
   }
 
+  private long nextExpiryMs(Manifest manifest, LogConfig config) {
+    long now = tier.clock.wallMillis();
+    long left =
+        manifest.extents().isEmpty() || config.retentionMs() < 0
+            ? -1
+            : config.retentionMs() - (now - manifest.extents().get(0).newestMs());
+    return now + (left < 0 ? MAX_IDLE_MS : Math.min(left, MAX_IDLE_MS));
+  }
+
   /**
    * After a restore or an unclean election, the marker of an uploaded transaction can be lost. Its
    * coordinator will not send it again.
@@ -228,6 +254,7 @@ final class Uploader {
     }
     for (ProducerState producer : log.producers()) {
       if (producer.transactionStart() >= 0 && producer.transactionStart() < end.offset()) {
+        idleUntilMs = 0; // the append can be refused
         leadership.append(
             new TransactionMarker(
                 producer.producerId(),
@@ -243,7 +270,7 @@ final class Uploader {
     if (plan.due.isEmpty() && plan.startOffset <= Math.max(0, plan.previous.startOffset())) {
       return CompletableFuture.completedFuture(null);
     }
-    if (failing && plan.startOffset > tier.startOffset()) {
+    if (isFailing() && plan.startOffset > tier.startOffset()) {
       return commit(remote.startingAt(plan.startOffset)); // retention need not wait for the store
     }
     ManifestWriter writer =
@@ -255,7 +282,7 @@ final class Uploader {
             remote.sequence() + 1,
             plan.startOffset);
     // While the store is down, each attempt would read many segments in vain.
-    List<LocalSegment> segments = failing ? plan.due.stream().limit(1).toList() : plan.due;
+    List<LocalSegment> segments = isFailing() ? plan.due.stream().limit(1).toList() : plan.due;
     return writer
         .write(segments, tier.errors::uploadFailed)
         .whenCompleteAsync(

@@ -100,6 +100,22 @@ class TopicDefaultsInForceTest {
         row("log.retention.minutes=5", "retention.ms", s -> s.log().retentionMs(), 300_000L),
         row("log.retention.hours=5", "retention.ms", s -> s.log().retentionMs(), 18_000_000L),
         row("log.retention.bytes=5", "retention.bytes", s -> s.log().retentionBytes(), 5L),
+        row(
+            "log.local.retention.ms=5",
+            "local.retention.ms",
+            s -> s.log().tier().localRetentionMs(),
+            5L),
+        row(
+            "log.local.retention.bytes=5",
+            "local.retention.bytes",
+            s -> s.log().tier().localRetentionBytes(),
+            5L),
+        row("log.remote.copy.lag.ms=5", "remote.copy.lag.ms", s -> s.log().tier().copyLagMs(), 5L),
+        row(
+            "log.remote.copy.lag.bytes=5",
+            "remote.copy.lag.bytes",
+            s -> s.log().tier().copyLagBytes(),
+            5L),
         row("log.segment.bytes=5000", "segment.bytes", s -> s.log().segmentBytes(), 5000),
         row("log.roll.ms=5", "segment.ms", s -> s.log().segmentMs(), 5L),
         row("log.roll.hours=5", "segment.ms", s -> s.log().segmentMs(), 18_000_000L),
