@@ -13,6 +13,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 /** The time for the first page of the console's lists. Each topic has a group that reads it. */
 public record ListPages(int topics) implements Workload {
   private static final int PARTITIONS = 10;
+  private static final List<String> PAGES = List.of("topics", "groups", "metadata", "cluster");
 
   @Override
   public List<Figure> run(Cluster cluster, Duration length) throws Exception {
@@ -26,14 +27,14 @@ public record ListPages(int topics) implements Workload {
     }
     WebConsole console = WebConsole.of(cluster);
     List<Figure> figures = new ArrayList<>();
-    for (String list : List.of("topics", "groups")) {
+    for (String list : PAGES) {
       Meter meter = new Meter(cluster);
       int pages = 0;
       do {
         console.get("/api/v1/" + list);
         pages++;
-      } while (meter.isWithin(length.dividedBy(2)));
-      figures.add(Figure.cost("a page of " + list + ", ms", 1000 * meter.seconds() / pages));
+      } while (meter.isWithin(length.dividedBy(PAGES.size())));
+      figures.add(Figure.cost("/api/v1/" + list + ", ms", 1000 * meter.seconds() / pages));
     }
     return figures;
   }

@@ -31,6 +31,9 @@ public record ReadMetadata(String prefix, long historyAfter, String from)
   /** About how much text a response has. */
   private static final int ENOUGH_CHARS = 1 << 20;
 
+  /** The same for a caller that reads page by page, and may stop after any of them. */
+  private static final int PAGE_CHARS = 64 << 10;
+
   private static final String TOPICS = "/topics/";
 
   /**
@@ -80,6 +83,7 @@ public record ReadMetadata(String prefix, long historyAfter, String from)
 
   private Response entries(MetadataImage image, KvView store) {
     List<Entry> found = new ArrayList<>();
+    int enough = from.isEmpty() ? ENOUGH_CHARS : PAGE_CHARS;
     int[] chars = new int[1];
     String[] next = {""};
     store.forEach(
@@ -89,7 +93,7 @@ public record ReadMetadata(String prefix, long historyAfter, String from)
           }
           String key = readable(image, Map.of(), entry.getKey());
           if (key.startsWith(prefix) && !History.contains(key)) {
-            if (chars[0] < ENOUGH_CHARS) {
+            if (chars[0] < enough) {
               String value = ValueText.json(entry.getKey(), entry.getValue());
               found.add(new Entry(key, value, null, entry.getRevision(), 0, "", "", ""));
               chars[0] += key.length() + value.length();

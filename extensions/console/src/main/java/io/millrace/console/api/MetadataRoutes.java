@@ -28,7 +28,7 @@ final class MetadataRoutes {
     // The controller answers in large parts, so a cursor has a position in a part, and that part.
     String[] cursor = request.query("from").orElse("0").split(":", 2);
     long skip = Inputs.number("from", cursor[0], Integer.MAX_VALUE);
-    String part = cursor.length == 2 ? cursor[1] : "";
+    String part = cursor.length == 2 ? cursor[1] : "/";
     MetadataEntries found =
         request.caller().admin().readMetadata(request.query("prefix").orElse("/"), part).join();
     List<Key> keys =

@@ -62,7 +62,7 @@ function totals(cluster) {
   return stats({
     "Nodes up": cluster.quorum ? `${cluster.nodes.filter((node) => node.up).length} of ${cluster.nodes.length}` : "–",
     Topics: count(cluster.topics),
-    "Partitions, with internal": count(cluster.partitions),
+    "All partitions": count(cluster.partitions),
     "Under-replicated": count(cluster.quorum && cluster.underReplicated),
     "Without leader": count(cluster.quorum && cluster.leaderless),
     Stored: bytes(cluster.quorum && stored),
