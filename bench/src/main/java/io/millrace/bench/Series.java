@@ -108,8 +108,8 @@ public final class Series {
       throws Exception {
     if (warming > 0) {
       System.err.printf("%s: warming up%n", name);
-      run(first, warming);
-      run(second, warming);
+      warmUp(first, warming);
+      warmUp(second, warming);
     }
     for (int i = 1; i <= runs; i++) {
       System.err.printf("%s: run %d of %d%n", name, i, runs);
@@ -117,6 +117,14 @@ public final class Series {
       List<Figure> ofFirst = run(first, seconds);
       results.add(name, ofFirst, ahead == null ? run(second, seconds) : ahead);
     }
+  }
+
+  /** Repeats the run, because the JIT discards code when it first sees a client come or go. */
+  private void warmUp(Trial trial, int warming) throws Exception {
+    long end = System.nanoTime() + Duration.ofSeconds(warming).toNanos();
+    do {
+      run(trial, Math.min(seconds, warming));
+    } while (System.nanoTime() - end < 0);
   }
 
   private static List<Figure> run(Trial trial, int length) throws Exception {
