@@ -4,6 +4,8 @@ import io.millrace.concurrent.IdleThreadExecutor;
 import io.millrace.config.ConfigException;
 import io.millrace.server.NodeEnvironment;
 import io.millrace.server.embedded.EmbeddedCluster;
+import io.netty.util.internal.logging.InternalLoggerFactory;
+import io.netty.util.internal.logging.Slf4JLoggerFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +26,11 @@ import java.util.stream.Collectors;
  * }</pre>
  */
 public final class MillraceCluster implements AutoCloseable {
+  static {
+    // Only affects the relocated Netty. Without an SLF4J provider, it would start the user's Log4j.
+    InternalLoggerFactory.setDefaultFactory(Slf4JLoggerFactory.INSTANCE);
+  }
+
   private final TemporaryDirectory directory = new TemporaryDirectory();
   private final ProduceFaults faults = new ProduceFaults();
   private final EmbeddedCluster nodes;
