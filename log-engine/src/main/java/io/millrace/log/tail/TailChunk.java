@@ -33,8 +33,7 @@ public final class TailChunk {
     Run join(Run next) {
       try {
         ByteBuf both =
-            PooledByteBufAllocator.DEFAULT
-                .directBuffer(records.sizeInBytes() + next.records.sizeInBytes())
+            POOL.directBuffer(records.sizeInBytes() + next.records.sizeInBytes())
                 .writeBytes(records.nioBuffer())
                 .writeBytes(next.records.nioBuffer());
         return new Run(MemoryRecords.wrap(both), next.nextOffset);

@@ -36,9 +36,19 @@ public final class NetworkLoops implements AutoCloseable {
 
   /**
    * Pooled, because in a small heap Netty's default allocator gets new memory for each large
-   * request.
+   * request. Each arena keeps at least 4 MB, so there is one for every two processors, like the
+   * network threads. Netty's default is four times as many.
    */
-  public static final ByteBufAllocator ALLOCATOR = PooledByteBufAllocator.DEFAULT;
+  public static final ByteBufAllocator ALLOCATOR =
+      new PooledByteBufAllocator(
+          PooledByteBufAllocator.defaultPreferDirect(),
+          (PooledByteBufAllocator.defaultNumHeapArena() + 3) / 4,
+          (PooledByteBufAllocator.defaultNumDirectArena() + 3) / 4,
+          PooledByteBufAllocator.defaultPageSize(),
+          PooledByteBufAllocator.defaultMaxOrder(),
+          PooledByteBufAllocator.defaultSmallCacheSize(),
+          PooledByteBufAllocator.defaultNormalCacheSize(),
+          PooledByteBufAllocator.defaultUseCacheForAllThreads());
 
   /** Looking up an unknown name can take many seconds. Other names must not wait for that. */
   private static final int RESOLVER_THREADS = 4;
