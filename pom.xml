@@ -25,6 +25,7 @@
     <module>server</module>
     <module>extensions/s3</module>
     <module>client</module>
+    <module>extensions/connect</module>
     <module>extensions/console</module>
     <module>tools</module>
     <module>bench</module>
@@ -189,6 +190,27 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpkix-jdk18on</artifactId>
         <version>1.87</version>
+      </dependency>
+      <!-- The parts of Maven's resolver ask for different versions of these four. -->
+      <dependency>
+        <groupId>org.apache.maven</groupId>
+        <artifactId>maven-resolver-provider</artifactId>
+        <version>3.9.16</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.maven</groupId>
+        <artifactId>maven-model-builder</artifactId>
+        <version>3.9.16</version>
+      </dependency>
+      <dependency>
+        <groupId>org.codehaus.plexus</groupId>
+        <artifactId>plexus-utils</artifactId>
+        <version>3.6.1</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-codec</groupId>
+        <artifactId>commons-codec</artifactId>
+        <version>1.21.0</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -1,0 +1,58 @@
+package io.millrace.connect;
+
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.net.URLConnection;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.stream.Stream;
+
+/**
+ * Loads the downloaded runtime and the package {@code hosted}. They see Millrace's own classes but
+ * not its libraries, whose versions would conflict with theirs and those of plugins.
+ */
+public final class RuntimeLoader extends URLClassLoader {
+  private static final String HOSTED = "io.millrace.connect.hosted.";
+
+  /** Logging is shared, and so is compression, because a JVM loads a native library only once. */
+  private static final List<String> SHARED =
+      List.of(
+          "io.millrace.", "org.slf4j.", "com.github.luben.", "net.jpountz.", "org.xerial.snappy.");
+
+  static {
+    registerAsParallelCapable();
+    // The cache would serve the resources of a plugin that has been replaced.
+    URLConnection.setDefaultUseCaches("jar", false);
+  }
+
+  public RuntimeLoader(Path runtime) throws IOException {
+    super("connect", jarsOf(runtime), getPlatformClassLoader());
+  }
+
+  private static URL[] jarsOf(Path runtime) throws IOException {
+    List<URL> jars = new ArrayList<>();
+    jars.add(RuntimeLoader.class.getProtectionDomain().getCodeSource().getLocation());
+    try (Stream<Path> files = Files.list(runtime)) {
+      for (Path jar : files.filter(file -> file.toString().endsWith(".jar")).sorted().toList()) {
+        jars.add(jar.toUri().toURL());
+      }
+    }
+    return jars.toArray(URL[]::new);
+  }
+
+  /** The implementation of an interface in the package {@code hosted}. */
+  public <T> T create(Class<T> service) {
+    return ServiceLoader.load(service, this).findFirst().orElseThrow();
+  }
+
+  @Override
+  protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+    return !name.startsWith(HOSTED) && SHARED.stream().anyMatch(name::startsWith)
+        ? RuntimeLoader.class.getClassLoader().loadClass(name)
+        : super.loadClass(name, resolve);
+  }
+}

@@ -1,0 +1,181 @@
+package io.millrace.connect.api;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** The configs that the flags of {@code connectors create} stand for. */
+public final class Presets {
+  public static final String POSTGRES = "io.debezium.connector.postgresql.PostgresConnector";
+
+  private static final String TEXT = "org.apache.kafka.connect.storage.StringConverter";
+  private static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
+  private static final String ROWS = "io.millrace.connect.hosted.JsonRows";
+
+  private Presets() {}
+
+  public static Map<String, String> fromFile(Path file, String topic) {
+    Map<String, String> config = source("org.apache.kafka.connect.file.FileStreamSourceConnector");
+    config.put("file", file.toAbsolutePath().toString());
+    config.put("topic", topic);
+    config.put("value.converter", TEXT);
+    config.put("topic.creation.default.partitions", "1"); // keeps the lines in order
+    // With the default of 2000, the last lines of a longer file can wait until it grows.
+    config.put("batch.size", "100000");
+    return config;
+  }
+
+  public static Map<String, String> toFile(Path file, List<String> topics) {
+    Map<String, String> config =
+        sink("org.apache.kafka.connect.file.FileStreamSinkConnector", topics);
+    config.put("file", file.toAbsolutePath().toString());
+    config.put("value.converter", TEXT);
+    return config;
+  }
+
+  /**
+   * @param rows whether a record is only the new row, and a delete only a tombstone
+   */
+  public static Map<String, String> fromPostgres(
+      String name, String url, List<String> tables, boolean rows) {
+    Database database = new Database(url);
+    Map<String, String> config = source(POSTGRES);
+    config.put("database.hostname", database.host);
+    config.put("database.port", database.port);
+    config.put("database.dbname", database.name);
+    database.login.forEach((key, value) -> config.put("database." + key, value));
+    database.parameters.forEach((key, value) -> config.put("database." + key, value));
+    config.put("topic.prefix", name);
+    config.put(
+        "table.include.list",
+        tables.stream().map(Presets::withSchema).collect(Collectors.joining(",")));
+    config.put("plugin.name", "pgoutput");
+    config.put("slot.name", slotName(name));
+    config.put("publication.name", slotName(name));
+    config.put("publication.autocreate.mode", "filtered");
+    // Without a schema, nobody could read the defaults: Base64, and days or microseconds.
+    config.put("decimal.handling.mode", "string");
+    config.put("time.precision.mode", "isostring");
+    // Otherwise the slot of a quiet table keeps the log of all the others.
+    config.put("heartbeat.interval.ms", "10000");
+    config.put("poll.interval.ms", "10");
+    // During its own retries, a task shows RUNNING. The worker restarts it instead.
+    config.put("errors.max.retries", "0");
+    if (rows) {
+      config.put("transforms", "row");
+      config.put("transforms.row.type", "io.debezium.transforms.ExtractNewRecordState");
+      config.put("transforms.row.delete.tombstone.handling.mode", "tombstone");
+      config.put("transforms.row.replace.null.with.default", "false");
+    }
+    return config;
+  }
+
+  public static String withSchema(String table) {
+    return table.contains(".") ? table : "public." + table;
+  }
+
+  /** PostgreSQL allows 63 of [a-z0-9_]. Two connectors on one slot would each miss changes. */
+  static String slotName(String connector) {
+    String safe = connector.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9_]", "_");
+    String shortened = safe.substring(0, Math.min(safe.length(), 45));
+    return "millrace_"
+        + (shortened.equals(connector)
+            ? connector
+            : shortened + "_" + Integer.toHexString(connector.hashCode()));
+  }
+
+  /**
+   * @param key the columns that identify a row; empty to insert each record
+   * @param deletes whether these are in the record's key, and a tombstone deletes the row
+   */
+  public static Map<String, String> toJdbc(
+      String url, List<String> topics, String table, List<String> key, boolean deletes) {
+    Map<String, String> config = sink("io.debezium.connector.jdbc.JdbcSinkConnector", topics);
+    if (url.startsWith("jdbc:") && !url.startsWith("jdbc:postgresql:")) {
+      config.put("connection.url", url);
+    } else {
+      Database database = new Database(url);
+      config.put("connection.url", database.jdbcUrl());
+      database.login.forEach(
+          (name, value) ->
+              config.put(
+                  name.equals("user") ? "connection.username" : "connection.password", value));
+    }
+    config.put("collection.name.format", table);
+    config.put("value.converter", ROWS);
+    config.put("connection.pool.min_size", "1");
+    if (!key.isEmpty()) {
+      config.put("insert.mode", "upsert");
+      config.put("primary.key.mode", deletes ? "record_key" : "record_value");
+      config.put("primary.key.fields", String.join(",", key));
+      config.put((deletes ? "key" : "value") + ".converter.required", String.join(",", key));
+    }
+    if (deletes) {
+      config.put("key.converter", ROWS);
+      config.put("delete.enabled", "true");
+    }
+    return config;
+  }
+
+  /**
+   * @param source the address and login of the cluster to copy from
+   * @param loginKeys the names of the worker's own client settings
+   */
+  public static Map<String, String> fromKafka(
+      String name, Map<String, String> source, List<String> topics, List<String> loginKeys) {
+    Map<String, String> config = new TreeMap<>();
+    config.put(ConfigCheck.CLASS, "org.apache.kafka.connect.mirror.MirrorSourceConnector");
+    config.put("source.cluster.alias", name);
+    config.put("target.cluster.alias", "millrace");
+    source.forEach((key, value) -> config.put("source.cluster." + key, value));
+    loginKeys.forEach(key -> config.put("target.cluster." + key, "${millrace:login:" + key + "}"));
+    config.put("topics", String.join(",", topics));
+    config.put(
+        "topics.exclude", "__.*,mm2-.*\\.internal,.*\\.checkpoints\\.internal,millrace-connect-.*");
+    config.put(
+        "replication.policy.class", "org.apache.kafka.connect.mirror.IdentityReplicationPolicy");
+    config.put("key.converter", BYTES);
+    config.put("value.converter", BYTES);
+    config.put("header.converter", BYTES);
+    config.put("source.consumer.isolation.level", "read_committed");
+    config.put("replication.factor", "-1");
+    config.put("emit.offset-syncs.enabled", "false"); // only needed to copy the offsets of groups
+    config.put("sync.topic.acls.enabled", "false");
+    config.put("refresh.topics.interval.seconds", "30");
+    return config;
+  }
+
+  /**
+   * Makes a sink write the records that it cannot convert to a topic, with the reason in headers.
+   */
+  public static Map<String, String> deadLetters(String topic) {
+    return Map.of(
+        "errors.tolerance",
+        "all",
+        ConfigCheck.DEAD_LETTERS,
+        topic,
+        "errors.deadletterqueue.topic.replication.factor",
+        "-1",
+        "errors.deadletterqueue.context.headers.enable",
+        "true");
+  }
+
+  private static Map<String, String> source(String connectorClass) {
+    return new TreeMap<>(
+        Map.of(
+            ConfigCheck.CLASS,
+            connectorClass,
+            "topic.creation.default.replication.factor",
+            "-1",
+            "topic.creation.default.partitions",
+            "-1"));
+  }
+
+  private static Map<String, String> sink(String connectorClass, List<String> topics) {
+    return new TreeMap<>(
+        Map.of(ConfigCheck.CLASS, connectorClass, "topics", String.join(",", topics)));
+  }
+}

@@ -1,0 +1,79 @@
+package io.millrace.connect.hosted;
+
+import static java.util.Objects.requireNonNull;
+
+import io.millrace.connect.ConnectFailure;
+import io.millrace.connect.worker.ConnectRuntime;
+import io.millrace.connect.worker.Keyring;
+import io.millrace.connect.worker.KnownSecrets;
+import io.millrace.connect.worker.WorkerSettings;
+import io.millrace.text.TextFiles;
+import java.io.IOException;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.utils.Exit;
+import org.apache.kafka.connect.cli.ConnectDistributed;
+import org.apache.kafka.connect.runtime.Connect;
+import org.jspecify.annotations.Nullable;
+
+/** Starts and stops a distributed Kafka Connect worker. */
+public final class ApacheRuntime implements ConnectRuntime {
+  /**
+   * Jersey warns about Connect's own routes at each start. The field keeps the logger and its
+   * level.
+   */
+  private static final java.util.logging.Logger JERSEY =
+      java.util.logging.Logger.getLogger("org.glassfish.jersey");
+
+  private static final String TOKEN_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
+
+  private @Nullable Connect<?> connect;
+
+  @Override
+  public void join(WorkerSettings settings, Keyring keyring, KnownSecrets secrets)
+      throws IOException, InterruptedException {
+    JERSEY.setLevel(java.util.logging.Level.SEVERE);
+    // The command handles signals, and its hook would turn a fatal error into a clean stop.
+    Exit.setShutdownHookAdder((name, hook) -> {});
+    Exit.setExitProcedure((code, message) -> Runtime.getRuntime().halt(1));
+    System.getProperties()
+        .putIfAbsent(
+            TOKEN_URLS, settings.login().getOrDefault("sasl.oauthbearer.token.endpoint.url", ""));
+    try {
+      Peers peers = new Peers(settings, keyring);
+      peers.join();
+      PeerTrust.register(peers);
+      Host.install(
+          new Host(
+              settings,
+              peers,
+              secrets,
+              TextFiles.firstLine(settings.directory().passwordFile()),
+              ""));
+    } catch (KafkaException e) {
+      throw new ConnectFailure(
+          "cannot join the group " + settings.group() + ": " + ConnectFailure.causeOf(e),
+          "docs/connectors.md lists the permissions that a worker needs.");
+    }
+  }
+
+  @Override
+  public void start() throws IOException {
+    WorkerSettings settings = Host.current().settings();
+    Host.install(Host.current().withPlugins(settings.directory().pluginStamp()));
+    try {
+      connect = new ConnectDistributed().startConnect(settings.properties());
+    } catch (KafkaException e) {
+      throw new ConnectFailure("cannot start the worker: " + ConnectFailure.causeOf(e), null);
+    }
+  }
+
+  @Override
+  public void shareKeys() {
+    Host.current().peers().writeMissing();
+  }
+
+  @Override
+  public void stop() {
+    requireNonNull(connect).stop();
+  }
+}

@@ -1,0 +1,38 @@
+package io.millrace.connect.hosted;
+
+import static java.util.Objects.requireNonNull;
+
+import io.millrace.connect.worker.KnownSecrets;
+import io.millrace.connect.worker.WorkerSettings;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the worker gives to the classes that Connect creates by name. There is one per process.
+ *
+ * @param pluginStamp of the plugins that are loaded
+ */
+record Host(
+    WorkerSettings settings,
+    Peers peers,
+    KnownSecrets secrets,
+    String password,
+    String pluginStamp) {
+  private static volatile @Nullable Host current;
+
+  static Host current() {
+    return requireNonNull(current, "the worker has not started");
+  }
+
+  static void install(Host host) {
+    current = host;
+  }
+
+  Host withPlugins(String stamp) {
+    return new Host(settings, peers, secrets, password, stamp);
+  }
+
+  @Override
+  public String toString() {
+    return settings.toString();
+  }
+}

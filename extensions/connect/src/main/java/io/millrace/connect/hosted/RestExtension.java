@@ -1,0 +1,99 @@
+package io.millrace.connect.hosted;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.millrace.connect.ConnectDirectory;
+import io.millrace.connect.api.ConnectApi;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.container.ContainerRequestContext;
+import jakarta.ws.rs.container.ContainerRequestFilter;
+import jakarta.ws.rs.container.PreMatching;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.cert.X509Certificate;
+import java.util.Map;
+import org.apache.kafka.connect.rest.ConnectRestExtension;
+import org.apache.kafka.connect.rest.ConnectRestExtensionContext;
+
+/** Adds the login and the routes under /millrace to Connect's REST API. */
+public final class RestExtension implements ConnectRestExtension {
+  @Override
+  public void register(ConnectRestExtensionContext context) {
+    context.configurable().register(new Login());
+    context.configurable().register(Routes.class);
+  }
+
+  @Override
+  public void configure(Map<String, ?> configs) {}
+
+  @Override
+  public String version() {
+    return ConnectDirectory.RUNTIME_VERSION;
+  }
+
+  @Override
+  public void close() {}
+
+  /** Admits other workers, whose certificate TLS has checked, and callers with the password. */
+  @PreMatching
+  public static final class Login implements ContainerRequestFilter {
+    @Override
+    public void filter(ContainerRequestContext request) {
+      boolean isWorker =
+          request.getProperty("jakarta.servlet.request.X509Certificate")
+                  instanceof X509Certificate[] chain
+              && chain.length > 0;
+      boolean hasPassword =
+          MessageDigest.isEqual(
+              ConnectApi.authorization(Host.current().password()).getBytes(UTF_8),
+              String.valueOf(request.getHeaderString("Authorization")).getBytes(UTF_8));
+      if (!isWorker && !hasPassword && !request.getUriInfo().getPath().equals("health")) {
+        // Without a challenge, no browser keeps the login and sends it for another site.
+        request.abortWith(
+            Response.status(Response.Status.UNAUTHORIZED)
+                .type(MediaType.APPLICATION_JSON)
+                .entity(
+                    Map.of(
+                        "error_code",
+                        401,
+                        "message",
+                        "log in as admin, with the password in the worker's file rest.password"))
+                .build());
+      }
+    }
+  }
+
+  /** What the commands need besides Connect's routes. */
+  @Path("/millrace")
+  @Produces(MediaType.APPLICATION_JSON)
+  public static final class Routes {
+    @GET
+    @Path("/worker")
+    public Map<String, Object> worker() {
+      Host host = Host.current();
+      return Map.of(
+          "pluginStamp", host.pluginStamp(), "loginKeys", host.settings().login().keySet());
+    }
+
+    @POST
+    @Path("/encrypt")
+    public Map<String, String> encrypt(Map<String, String> body) throws GeneralSecurityException {
+      return Map.of(
+          "text",
+          ConnectApi.ENCRYPTED
+              + Host.current().peers().encrypt(body.getOrDefault("text", ""))
+              + "}");
+    }
+
+    @POST
+    @Path("/hide")
+    public Map<String, String> hide(Map<String, String> body) {
+      return Map.of("text", Host.current().secrets().hide(body.getOrDefault("text", "")));
+    }
+  }
+}

@@ -1,0 +1,209 @@
+package io.millrace.connect.install;
+
+import static java.util.Objects.requireNonNull;
+
+import io.millrace.client.report.Passwords;
+import io.millrace.connect.ConnectDirectory;
+import io.millrace.connect.ConnectFailure;
+import io.millrace.connect.KnownPlugin;
+import io.millrace.connect.RuntimeLoader;
+import io.millrace.storage.DurableFiles;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.apache.commons.io.file.PathUtils;
+import org.eclipse.aether.artifact.Artifact;
+import org.eclipse.aether.artifact.DefaultArtifact;
+
+/**
+ * Installs the runtime and plugins. Each is assembled and checked in a staging directory and then
+ * renamed, so that a worker never sees a part of one. Holds the directory's install lock until it
+ * is closed.
+ */
+public final class Installer implements AutoCloseable {
+  /** The top directory in an archive of {@link #pack}. */
+  private static final String PACKAGE = "millrace-connect";
+
+  /** {@link RuntimeLoader} takes these from Millrace. */
+  private static final List<String> IN_MILLRACE =
+      List.of("org.slf4j:*", "com.github.luben:*", "at.yawk.lz4:*", "org.xerial.snappy:*");
+
+  private static final List<String> IN_RUNTIME =
+      List.of(
+          "org.slf4j:slf4j-api",
+          "org.apache.kafka:kafka-clients",
+          "org.apache.kafka:connect-api",
+          "org.apache.kafka:connect-runtime");
+  private static final Pattern COORDINATES = Pattern.compile("\\w[\\w.-]*(:\\w[\\w.+-]*){2,4}");
+
+  private final ConnectDirectory directory;
+  private final Downloads downloads;
+  private final FileChannel lock;
+  private final Path staging;
+
+  /** A plugin and the classes that it provides. */
+  public record Installed(String name, List<String> classes) {}
+
+  /** Waits for any other installation in the directory. */
+  public Installer(ConnectDirectory directory, Downloads downloads) throws IOException {
+    this.directory = directory;
+    this.downloads = downloads;
+    this.staging = directory.path().resolve(".staging");
+    this.lock = directory.openInstallLock();
+    lock.lock();
+    delete(staging);
+  }
+
+  /** Downloads the runtime unless it is there. */
+  public void requireRuntime() throws IOException {
+    if (Files.exists(directory.runtime())) {
+      Checksums.verify(directory.runtime());
+      return;
+    }
+    Path staged = stage("runtime");
+    download(
+        new DefaultArtifact("org.apache.kafka:connect-runtime:" + ConnectDirectory.RUNTIME_VERSION),
+        IN_MILLRACE,
+        staged);
+    publish(staged, directory.ownRuntime());
+  }
+
+  /**
+   * @param source a short name, Maven coordinates, a jar, an archive, or a file from {@link #pack}
+   */
+  public List<Installed> install(String source) throws IOException {
+    Path staged = stage("plugin");
+    Optional<KnownPlugin> known = KnownPlugin.named(source);
+    if (known.isPresent() || COORDINATES.matcher(source).matches()) {
+      Artifact artifact = new DefaultArtifact(known.map(KnownPlugin::coordinates).orElse(source));
+      download(artifact, IN_RUNTIME, staged);
+      return List.of(
+          checkAndPublish(staged, known.isPresent() ? source : artifact.getArtifactId()));
+    }
+    Path file = Path.of(source);
+    if (!Files.isRegularFile(file)) {
+      throw new IllegalArgumentException(
+          "'"
+              + Passwords.hide(source)
+              + "' is not a file, not GROUP:ARTIFACT:VERSION, and none of "
+              + KnownPlugin.shortNames());
+    }
+    if (source.toLowerCase(Locale.ROOT).endsWith(".jar")) {
+      Files.copy(file, staged.resolve(file.getFileName()));
+    } else {
+      Archives.unpack(file, staged, Archives.BYTES_MAX);
+    }
+    return Files.isDirectory(staged.resolve(PACKAGE))
+        ? installPackage(new ConnectDirectory(staged.resolve(PACKAGE)))
+        : List.of(checkAndPublish(staged, nameOf(file)));
+  }
+
+  /** Without the version, so that a newer archive replaces the plugin. */
+  static String nameOf(Path file) {
+    return file.getFileName()
+        .toString()
+        .replaceFirst("(?i)(?<=.)(-v?\\d+\\..*|\\.(jar|zip|tgz|tar|tar\\.gz))$", "")
+        .replaceAll("^\\.|[^\\w.-]", "_");
+  }
+
+  private List<Installed> installPackage(ConnectDirectory unpacked) throws IOException {
+    if (Files.exists(unpacked.ownRuntime())) {
+      Checksums.verify(unpacked.ownRuntime());
+      publish(unpacked.ownRuntime(), directory.ownRuntime());
+    }
+    List<Installed> installed = new ArrayList<>();
+    for (Map.Entry<String, Path> plugin : unpacked.plugins().entrySet()) {
+      if (plugin.getValue().startsWith(unpacked.path())) {
+        Checksums.verify(plugin.getValue());
+        installed.add(checkAndPublish(plugin.getValue(), plugin.getKey()));
+      }
+    }
+    return installed;
+  }
+
+  /** Writes the runtime and all plugins to one archive. */
+  public void pack(Path archive) throws IOException {
+    requireRuntime();
+    Map<String, Path> content = new TreeMap<>();
+    content.put(PACKAGE + "/" + directory.runtime().getFileName(), directory.runtime());
+    directory
+        .plugins()
+        .forEach(
+            (name, path) ->
+                content.put(
+                    PACKAGE
+                        + "/plugins/"
+                        + (Files.isDirectory(path) ? "" : nameOf(path) + "/")
+                        + name,
+                    path));
+    Path staged = stage("package").resolve("archive");
+    Archives.pack(content, staged);
+    Files.move(staged, archive, StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  private void download(Artifact wanted, List<String> excluded, Path target) throws IOException {
+    for (Artifact artifact : downloads.get(wanted, excluded)) {
+      Path file = artifact.getFile().toPath();
+      if (!wanted.getExtension().equals("jar")) {
+        Archives.unpack(file, target, Archives.BYTES_MAX);
+      } else if (artifact.getExtension().equals("jar")) {
+        // Names such as annotations-1.0.jar occur in several groups.
+        Files.copy(file, target.resolve(artifact.getGroupId() + "." + file.getFileName()));
+      }
+    }
+  }
+
+  private Installed checkAndPublish(Path staged, String name) throws IOException {
+    requireRuntime();
+    List<String> classes;
+    try (RuntimeLoader runtime = new RuntimeLoader(directory.runtime())) {
+      classes = runtime.create(PluginCheck.class).load(staged);
+    } catch (ConnectFailure e) {
+      throw new ConnectFailure(name + " was not installed: " + e.getMessage(), e.hint());
+    }
+    publish(staged, directory.ownPlugins().resolve(name));
+    return new Installed(name, classes);
+  }
+
+  private void publish(Path staged, Path target) throws IOException {
+    if (Files.exists(target) && Checksums.compute(target).equals(Checksums.compute(staged))) {
+      return; // a running worker need not restart
+    }
+    Checksums.record(staged);
+    DurableFiles.forceTree(staged);
+    Path parent = requireNonNull(target.getParent());
+    DurableFiles.createDirectories(parent);
+    if (Files.exists(target)) {
+      Files.move(target, stage("replaced").resolve("old"), StandardCopyOption.ATOMIC_MOVE);
+    }
+    Files.move(staged, target, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.forceDirectory(parent);
+  }
+
+  private Path stage(String name) throws IOException {
+    delete(staging.resolve(name));
+    return Files.createDirectories(staging.resolve(name));
+  }
+
+  private static void delete(Path directory) throws IOException {
+    if (Files.exists(directory)) {
+      PathUtils.deleteDirectory(directory);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (lock) {
+      delete(staging);
+    }
+  }
+}

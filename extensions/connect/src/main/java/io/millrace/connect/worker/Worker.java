@@ -1,0 +1,138 @@
+package io.millrace.connect.worker;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.millrace.connect.ConnectDirectory;
+import io.millrace.connect.ConnectFailure;
+import io.millrace.connect.RuntimeLoader;
+import io.millrace.connect.api.ConnectApi;
+import io.millrace.connect.api.ConnectorStatus;
+import io.millrace.connect.install.Checksums;
+import io.millrace.protocol.sasl.ScramText;
+import io.millrace.storage.DurableFiles;
+import io.millrace.text.TextFiles;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs Kafka Connect in this process, restarts its failed tasks, and reloads it when plugins
+ * change.
+ */
+public final class Worker {
+  private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
+
+  private final WorkerSettings settings;
+  private final ConnectDirectory directory;
+  private final KnownSecrets secrets;
+  private final RestartSchedule restarts = new RestartSchedule();
+  private final CountDownLatch stopped = new CountDownLatch(1);
+
+  public Worker(WorkerSettings settings, KnownSecrets secrets) {
+    this.settings = settings;
+    this.directory = settings.directory();
+    this.secrets = secrets;
+  }
+
+  /**
+   * Runs until {@link #stop}. The process must end afterwards, because plugins can leave threads
+   * behind.
+   */
+  public void run(Runnable onReady) throws IOException, InterruptedException {
+    prepareFiles();
+    RuntimeLoader loader = new RuntimeLoader(directory.runtime());
+    Thread.currentThread().setContextClassLoader(loader);
+    ConnectRuntime runtime = loader.create(ConnectRuntime.class);
+    runtime.join(
+        settings, new Keyring(Identity.renew(directory.keyStore(), settings.host())), secrets);
+    ConnectApi api = ConnectApi.of(directory);
+    while (stopped.getCount() > 0) {
+      String plugins = directory.pluginStamp();
+      runtime.start();
+      if (awaitHealth(api)) {
+        LOG.info("{} is ready, plugins={}", settings, directory.plugins().keySet());
+        onReady.run();
+      }
+      while (!stopped.await(1, TimeUnit.SECONDS) && !havePluginsChanged(plugins)) {
+        supervise(runtime, api);
+      }
+      LOG.info(
+          stopped.getCount() == 0 ? "stopping" : "restarting, because the plugins have changed");
+      runtime.stop();
+    }
+  }
+
+  /** Any thread. */
+  public void stop() {
+    stopped.countDown();
+  }
+
+  private void prepareFiles() throws IOException {
+    Files.createDirectories(directory.ownPlugins());
+    Files.createDirectories(directory.secrets());
+    for (Path plugin : directory.plugins().values()) {
+      Checksums.verify(plugin);
+    }
+    if (!Files.exists(directory.passwordFile())
+        || TextFiles.firstLine(directory.passwordFile()).isBlank()) {
+      DurableFiles.replacePrivate(directory.passwordFile(), ScramText.random().getBytes(UTF_8));
+    }
+    DurableFiles.replace(directory.urlFile(), settings.restUrl().getBytes(UTF_8));
+  }
+
+  private boolean awaitHealth(ConnectApi api) throws InterruptedException {
+    while (api.healthProblem().isPresent()) {
+      if (stopped.await(100, TimeUnit.MILLISECONDS)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** False while an installation is still running, so that several plugins cause one restart. */
+  private boolean havePluginsChanged(String loaded) throws IOException {
+    if (directory.pluginStamp().equals(loaded)) {
+      return false;
+    }
+    try (FileChannel lock = directory.openInstallLock()) {
+      return lock.tryLock() != null;
+    }
+  }
+
+  /** Each worker restarts only what has failed on it, so nothing is restarted twice. */
+  private void supervise(ConnectRuntime runtime, ConnectApi api) {
+    Map<String, ConnectorStatus.Part> failed = new HashMap<>();
+    attempt("share the keys for passwords", runtime::shareKeys);
+    attempt(
+        "read the status of tasks",
+        () ->
+            api.statuses().stream()
+                .flatMap(ConnectorStatus::failed)
+                .filter(part -> part.worker().equals(settings.workerId()))
+                .forEach(part -> failed.put(part.title(), part)));
+    for (String title :
+        restarts.due(failed.keySet(), TimeUnit.NANOSECONDS.toSeconds(System.nanoTime()))) {
+      ConnectorStatus.Part part = requireNonNull(failed.get(title));
+      LOG.warn("restarting {}, which failed with {}", title, part.cause());
+      attempt("restart " + title, () -> api.restart(part));
+    }
+  }
+
+  private void attempt(String what, Runnable action) {
+    try {
+      if (stopped.getCount() > 0) {
+        action.run();
+      }
+    } catch (RuntimeException e) {
+      LOG.warn("cannot {}, will try again: {}", what, ConnectFailure.causeOf(e));
+    }
+  }
+}
