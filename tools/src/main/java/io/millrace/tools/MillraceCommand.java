@@ -5,6 +5,8 @@ import io.millrace.tools.broker.BrokerCommand;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cluster.ClusterCommand;
 import io.millrace.tools.configs.ConfigsCommand;
+import io.millrace.tools.connect.ConnectCommand;
+import io.millrace.tools.connect.ConnectorsCommand;
 import io.millrace.tools.doctor.DoctorCommand;
 import io.millrace.tools.groups.GroupsCommand;
 import io.millrace.tools.leaders.LeadersCommand;
@@ -65,6 +67,8 @@ final class MillraceCommand implements Callable<Integer> {
           ProduceCommand.class,
           ConsumeCommand.class,
           QueueCommand.class,
+          ConnectCommand.class,
+          ConnectorsCommand.class,
           ClusterCommand.class,
           DoctorCommand.class,
           PerfCommand.class,

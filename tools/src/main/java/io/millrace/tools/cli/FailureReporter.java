@@ -2,6 +2,7 @@ package io.millrace.tools.cli;
 
 import io.millrace.client.MillraceException;
 import io.millrace.config.ConfigException;
+import io.millrace.connect.ConnectFailure;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.network.ConnectionException;
 import io.millrace.protocol.network.ConnectionException.Kind;
@@ -35,6 +36,10 @@ public final class FailureReporter implements IExecutionExceptionHandler {
     if (cause instanceof UncheckedIOException unchecked) {
       err.println("millrace: " + unchecked.getMessage() + ": " + unchecked.getCause());
       return ExitCode.FAILED;
+    }
+    if (cause instanceof ConnectFailure failure) {
+      cause =
+          new CommandFailure(ExitCode.FAILED, String.valueOf(failure.getMessage()), failure.hint());
     }
     if (cause instanceof CommandFailure failure) {
       err.println("millrace: " + failure.getMessage());

@@ -33,7 +33,20 @@ public final class SettingsFile {
   }
 
   static Properties read(Path file, Consumer<String> warnings) throws IOException {
-    String text = TextFiles.readSettings(file, warnings);
+    return parse(TextFiles.readSettings(file, warnings), warnings);
+  }
+
+  /** The first half of {@link #read}, for a file that may have another format. */
+  public static String text(Path file) throws IOException {
+    return TextFiles.readSettings(file, warning -> warn(file + ": " + warning));
+  }
+
+  /** The second half. */
+  public static Properties parse(Path file, String text) throws IOException {
+    return parse(text, warning -> warn(file + ": " + warning));
+  }
+
+  private static Properties parse(String text, Consumer<String> warnings) throws IOException {
     List<String> lines = text.lines().toList();
     for (int i = 0; i < lines.size(); i++) {
       if (STRAY_BACKSLASH.matcher(lines.get(i).replace("\\\\", "")).lookingAt()) {

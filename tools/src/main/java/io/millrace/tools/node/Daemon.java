@@ -35,11 +35,18 @@ public final class Daemon {
 
   private final PrintWriter err;
   private final String statusCommand;
+  private final String kind;
 
   /**
    * @param statusCommand shows the state of the node
    */
   public Daemon(PrintWriter err, String statusCommand) {
+    this(err, statusCommand, "node");
+  }
+
+  /** For another kind of process that keeps a {@link NodeState}, such as "worker". */
+  public Daemon(PrintWriter err, String statusCommand, String kind) {
+    this.kind = kind;
     this.err = err;
     this.statusCommand = statusCommand;
   }
@@ -89,7 +96,9 @@ public final class Daemon {
     while (System.nanoTime() < deadline) {
       if (!process.isAlive()) {
         err.println(
-            "millrace: the node did not start (exit code "
+            "millrace: the "
+                + kind
+                + " did not start (exit code "
                 + process.exitValue()
                 + "). Its log ends with:");
         printEnd(output.toPath(), 0);
@@ -130,7 +139,9 @@ public final class Daemon {
     err.println(
         "millrace: not ready after "
             + waitSeconds
-            + " s; the node is still starting (pid "
+            + " s; the "
+            + kind
+            + " is still starting (pid "
             + process.pid()
             + ", log "
             + log

@@ -1,0 +1,92 @@
+package io.millrace.tools.connect;
+
+import io.millrace.connect.api.ConfigCheck;
+import io.millrace.connect.api.ConnectApi;
+import io.millrace.connect.api.Presets;
+import io.millrace.text.TextFiles;
+import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.Console;
+import io.millrace.tools.output.Table;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The changes to a config that both {@code create} and {@code update} accept. */
+final class ConfigOptions {
+  @Option(
+      names = "--set",
+      paramLabel = "KEY=VALUE",
+      description = "A setting of the connector. Can be repeated.")
+  private Map<String, String> settings = new LinkedHashMap<>();
+
+  @Option(
+      names = "--password-file",
+      paramLabel = "FILE",
+      description =
+          "Take the database's password from the first line of a file; - for standard input.")
+  private @Nullable Path passwordFile;
+
+  @Option(
+      names = "--dead-letter",
+      paramLabel = "TOPIC",
+      description =
+          "For a sink: put records that cannot be parsed into this topic, instead of failing.")
+  private @Nullable String deadLetterTopic;
+
+  @Option(names = "--dry-run", description = "Only validate the config, and print it.")
+  private boolean dryRun;
+
+  boolean isDryRun() {
+    return dryRun;
+  }
+
+  boolean isEmpty() {
+    return settings.isEmpty() && passwordFile == null && deadLetterTopic == null;
+  }
+
+  /** Applies the changes, and returns the validated config. A dry run prints it. */
+  Map<String, String> prepare(
+      ConnectApi api, String name, Map<String, String> base, Console console) throws IOException {
+    Map<String, String> config = new TreeMap<>(base);
+    if (deadLetterTopic != null) {
+      config.putAll(Presets.deadLetters(deadLetterTopic));
+    }
+    config.putAll(settings);
+    if (passwordFile != null) {
+      config.put(
+          passwordKey(config),
+          passwordFile.toString().equals("-")
+              ? TextFiles.firstLine(System.in)
+              : TextFiles.firstLine(passwordFile));
+    }
+    Map<String, String> prepared = ConfigCheck.prepare(api, name, config);
+    if (dryRun && console.json()) {
+      console.printJson(ConfigCheck.shown(prepared));
+    } else if (dryRun) {
+      console.print(table(prepared));
+      console.say("The config is valid. Nothing was changed.");
+    }
+    return prepared;
+  }
+
+  static Table table(Map<String, String> config) {
+    Table table = new Table("SETTING", "VALUE");
+    ConfigCheck.shown(config).forEach((key, value) -> table.row(key, value));
+    return table;
+  }
+
+  private static String passwordKey(Map<String, String> config) {
+    if (config.containsKey("database.hostname")) {
+      return "database.password";
+    }
+    if (config.containsKey("connection.url")) {
+      return "connection.password";
+    }
+    throw CommandFailure.usage(
+        "--password-file needs a connector with database.hostname or connection.url; for others, put the password into the config file");
+  }
+}

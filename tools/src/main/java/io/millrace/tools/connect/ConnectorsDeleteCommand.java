@@ -1,0 +1,41 @@
+package io.millrace.tools.connect;
+
+import io.millrace.connect.api.ConfigCheck;
+import io.millrace.connect.api.ConnectApi;
+import io.millrace.connect.api.Presets;
+import io.millrace.tools.cli.ExitCode;
+import java.util.Map;
+import picocli.CommandLine.Command;
+
+/** {@code millrace connectors delete}. */
+@Command(
+    name = "delete",
+    description =
+        "Deletes a connector. Its topics and offsets stay, so a new one with the same name continues there.",
+    mixinStandardHelpOptions = true,
+    footerHeading = "%nExamples:%n",
+    footer = {"  millrace connectors delete shop"})
+final class ConnectorsDeleteCommand extends OneConnectorCommand {
+  @Override
+  int run(ConnectApi api) {
+    Map<String, String> config = api.config(name);
+    api.delete(name);
+    if (console.json()) {
+      console.printJson(Map.of("deleted", name));
+    }
+    console.say("Deleted connector " + name + ".");
+    if (Presets.POSTGRES.equals(config.get(ConfigCheck.CLASS))) {
+      console
+          .err()
+          .println(
+              "PostgreSQL keeps its log for this connector, which can fill its disk. Unless you will create it again, run:");
+      console
+          .err()
+          .println(
+              "  SELECT pg_drop_replication_slot('"
+                  + config.getOrDefault("slot.name", "debezium")
+                  + "');");
+    }
+    return ExitCode.OK;
+  }
+}

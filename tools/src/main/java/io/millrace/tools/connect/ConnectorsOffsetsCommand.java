@@ -1,0 +1,109 @@
+package io.millrace.tools.connect;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.connect.api.ConnectApi;
+import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.output.Json;
+import io.millrace.tools.output.Table;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code millrace connectors offsets}. */
+@Command(
+    name = "offsets",
+    description =
+        "Shows how far a connector has got, or changes that. It is stopped for the change, and then continues.",
+    mixinStandardHelpOptions = true,
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  millrace connectors offsets shop",
+      "  millrace connectors offsets shop --reset --execute              start again from the beginning",
+      "  millrace connectors offsets copy --json > offsets.json",
+      "  millrace connectors offsets copy --file offsets.json --execute"
+    })
+final class ConnectorsOffsetsCommand extends OneConnectorCommand {
+  private static final long STOP_SECONDS = 60;
+
+  @Option(names = "--reset", description = "Remove all offsets.")
+  private boolean reset;
+
+  @Option(
+      names = {"-f", "--file"},
+      paramLabel = "FILE",
+      description = "Set the offsets in this file, which has the format of --json.")
+  private @Nullable Path file;
+
+  @Option(names = "--execute", description = "Make the change. Without this, it is only shown.")
+  private boolean execute;
+
+  @Override
+  int run(ConnectApi api) throws IOException, InterruptedException {
+    boolean changes = reset || file != null;
+    if ((reset && file != null) || (execute && !changes)) {
+      throw CommandFailure.usage("give either --reset or --file");
+    }
+    JsonNode wanted = file == null ? null : ConnectorFile.readJson(file);
+    if (wanted != null && wanted.path("offsets").isEmpty()) {
+      throw CommandFailure.usage(file + " has no \"offsets\"; to see the format, use --json");
+    }
+    JsonNode shown = wanted == null ? api.offsets(name) : wanted;
+    if (execute) {
+      alter(api, wanted);
+    }
+    print(shown);
+    if (changes) {
+      String verb = reset ? "removed" : "set";
+      console.say(
+          execute
+              ? "These offsets were " + verb + "."
+              : "These offsets would be " + verb + ". To do it, add --execute.");
+    }
+    return ExitCode.OK;
+  }
+
+  private void alter(ConnectApi api, @Nullable JsonNode offsets) throws InterruptedException {
+    String before = WaitOption.targetOf(api, name);
+    api.stop(name);
+    try {
+      if (!Polling.until(
+          STOP_SECONDS,
+          () -> status(api).parts().allMatch(part -> part.state().equals("STOPPED")))) {
+        throw new CommandFailure(
+            name + " has not stopped after " + STOP_SECONDS + " s, so its offsets are unchanged");
+      }
+      api.alterOffsets(name, offsets);
+    } finally {
+      if (before.equals("RUNNING")) {
+        api.resume(name);
+      } else if (before.equals("PAUSED")) {
+        api.pause(name);
+      }
+    }
+  }
+
+  private void print(JsonNode offsets) {
+    Table table = new Table("PARTITION", "OFFSET");
+    offsets
+        .path("offsets")
+        .forEach(entry -> table.row(fields(entry.path("partition")), fields(entry.path("offset"))));
+    if (console.json()) {
+      console.printJson(new Json.Raw(offsets.toString()));
+    } else if (table.isEmpty()) {
+      console.say("No offsets.");
+    } else {
+      console.print(table);
+    }
+  }
+
+  private static String fields(JsonNode object) {
+    return object
+        .propertyStream()
+        .map(field -> field.getKey() + "=" + field.getValue().asText())
+        .collect(Collectors.joining(" "));
+  }
+}

@@ -1,0 +1,69 @@
+package io.millrace.tools.connect;
+
+import io.millrace.connect.api.ConnectorStatus;
+import io.millrace.tools.cli.Console;
+import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.output.ShellWord;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Prints the status of connectors. */
+final class StatusText {
+  private StatusText() {}
+
+  static Map<String, Object> json(ConnectorStatus status) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("name", status.name());
+    json.put("type", status.type());
+    json.put("state", status.state());
+    json.put("connector", jsonOf(status.connector()));
+    json.put("tasks", status.tasks().stream().map(StatusText::jsonOf).toList());
+    return json;
+  }
+
+  private static Map<String, Object> jsonOf(ConnectorStatus.Part part) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    if (part.task() >= 0) {
+      json.put("id", part.task());
+    }
+    json.put("state", part.state());
+    json.put("worker", part.worker());
+    if (!part.trace().isEmpty()) {
+      json.put("cause", part.cause());
+      json.put("trace", part.trace());
+    }
+    return json;
+  }
+
+  /** Prints the root cause of each failure, and returns the exit code. */
+  static int reportFailures(List<ConnectorStatus> connectors, Console console) {
+    List<ConnectorStatus.Part> failed =
+        connectors.stream().flatMap(ConnectorStatus::failed).toList();
+    failed.forEach(part -> console.say("FAILED " + part.title() + ": " + part.cause()));
+    failed.stream()
+        .map(StatusText::advice)
+        .distinct()
+        .forEach(advice -> console.say("  " + advice));
+    return failed.isEmpty() ? ExitCode.OK : ExitCode.NOT_HEALTHY;
+  }
+
+  private static String advice(ConnectorStatus.Part part) {
+    String update = "millrace connectors update " + ShellWord.of(part.name());
+    if (part.trace().contains("JsonConverter with schemas.enable")) {
+      return "To read plain JSON: "
+          + update
+          + " --set key.converter.schemas.enable=false --set value.converter.schemas.enable=false";
+    }
+    if (part.trace().contains("WorkerSinkTask.convertAndTransformRecord")) {
+      return "To put such records into a topic and go on: " + update + " --dead-letter TOPIC";
+    }
+    if (part.trace().contains("Failed to find any class")) {
+      return "Install its plugin on worker " + part.worker() + " with 'millrace connect install'.";
+    }
+    if (part.cause().contains("password authentication failed")) {
+      return "To change the password: " + update + " --password-file FILE";
+    }
+    return "The worker restarts failed tasks at least once a minute.";
+  }
+}

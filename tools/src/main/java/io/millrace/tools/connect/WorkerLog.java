@@ -1,0 +1,51 @@
+package io.millrace.tools.connect;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Layout;
+import ch.qos.logback.core.LayoutBase;
+import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import io.millrace.connect.worker.KnownSecrets;
+import io.millrace.tools.logging.LogSettings;
+import java.util.List;
+import org.slf4j.LoggerFactory;
+
+/** A log like that of a node, with passwords hidden, because plugins quote their settings. */
+final class WorkerLog extends LayoutBase<ILoggingEvent> {
+  private final Layout<ILoggingEvent> plain;
+  private final KnownSecrets secrets;
+
+  private WorkerLog(Layout<ILoggingEvent> plain, KnownSecrets secrets) {
+    this.plain = plain;
+    this.secrets = secrets;
+  }
+
+  /** Must run before the first logger is created. The level is that of Connect and its plugins. */
+  static void install(LogSettings settings, KnownSecrets secrets) {
+    LogSettings.node("INFO", settings.file()).apply();
+    Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+    root.setLevel(Level.toLevel(settings.level()));
+    // Below this level, they log each request of the worker's own checks, or even its content.
+    for (String noisy :
+        List.of("org.eclipse.jetty", "org.apache.http", "org.apache.kafka.connect.runtime.rest")) {
+      root.getLoggerContext().getLogger(noisy).setLevel(Level.WARN);
+    }
+    root.iteratorForAppenders()
+        .forEachRemaining(
+            appender -> {
+              if (appender instanceof OutputStreamAppender<ILoggingEvent> output
+                  && output.getEncoder() instanceof LayoutWrappingEncoder<ILoggingEvent> encoder) {
+                LayoutWrappingEncoder<ILoggingEvent> hiding = new LayoutWrappingEncoder<>();
+                hiding.setLayout(new WorkerLog(encoder.getLayout(), secrets));
+                output.setEncoder(hiding);
+              }
+            });
+  }
+
+  @Override
+  public String doLayout(ILoggingEvent event) {
+    return secrets.hide(plain.doLayout(event));
+  }
+}

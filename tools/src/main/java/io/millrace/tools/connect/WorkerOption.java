@@ -1,0 +1,78 @@
+package io.millrace.tools.connect;
+
+import io.millrace.connect.ConnectDirectory;
+import io.millrace.connect.api.ConnectApi;
+import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.input.TypedPaths;
+import io.millrace.tools.node.NodeState;
+import io.millrace.tools.output.ShellWord;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The worker that a command is about, which is known by its directory. */
+final class WorkerOption {
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description = "The worker's directory. Default: $MILLRACE_CONNECT_DIR, or ./connect-data.")
+  private @Nullable Path path;
+
+  ConnectDirectory directory() {
+    String variable = System.getenv().getOrDefault("MILLRACE_CONNECT_DIR", "").strip();
+    return new ConnectDirectory(
+        path != null ? path : TypedPaths.of(variable.isEmpty() ? "connect-data" : variable));
+  }
+
+  /** A command line for the same worker. */
+  String command(String words) {
+    return "millrace " + words + (path == null ? "" : " --dir " + ShellWord.of(path.toString()));
+  }
+
+  /** Empty unless its process is running. */
+  Optional<NodeState> running() throws IOException {
+    return NodeState.read(directory().stateFile()).filter(state -> state.process().isPresent());
+  }
+
+  String notRunning() {
+    return "no worker is running in " + directory().path();
+  }
+
+  ConnectApi api() throws IOException {
+    NodeState state =
+        running()
+            .orElseThrow(
+                () ->
+                    new CommandFailure(
+                        ExitCode.UNREACHABLE,
+                        notRunning(),
+                        "Start one with '"
+                            + command("connect start --daemon")
+                            + "', or name its directory with --dir."));
+    if (state.phase() != NodeState.Phase.READY) {
+      throw new CommandFailure(
+          ExitCode.UNREACHABLE,
+          "the worker is still starting",
+          "To see when it is ready: " + command("connect status"));
+    }
+    return ConnectApi.of(directory());
+  }
+
+  /** The same, and checks that a connector exists. */
+  ConnectApi apiWith(String connector) throws IOException {
+    ConnectApi api = api();
+    // The list of names waits for the group, but a status can be read even while the cluster is
+    // down.
+    if (connector.isBlank()
+        || (api.status(connector).isEmpty() && !api.names().contains(connector))) {
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          "there is no connector " + connector,
+          "To see all connectors: " + command("connectors list"));
+    }
+    return api;
+  }
+}
