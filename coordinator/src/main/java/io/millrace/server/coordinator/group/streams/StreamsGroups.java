@@ -431,7 +431,10 @@ public final class StreamsGroups {
             members,
             plan == null ? new TreeSet<>() : plan.tasks(),
             plan == null ? new TreeSet<>() : plan.stateful(),
-            settings.standbyReplicas())
+            settings.standbyReplicas(),
+            settings.standbyReplicas() > 0 && members.keySet().stream().allMatch(group::hasTarget)
+                ? TaskAssignor.Priority.STATE
+                : TaskAssignor.Priority.BALANCE)
         .forEach(
             (memberId, target) -> {
               if (!group.hasTarget(memberId) || !group.target(memberId).equals(target)) {

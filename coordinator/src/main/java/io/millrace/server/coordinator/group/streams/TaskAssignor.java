@@ -15,6 +15,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +29,9 @@ import org.jspecify.annotations.Nullable;
  *       state, the newer the better. A thread with too many tasks first gives up those whose state
  *       another process has.
  *   <li>Standby tasks are in other processes than the active task and each other. If there are too
- *       few processes, there are fewer standby tasks.
+ *       few processes, there are fewer standby tasks. Those of one process are spread over all
+ *       other threads, so that these share its work when it stops.
+ *   <li>With {@link Priority#STATE}, the first rule gives way where it would cause a restore.
  * </ul>
  */
 final class TaskAssignor {
@@ -53,6 +57,14 @@ final class TaskAssignor {
     }
   }
 
+  /** What decides when an even load would take a task away from its state. */
+  enum Priority {
+    /** For members that have joined, which would otherwise get no work. */
+    BALANCE,
+    /** Tasks with state stay in their thread or, if that has left, go to a standby's thread. */
+    STATE
+  }
+
   private static final class ProcessState {
     final int index;
     final List<Worker> threads = new ArrayList<>();
@@ -62,6 +74,9 @@ final class TaskAssignor {
 
     int active;
     int standby;
+
+    /** How many standby tasks its active tasks need. */
+    int standbysNeeded;
 
     /** How many active tasks it had in the last assignment. */
     int hadActive;
@@ -98,6 +113,9 @@ final class TaskAssignor {
     int quota;
     final SortedSet<Task> active = new TreeSet<>();
     final SortedSet<Task> standby = new TreeSet<>();
+
+    /** How many standby tasks it has for the active tasks of each process. */
+    final Map<ProcessState, Integer> standsBy = new HashMap<>();
 
     Worker(ProcessState process, Member member) {
       this.process = process;
@@ -140,14 +158,19 @@ final class TaskAssignor {
       SortedMap<String, Member> members,
       SortedSet<Task> tasks,
       Set<String> stateful,
-      int standbyReplicas) {
+      int standbyReplicas,
+      Priority priority) {
     TaskAssignor assignor = new TaskAssignor(members, tasks);
     if (!members.isEmpty()) {
       assignor.setQuotas();
-      assignor.assignActive();
-      assignor.assignStandby(
-          tasks.stream().filter(task -> stateful.contains(task.subtopology())).toList(),
-          standbyReplicas);
+      List<Task> withState =
+          tasks.stream().filter(task -> stateful.contains(task.subtopology())).toList();
+      Set<Task> open = new HashSet<>(tasks);
+      if (priority == Priority.STATE) {
+        assignor.keepWithState(open, new HashSet<>(withState));
+      }
+      assignor.assignActive(open);
+      assignor.assignStandby(withState, standbyReplicas, priority);
     }
     Map<String, Tasks> targets = new HashMap<>();
     assignor.workers.forEach(
@@ -181,8 +204,37 @@ final class TaskAssignor {
     }
   }
 
-  private void assignActive() {
-    Set<Task> open = new HashSet<>(tasks);
+  private void keepWithState(Set<Task> open, Set<Task> stateful) {
+    for (Worker worker : workers.values()) {
+      for (Task task : worker.last.active()) {
+        if (stateful.contains(task) && open.contains(task)) {
+          activate(open, worker, task);
+        }
+      }
+    }
+    promoteStandbys(open, worker -> true);
+  }
+
+  /**
+   * Only the thread that has a standby task can make it active without closing it. Another thread
+   * of the same process would have to restore a store that is kept in memory.
+   */
+  private void promoteStandbys(Set<Task> open, Predicate<Worker> mayTake) {
+    Map<Task, List<Worker>> standbys = new TreeMap<>();
+    for (Worker worker : workers.values()) {
+      worker.last.standby().stream()
+          .filter(open::contains)
+          .forEach(task -> standbys.computeIfAbsent(task, key -> new ArrayList<>()).add(worker));
+    }
+    standbys.forEach(
+        (task, candidates) ->
+            candidates.stream()
+                .filter(mayTake)
+                .min(Comparator.comparingInt(worker -> worker.active.size()))
+                .ifPresent(worker -> activate(open, worker, task)));
+  }
+
+  private void assignActive(Set<Task> open) {
     Map<Task, Map<ProcessState, Long>> withState = processesWithState();
     for (Worker worker : workers.values()) {
       Comparator<Task> wantedElsewhere =
@@ -193,10 +245,11 @@ final class TaskAssignor {
       worker.last.active().stream()
           .filter(open::contains)
           .sorted(wantedElsewhere.thenComparing(BY_PARTITION))
-          .limit(worker.quota)
+          .limit(Math.max(0, worker.quota - worker.active.size()))
           .toList()
           .forEach(task -> activate(open, worker, task));
     }
+    promoteStandbys(open, worker -> worker.active.size() < worker.quota);
     for (Task task : new TreeSet<>(open)) {
       ProcessState best = withNewestState(withState.getOrDefault(task, Map.of()));
       if (best != null) {
@@ -256,7 +309,7 @@ final class TaskAssignor {
 
   // ---- standby tasks
 
-  private void assignStandby(List<Task> stateful, int replicas) {
+  private void assignStandby(List<Task> stateful, int replicas, Priority priority) {
     int each = Math.min(replicas, processes.size() - 1);
     if (each <= 0) {
       return;
@@ -264,14 +317,21 @@ final class TaskAssignor {
     int all = tasks.size() + stateful.size() * each;
     int quota = (all + workers.size() - 1) / workers.size();
     Map<Task, Integer> missing = new TreeMap<>();
-    stateful.forEach(task -> missing.put(task, each));
+    for (Task task : stateful) {
+      missing.put(task, each);
+      owner(task).standbysNeeded += each;
+    }
+    BiPredicate<Worker, Task> fits =
+        (worker, task) -> worker.total() < quota && isBelowShare(worker, owner(task));
+    // The threads of a process leave one by one, so the standby tasks may be needed in a moment.
+    BiPredicate<Worker, Task> stays = priority == Priority.STATE ? (worker, task) -> true : fits;
     // First prefer threads that have the state, from a standby task or a former active task.
     for (Worker worker : workers.values()) {
-      keepAsStandby(worker, worker.last.standby(), missing, quota);
-      keepAsStandby(worker, worker.last.active(), missing, quota);
+      keepAsStandby(worker, worker.last.standby(), missing, stays);
+      keepAsStandby(worker, worker.last.active(), missing, fits);
     }
     for (Worker worker : workers.values()) {
-      keepAsStandby(worker, new TreeSet<>(worker.onDisk.keySet()), missing, quota);
+      keepAsStandby(worker, new TreeSet<>(worker.onDisk.keySet()), missing, fits);
     }
     missing.forEach(
         (task, count) -> {
@@ -281,14 +341,27 @@ final class TaskAssignor {
         });
   }
 
+  private ProcessState owner(Task task) {
+    return placesOf(task).get(0);
+  }
+
+  /** Whether a thread has less than its even share of the standby tasks of a process. */
+  private boolean isBelowShare(Worker worker, ProcessState owner) {
+    long others = (long) workers.size() - owner.threads.size();
+    return worker.standsBy.getOrDefault(owner, 0) * others < owner.standbysNeeded;
+  }
+
   /**
    * @param missing how many more standby tasks each task needs
    */
   private void keepAsStandby(
-      Worker worker, Collection<Task> withState, Map<Task, Integer> missing, int quota) {
+      Worker worker,
+      Collection<Task> withState,
+      Map<Task, Integer> missing,
+      BiPredicate<Worker, Task> fits) {
     for (Task task : withState) {
       if (missing.getOrDefault(task, 0) > 0
-          && worker.total() < quota
+          && fits.test(worker, task)
           && !placesOf(task).contains(worker.process)) {
         standBy(worker, task);
         missing.merge(task, -1, Integer::sum);
@@ -299,27 +372,32 @@ final class TaskAssignor {
   private void standBy(Worker worker, Task task) {
     worker.standby.add(task);
     worker.process.standby++;
-    placesOf(task).get(0).backups.merge(worker.process, 1, Integer::sum);
+    worker.standsBy.merge(owner(task), 1, Integer::sum);
+    owner(task).backups.merge(worker.process, 1, Integer::sum);
     placesOf(task).add(worker.process);
   }
 
   /**
-   * A thread of the process with the fewest tasks, of those that do not have the task yet. If a
-   * process fails, its tasks should have their standby tasks in as many others as possible.
+   * Of the processes that do not have the task yet, the thread that would take over the least from
+   * the task's owner, and then the one with the fewest tasks.
    */
   private Worker leastLoadedWithout(Task task) {
     List<ProcessState> taken = placesOf(task);
-    Map<ProcessState, Integer> backups = taken.get(0).backups;
+    ProcessState owner = owner(task);
     return processes.values().stream()
         .filter(process -> !taken.contains(process))
         .min(
-            Comparator.<ProcessState>comparingDouble(
-                    process -> (double) (process.active + process.standby) / process.threads.size())
-                .thenComparingInt(process -> backups.getOrDefault(process, 0)))
+            Comparator.<ProcessState>comparingInt(
+                    process -> owner.backups.getOrDefault(process, 0) / process.threads.size())
+                .thenComparingDouble(
+                    process ->
+                        (double) (process.active + process.standby) / process.threads.size()))
         .orElseThrow()
         .threads
         .stream()
-        .min(Comparator.comparingInt(Worker::total))
+        .min(
+            Comparator.<Worker>comparingInt(worker -> worker.standsBy.getOrDefault(owner, 0))
+                .thenComparingInt(Worker::total))
         .orElseThrow();
   }
 }

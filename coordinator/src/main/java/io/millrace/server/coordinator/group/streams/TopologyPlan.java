@@ -244,7 +244,7 @@ record TopologyPlan(
             }
           }
           if (new TreeSet<>(fixed.values()).size() > 1) {
-            return "Topics that are joined have different numbers of partitions: " + fixed;
+            return mismatch(subtopology, fixed);
           }
           int common = fixed.isEmpty() ? largest : fixed.values().iterator().next();
           joined.forEach(name -> partitions.put(name, common));
@@ -254,6 +254,30 @@ record TopologyPlan(
           (name, wanted) ->
               missing.put(name, withPartitions(wanted, partitions.getOrDefault(name, 0))));
       return null;
+    }
+
+    /**
+     * Why topics cannot be joined, in Kafka's words: Kafka Streams passes the text on in its
+     * exception, where programs look for it.
+     */
+    private static String mismatch(Subtopology subtopology, SortedMap<String, Integer> joined) {
+      SortedMap<String, Integer> sources = new TreeMap<>(joined);
+      sources.keySet().retainAll(subtopology.sourceTopics());
+      if (new TreeSet<>(sources.values()).size() == 1) {
+        int expected = sources.values().iterator().next();
+        for (TopicInfo topic : subtopology.repartitionSourceTopics()) {
+          int found = joined.getOrDefault(topic.name(), expected);
+          if (found != expected) {
+            return topic.partitions() == found
+                ? "Number of partitions [%s] of repartition topic [%s] doesn't match number of partitions [%s] of the source topic."
+                    .formatted(found, topic.name(), expected)
+                : "Existing topic %s has different number of partitions: expected %s, found %s"
+                    .formatted(topic.name(), expected, found);
+          }
+        }
+      }
+      return "Following topics do not have the same number of partitions: [%s]"
+          .formatted(sources.isEmpty() ? joined : sources);
     }
 
     /** Each task has its own partition of the changelogs. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.millrace.server.coordinator.group.record.Task;
 import io.millrace.server.coordinator.group.record.Tasks;
+import io.millrace.server.coordinator.group.streams.TaskAssignor.Priority;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -60,7 +61,12 @@ class TaskAssignorTest {
     }
 
     Map<String, Tasks> assign() {
-      Map<String, Tasks> assigned = TaskAssignor.assign(members, tasks, stateful, standbys);
+      return assign(Priority.BALANCE);
+    }
+
+    Map<String, Tasks> assign(Priority priority) {
+      Map<String, Tasks> assigned =
+          TaskAssignor.assign(members, tasks, stateful, standbys, priority);
       SortedMap<String, TaskAssignor.Member> next = new TreeMap<>();
       members.forEach(
           (id, member) ->
@@ -153,21 +159,48 @@ class TaskAssignorTest {
     return Objects.requireNonNull(assigned.get(id)).active();
   }
 
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void threadsThatLeaveOneByOne_causeNoRestore(long seed) {
+    Program program = new Program(seed);
+    program.assign();
+    program.startProcess("new");
+    Map<String, Tasks> before = program.assign();
+
+    Map<String, Tasks> after = before;
+    for (int thread = 0; program.members.remove("p0-" + thread) != null; thread++) {
+      after = program.assign(Priority.STATE);
+    }
+
+    assertThat(after.values().stream().flatMap(tasks -> tasks.active().stream()))
+        .containsExactlyInAnyOrderElementsOf(program.tasks);
+    after.forEach(
+        (id, now) -> {
+          Tasks last = Objects.requireNonNull(before.get(id));
+          assertThat(now.active())
+              .filteredOn(
+                  task -> program.standbys > 0 && program.stateful.contains(task.subtopology()))
+              .allMatch(task -> last.active().contains(task) || last.standby().contains(task));
+        });
+  }
+
   @Test
-  void tasksOfAStoppedProcess_goToTheirStandbys() {
+  void processesThatStartedOneByOne_shareTheTasksOfAStoppedOneThroughTheirStandbys() {
     SortedSet<Task> tasks = new TreeSet<>();
     IntStream.range(0, 12).forEach(i -> tasks.add(new Task("0", i)));
     SortedMap<String, TaskAssignor.Member> members = new TreeMap<>();
-    for (String id : List.of("a", "b", "c")) {
-      members.put(id, new TaskAssignor.Member(id, Tasks.NONE));
+    Map<String, Tasks> before = new HashMap<>();
+    for (String started : List.of("a", "b", "c")) {
+      before.put(started, Tasks.NONE);
+      before.forEach((id, last) -> members.put(id, new TaskAssignor.Member(id, last)));
+      before.putAll(TaskAssignor.assign(members, tasks, Set.of("0"), 1, Priority.BALANCE));
     }
-    Map<String, Tasks> before = TaskAssignor.assign(members, tasks, Set.of("0"), 1);
     for (String stopped : before.keySet()) {
       SortedMap<String, TaskAssignor.Member> left = new TreeMap<>();
       before.forEach((id, last) -> left.put(id, new TaskAssignor.Member(id, last)));
       left.remove(stopped);
 
-      TaskAssignor.assign(left, tasks, Set.of("0"), 1)
+      TaskAssignor.assign(left, tasks, Set.of("0"), 1, Priority.BALANCE)
           .forEach(
               (id, now) -> {
                 Tasks last = Objects.requireNonNull(before.get(id));

@@ -119,6 +119,29 @@ class TopologyPlanTest {
   }
 
   @Test
+  void joinWithARepartitionTopicOfAnotherSize_failsWithKafkasText() {
+    assertThat(String.valueOf(plan(Map.of("lines", 4, "table", 6), READS_LINES, join(2)).problem()))
+        .contains(
+            "Number of partitions [2] of repartition topic [re] doesn't match number of partitions [6] of the source topic.");
+    assertThat(
+            String.valueOf(
+                plan(Map.of("lines", 4, "table", 6, "re", 2), READS_LINES, join(0)).problem()))
+        .contains("Existing topic re has different number of partitions: expected 6, found 2");
+  }
+
+  private static Subtopology join(int repartitioned) {
+    var both = new CopartitionGroup(List.of((short) 0), List.of(), List.of((short) 0));
+    return new Subtopology(
+        "1",
+        List.of("table"),
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of(topic("re", repartitioned)),
+        List.of(both));
+  }
+
+  @Test
   void topicsAfterAJoin_areComputedFromThePartitionsOfTheJoin() {
     CopartitionGroup both = new CopartitionGroup(List.of((short) 0), List.of(), List.of((short) 0));
     Subtopology join =
