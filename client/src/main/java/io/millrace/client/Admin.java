@@ -370,6 +370,15 @@ public interface Admin extends AutoCloseable {
   /** Describes consumer groups of both protocols, with members and assignments. */
   Map<String, CompletableFuture<GroupDescription>> describeGroups(Collection<String> groupIds);
 
+  /**
+   * Describes Kafka Streams applications of both protocols, with their threads and tasks. A classic
+   * group of other consumers is described too, without threads.
+   */
+  default Map<String, CompletableFuture<StreamsDescription>> describeStreams(
+      Collection<String> applicationIds) {
+    throw new UnsupportedOperationException("describeStreams");
+  }
+
   /** Returns all committed offsets of a group. */
   default CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> committedOffsets(
       String groupId) {

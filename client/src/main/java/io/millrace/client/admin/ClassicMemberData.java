@@ -14,7 +14,7 @@ import java.util.Set;
  * bytes, and any client may have written them. Invalid data is treated as empty. Pure.
  *
  * <pre>
- *   subscription: version int16, topics [string], then fields of no interest here
+ *   subscription: version int16, topics [string], user data, then fields of no interest here
  *   assignment:   version int16, [topic string, partitions [int32]], user data
  * </pre>
  */
@@ -24,7 +24,11 @@ final class ClassicMemberData {
 
   /** The topics of a subscription. */
   static List<String> topics(ByteBuffer subscription) {
-    ByteBuffer in = subscription.slice();
+    return readTopics(subscription.slice());
+  }
+
+  /** Reads a subscription up to its user data. */
+  static List<String> readTopics(ByteBuffer in) {
     List<String> topics = new ArrayList<>();
     try {
       if (in.getShort() < 0) {
@@ -41,7 +45,11 @@ final class ClassicMemberData {
 
   /** The partitions of an assignment. */
   static Set<TopicPartition> partitions(ByteBuffer assignment) {
-    ByteBuffer in = assignment.slice();
+    return readPartitions(assignment.slice());
+  }
+
+  /** Reads an assignment up to its user data. */
+  static Set<TopicPartition> readPartitions(ByteBuffer in) {
     Set<TopicPartition> partitions = new HashSet<>();
     try {
       if (in.getShort() < 0) {
@@ -64,7 +72,7 @@ final class ClassicMemberData {
   }
 
   /** The length of an array, if its elements fit into the remaining bytes. */
-  private static int count(ByteBuffer in, int leastBytesEach) {
+  static int count(ByteBuffer in, int leastBytesEach) {
     int count = in.getInt();
     if (count < 0 || (long) count * leastBytesEach > in.remaining()) {
       throw new BufferUnderflowException();
@@ -72,7 +80,7 @@ final class ClassicMemberData {
     return count;
   }
 
-  private static String string(ByteBuffer in) {
+  static String string(ByteBuffer in) {
     int length = in.getShort();
     if (length < 0 || length > in.remaining()) {
       throw new BufferUnderflowException();

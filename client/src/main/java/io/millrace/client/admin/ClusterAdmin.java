@@ -28,6 +28,7 @@ import io.millrace.client.PeekedMessage;
 import io.millrace.client.QueuePartition;
 import io.millrace.client.QuorumDescription;
 import io.millrace.client.RedriveResult;
+import io.millrace.client.StreamsDescription;
 import io.millrace.client.TokenDescription;
 import io.millrace.client.TopicDescription;
 import io.millrace.client.TopicListing;
@@ -447,6 +448,12 @@ public final class ClusterAdmin implements Admin {
   public Map<String, CompletableFuture<GroupDescription>> describeGroups(
       Collection<String> groupIds) {
     return counted(groups.describe(groupIds));
+  }
+
+  @Override
+  public Map<String, CompletableFuture<StreamsDescription>> describeStreams(
+      Collection<String> applicationIds) {
+    return counted(groups.describeStreams(applicationIds));
   }
 
   @Override

@@ -280,7 +280,7 @@ final class GroupDescriber {
     return partitions;
   }
 
-  private static GroupDescription classicGroup(
+  static GroupDescription classicGroup(
       DescribeGroupsResponse.DescribedGroup group, BrokerInfo coordinator) {
     // Others, such as Kafka Connect workers, use the same protocol with other data.
     boolean isOfConsumers = group.protocolType().equals("consumer");

@@ -4,6 +4,7 @@ import io.millrace.client.BrokerInfo;
 import io.millrace.client.GroupDescription;
 import io.millrace.client.MemberToRemove;
 import io.millrace.client.MillraceException;
+import io.millrace.client.StreamsDescription;
 import io.millrace.client.admin.ByCoordinator.Outcome;
 import io.millrace.client.cluster.ClusterClient;
 import io.millrace.client.network.Failures;
@@ -38,6 +39,11 @@ final class GroupOperations {
 
   Map<String, CompletableFuture<GroupDescription>> describe(Collection<String> groups) {
     return ByCoordinator.run(cluster, "describeGroups", groups, timeoutNanos, describer::ask);
+  }
+
+  Map<String, CompletableFuture<StreamsDescription>> describeStreams(Collection<String> groups) {
+    return ByCoordinator.run(
+        cluster, "describeStreams", groups, timeoutNanos, new StreamsDescriber(cluster)::ask);
   }
 
   Map<String, CompletableFuture<Void>> delete(Collection<String> groups) {
