@@ -23,6 +23,7 @@ import io.millrace.tools.reassign.ReassignCommand;
 import io.millrace.tools.records.ConsumeCommand;
 import io.millrace.tools.records.ProduceCommand;
 import io.millrace.tools.secure.SecureCommand;
+import io.millrace.tools.streams.StreamsCommand;
 import io.millrace.tools.topics.TopicsCommand;
 import io.millrace.tools.transactions.TransactionsCommand;
 import io.millrace.tools.users.UsersCommand;
@@ -69,6 +70,7 @@ final class MillraceCommand implements Callable<Integer> {
           QueueCommand.class,
           ConnectCommand.class,
           ConnectorsCommand.class,
+          StreamsCommand.class,
           ClusterCommand.class,
           DoctorCommand.class,
           PerfCommand.class,

@@ -1,0 +1,30 @@
+# shellcheck shell=bash
+# Follows the README of the project that "millrace streams new" writes: build, test, run and reset.
+export MILLRACE_NO_BUILD=1 MILLRACE_BOOTSTRAP_SERVER=localhost:${PORT:-19492} PATH=$PWD:$PATH
+touch tools/target/dist/built
+scratch=$(mktemp -d)
+trap 'jobs -p | xargs -r kill; wait; rm -r "$scratch"' EXIT
+cd "$scratch" || exit
+
+millrace quickstart --nodes 1 --port "${MILLRACE_BOOTSTRAP_SERVER#*:}" &
+millrace streams new counter --package com.acme.counter -b "$MILLRACE_BOOTSTRAP_SERVER"
+cd counter || exit
+mvn -B -ntp -q -DfailIfNoTests package
+
+# Runs the application until its output has this many records, and expects that the last one is a first count.
+count_once() {
+  java -jar target/counter.jar &
+  local last
+  last=$(timeout 120 millrace consume counter-output --from-beginning --isolation-level read_committed --max-messages "$1" | tail -n 1)
+  millrace streams describe counter
+  kill $!
+  wait $! || [ $? = 143 ]
+  [ "$last" = 1 ]
+}
+millrace topics create counter-input
+millrace topics create counter-output
+echo mill | millrace produce counter-input
+count_once 1
+millrace streams reset counter --execute
+rm -r state
+count_once 2
