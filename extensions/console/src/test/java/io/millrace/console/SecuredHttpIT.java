@@ -77,7 +77,13 @@ class SecuredHttpIT {
 
   /** These leave out what the user may not see, instead of refusing. */
   private static final Set<String> LISTS =
-      Set.of("GET /topics", "GET /groups", "GET /queues", "GET /transactions");
+      Set.of(
+          "GET /topics",
+          "GET /groups",
+          "GET /queues",
+          "GET /transactions",
+          "GET /streams",
+          "GET /connectors");
 
   private static HttpNodes nodes;
   private static Admin admin;
@@ -160,6 +166,7 @@ class SecuredHttpIT {
                       .pattern()
                       .replace("{topic}", TOPIC)
                       .replace("{group}", name.contains("/queues") ? "hidden-queue" : GROUP)
+                      .replace("{application}", GROUP)
                       .replace("{user}", "admin")
                       .replace("{node}", "1")
                       .replaceAll("\\{\\w+}", "0");

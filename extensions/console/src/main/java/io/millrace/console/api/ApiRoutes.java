@@ -16,6 +16,8 @@ public final class ApiRoutes {
     GroupRoutes.addTo(router);
     OffsetRoutes.addTo(router);
     QueueRoutes.addTo(router);
+    StreamsRoutes.addTo(router);
+    ConnectorRoutes.addTo(router);
     TransactionRoutes.addTo(router);
     MoveRoutes.addTo(router);
     UserRoutes.addTo(router);

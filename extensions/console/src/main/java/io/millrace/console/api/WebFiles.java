@@ -16,6 +16,7 @@ final class WebFiles {
       pages/metadata.js pages/moves.js pages/nodes.js pages/overview.js pages/partitions.js
       pages/permissions.js pages/queue.js pages/queues.js pages/quotas.js pages/records.js
       pages/reset.js pages/topic.js pages/topics.js pages/transactions.js pages/users.js
+      pages/application.js pages/connectors.js pages/streams.js styles/topology.css ui/topology.js
       records/content.js records/details.js records/download.js records/filters.js records/search.js
       records/send.js
       styles/base.css styles/controls.css styles/data.css styles/layout.css

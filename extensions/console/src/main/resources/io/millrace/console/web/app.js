@@ -13,6 +13,8 @@ const SECTIONS = /** @type {const} */ ([
   "topics",
   "groups",
   "queues",
+  "streams",
+  "connectors",
   "transactions",
   "moves",
   "access",

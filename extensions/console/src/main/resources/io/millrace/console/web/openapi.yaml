@@ -527,6 +527,92 @@ paths:
       responses:
         "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/Redriven" } } } }
         default: { $ref: "#/components/responses/Failure" }
+  /streams:
+    get:
+      operationId: listStreamsApplications
+      tags: [Streams]
+      summary: "List Kafka Streams applications"
+      parameters:
+        - { $ref: "#/components/parameters/search" }
+        - { $ref: "#/components/parameters/page" }
+        - { $ref: "#/components/parameters/pageSize" }
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - type: object
+                    required: [items]
+                    properties:
+                      items: { type: array, items: { $ref: "#/components/schemas/StreamsSummary" } }
+        default: { $ref: "#/components/responses/Failure" }
+  /streams/{application}:
+    parameters:
+      - { name: application, in: path, required: true, schema: { type: string } }
+    get:
+      operationId: getStreamsApplication
+      tags: [Streams]
+      summary: "Describe the instances, tasks and topics of an application"
+      responses:
+        "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/StreamsApplication" } } } }
+        default: { $ref: "#/components/responses/Failure" }
+  /streams/{application}/topology:
+    parameters:
+      - { name: application, in: path, required: true, schema: { type: string } }
+    get:
+      operationId: getTopology
+      tags: [Streams]
+      summary: "Get the topology, which is empty with the classic protocol"
+      responses:
+        "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/Topology" } } } }
+        default: { $ref: "#/components/responses/Failure" }
+  /connectors:
+    get:
+      operationId: listConnectors
+      tags: [Connectors]
+      summary: "List the connectors of all worker groups"
+      parameters:
+        - { $ref: "#/components/parameters/search" }
+        - { $ref: "#/components/parameters/page" }
+        - { $ref: "#/components/parameters/pageSize" }
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - type: object
+                    required: [items]
+                    properties:
+                      items: { type: array, items: { $ref: "#/components/schemas/Connector" } }
+        default: { $ref: "#/components/responses/Failure" }
+  /connectors/{group}/{connector}:
+    parameters:
+      - { name: group, in: path, required: true, schema: { type: string } }
+      - { name: connector, in: path, required: true, schema: { type: string } }
+    get:
+      operationId: getConnector
+      tags: [Connectors]
+      summary: "Describe a connector and its tasks"
+      responses:
+        "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/Connector" } } } }
+        default: { $ref: "#/components/responses/Failure" }
+  /connectors/{group}/{connector}/config:
+    parameters:
+      - { name: group, in: path, required: true, schema: { type: string } }
+      - { name: connector, in: path, required: true, schema: { type: string } }
+    get:
+      operationId: getConnectorConfig
+      tags: [Connectors]
+      summary: "Get the settings of a connector, without passwords"
+      responses:
+        "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/ConnectorConfig" } } } }
+        default: { $ref: "#/components/responses/Failure" }
   /transactions:
     get:
       operationId: listTransactions
@@ -1139,6 +1225,99 @@ components:
       properties:
         returned: { type: string, format: int64 }
         deleted: { type: string, format: int64, description: Dead letters that were skipped or copied }
+    StreamsSummary:
+      type: object
+      required: [id, protocol, state, instances, tasks, lag, lagMs]
+      properties:
+        id: { type: string }
+        protocol: { type: string }
+        state: { type: string, enum: [running, rebalancing, not_ready, stopped] }
+        instances: { type: integer }
+        tasks: { type: integer }
+        lag: { type: [string, "null"], format: int64 }
+        lagMs: { type: [string, "null"], format: int64 }
+    StreamsApplication:
+      type: object
+      required: [summary, instances, tasks, topics]
+      properties:
+        summary: { $ref: "#/components/schemas/StreamsSummary" }
+        instances: { type: array, items: { $ref: "#/components/schemas/StreamsInstance" } }
+        tasks: { type: array, items: { $ref: "#/components/schemas/StreamsTask" } }
+        topics: { type: array, items: { $ref: "#/components/schemas/StreamsTopic" } }
+    StreamsInstance:
+      type: object
+      required: [id, host, threads, activeTasks, standbyTasks]
+      properties:
+        id: { type: string }
+        host: { type: string }
+        threads: { type: integer }
+        activeTasks: { type: integer }
+        standbyTasks: { type: integer }
+    StreamsTask:
+      type: object
+      required: [id, instance, standbys, topics, lag, lagMs]
+      properties:
+        id: { type: string }
+        instance: { type: string }
+        standbys: { type: array, items: { type: string } }
+        topics: { type: array, items: { type: string } }
+        lag: { type: [string, "null"], format: int64 }
+        lagMs: { type: [string, "null"], format: int64 }
+    StreamsTopic:
+      type: object
+      required: [name, role, partitions, lag]
+      properties:
+        name: { type: string }
+        role: { type: string, enum: [input, repartition, changelog, output, ambiguous] }
+        partitions: { type: [integer, "null"], description: 0 if the topic does not exist }
+        lag: { type: [string, "null"], format: int64 }
+    Topology:
+      type: object
+      required: [subtopologies]
+      properties:
+        subtopologies: { type: array, items: { $ref: "#/components/schemas/Subtopology" } }
+    Subtopology:
+      type: object
+      required: [id, sourceTopics, repartitionSources, repartitionSinks, changelogs, processors]
+      properties:
+        id: { type: string }
+        sourceTopics: { type: array, items: { type: string } }
+        repartitionSources: { type: array, items: { type: string } }
+        repartitionSinks: { type: array, items: { type: string } }
+        changelogs: { type: array, items: { type: string } }
+        processors: { type: array, items: { $ref: "#/components/schemas/Processor" } }
+    Processor:
+      type: object
+      required: [name, sourceTopics, sinkTopic, stores, successors]
+      properties:
+        name: { type: string }
+        sourceTopics: { type: array, items: { type: string } }
+        sinkTopic: { type: [string, "null"] }
+        stores: { type: array, items: { type: string } }
+        successors: { type: array, items: { type: string } }
+    Connector:
+      type: object
+      required: [group, name, state, error, tasks, topics]
+      properties:
+        group: { type: string }
+        name: { type: string }
+        state: { type: string, description: "A state of Kafka Connect in lower case, or no_worker. It is running only if all tasks are" }
+        error: { type: [string, "null"] }
+        tasks: { type: array, items: { $ref: "#/components/schemas/ConnectorTask" } }
+        topics: { type: array, items: { type: string } }
+    ConnectorTask:
+      type: object
+      required: [id, state, worker, error]
+      properties:
+        id: { type: integer }
+        state: { type: string }
+        worker: { type: string }
+        error: { type: [string, "null"] }
+    ConnectorConfig:
+      type: object
+      required: [settings]
+      properties:
+        settings: { type: object, additionalProperties: { type: string } }
     Transaction:
       type: object
       required: [id, state, producerId, clientId, host, ageMs, timeoutMs, partitions]

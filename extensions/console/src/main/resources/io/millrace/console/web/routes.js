@@ -1,6 +1,8 @@
 /** @import { Page, View } from "./lib/view.js" */
 
+import { tasksPage, topologyPage } from "./pages/application.js";
 import { configsPage } from "./pages/configs.js";
+import { connectorPage, connectorsPage } from "./pages/connectors.js";
 import { groupPage, membersPage } from "./pages/group.js";
 import { groupsPage } from "./pages/groups.js";
 import { historyPage, metadataPage } from "./pages/metadata.js";
@@ -12,6 +14,7 @@ import { queuePage } from "./pages/queue.js";
 import { queuesPage } from "./pages/queues.js";
 import { quotasPage } from "./pages/quotas.js";
 import { recordsPage } from "./pages/records.js";
+import { streamsPage } from "./pages/streams.js";
 import { topicsPage } from "./pages/topics.js";
 import { transactionsPage } from "./pages/transactions.js";
 import { usersPage } from "./pages/users.js";
@@ -32,6 +35,11 @@ const PAGES = {
   "/groups/*/members": membersPage,
   "/queues": queuesPage,
   "/queues/*/*": queuePage,
+  "/streams": streamsPage,
+  "/streams/*": topologyPage,
+  "/streams/*/tasks": tasksPage,
+  "/connectors": connectorsPage,
+  "/connectors/*/*": connectorPage,
   "/transactions": transactionsPage,
   "/moves": movesPage,
   "/access": usersPage,

@@ -1,0 +1,49 @@
+package io.millrace.console.api;
+
+import io.millrace.client.Admin;
+import io.millrace.client.StreamsDescription;
+import io.millrace.client.report.StreamsApplication;
+import io.millrace.client.report.StreamsReport;
+import io.millrace.concurrent.Clock;
+import io.millrace.console.http.Request;
+import io.millrace.console.http.Router;
+import java.util.List;
+
+/** Kafka Streams applications. */
+final class StreamsRoutes {
+  record Topology(List<StreamsDescription.Subtopology> subtopologies) {}
+
+  private StreamsRoutes() {}
+
+  static void addTo(Router router) {
+    router.get("/api/v1/streams", StreamsRoutes::list);
+    router.get("/api/v1/streams/{application}", StreamsRoutes::describe);
+    router.get("/api/v1/streams/{application}/topology", StreamsRoutes::topology);
+  }
+
+  private static Page<StreamsReport.Summary> list(Request request) {
+    Admin admin = request.caller().admin();
+    var all = StreamsApplication.list(admin).join();
+    var page = Page.search(request, all.applications().stream(), StreamsApplication::id);
+    return page.withItems(reports(admin, page.items()))
+        .map(StreamsReport::summary)
+        .warnIf(
+            !all.isComplete(),
+            "Some applications may be missing, because their groups could not be described.");
+  }
+
+  private static StreamsReport describe(Request request) {
+    Admin admin = request.caller().admin();
+    var application = StreamsApplication.read(admin, request.path("application")).join();
+    return reports(admin, List.of(application)).get(0);
+  }
+
+  private static Topology topology(Request request) {
+    var answer = request.caller().admin().describeStreams(List.of(request.path("application")));
+    return new Topology(Calls.only(answer).subtopologies());
+  }
+
+  private static List<StreamsReport> reports(Admin admin, List<StreamsApplication> applications) {
+    return StreamsReport.read(admin, applications, Clock.system()::wallMillis).join();
+  }
+}

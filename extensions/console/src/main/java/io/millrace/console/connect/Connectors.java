@@ -1,0 +1,87 @@
+package io.millrace.console.connect;
+
+import io.millrace.client.MillraceException;
+import io.millrace.client.TopicListing;
+import io.millrace.console.http.Caller;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Resource;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the connectors of workers whose topics are named as by {@code millrace connect start}:
+ * after their group. Any thread.
+ */
+public final class Connectors {
+  private static final String STATUS = "-status";
+  private static final String CONFIGS = "-configs";
+  private static final String OFFSETS = "-offsets";
+  private static final int CACHED_TOPICS = 6;
+
+  /**
+   * Shared by all users, so each use checks the permission. The least recently used comes first.
+   */
+  private final Map<Uuid, CompactedTopic> cache = new LinkedHashMap<>(16, 0.75f, true);
+
+  /** Goes by topics, because the group itself is removed some time after its last worker stops. */
+  public List<String> groups(Caller caller) {
+    return caller.admin().listTopics().join().stream()
+        .map(TopicListing::name)
+        .filter(topic -> topic.endsWith(STATUS))
+        .map(topic -> topic.substring(0, topic.length() - STATUS.length()))
+        .filter(
+            group ->
+                Stream.of(CONFIGS, OFFSETS)
+                    .allMatch(suffix -> caller.image().topics().topic(group + suffix) != null))
+        .sorted()
+        .toList();
+  }
+
+  public List<Connector> of(Caller caller, String group) {
+    var statuses = read(caller, group + STATUS, ConnectorRecords::status);
+    return ConnectorRecords.connectors(group, hasWorkers(caller, group), statuses);
+  }
+
+  /** The settings without passwords; null if there is no such connector. */
+  public @Nullable Map<String, String> config(Caller caller, String group, String name) {
+    return read(caller, group + CONFIGS, ConnectorRecords::config)
+        .get(ConnectorRecords.CONFIG + name);
+  }
+
+  private static boolean hasWorkers(Caller caller, String group) {
+    try {
+      return !caller.admin().describeGroup(group).join().members().isEmpty();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof MillraceException refusal
+          && refusal.error() == ErrorCode.GROUP_ID_NOT_FOUND) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  private Map<String, Map<String, String>> read(
+      Caller caller, String name, BiFunction<String, byte[], Map<String, String>> parser) {
+    caller.require(AclOperation.READ, Resource.topic(name));
+    TopicImage topic = caller.image().topics().topic(name);
+    if (topic == null) {
+      return Map.of();
+    }
+    CompactedTopic cached;
+    synchronized (cache) {
+      cached = cache.computeIfAbsent(topic.id(), id -> new CompactedTopic(name, parser));
+      if (cache.size() > CACHED_TOPICS) {
+        cache.remove(cache.keySet().iterator().next());
+      }
+    }
+    return cached.read(caller.admin(), topic.partitions().size());
+  }
+}
