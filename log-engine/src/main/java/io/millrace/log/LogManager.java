@@ -128,6 +128,11 @@ public interface LogManager {
    */
   default void appendTaskFailed(Throwable failure) {}
 
+  /** The longest delay of any directory since the last call. Never waits for a disk. One caller. */
+  default DiskDelay sampleSlowestDisk() {
+    return DiskDelay.NONE;
+  }
+
   /** Roots of the directories in service. */
   List<String> onlineDirectories();
 

@@ -3,6 +3,7 @@ package io.millrace.log.directory;
 import io.millrace.concurrent.Clock;
 import io.millrace.log.CleanerStats;
 import io.millrace.log.DirectoryStatus;
+import io.millrace.log.DiskDelay;
 import io.millrace.log.LogConfig;
 import io.millrace.log.LogDirectory;
 import io.millrace.log.LogManager;
@@ -536,6 +537,16 @@ public final class DirectoryLogManager implements LogManager {
     old.closeLater();
     LOG.info("log directory is back in service path={}", old.root());
     done.complete(null);
+  }
+
+  @Override
+  public DiskDelay sampleSlowestDisk() {
+    DiskDelay slowest = DiskDelay.NONE;
+    for (Served served : directories) {
+      DiskDelay delay = served.runtime().sampleDelay();
+      slowest = delay.nanos() > slowest.nanos() ? delay : slowest;
+    }
+    return slowest;
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.CleanerStats;
 import io.millrace.log.DirectoryStatus;
+import io.millrace.log.DiskDelay;
 import io.millrace.log.LogDirectory;
 import io.millrace.log.LogManagerConfig;
 import io.millrace.log.LogStorageException;
@@ -132,6 +133,10 @@ final class DirectoryRuntime implements LogHost {
 
   String root() {
     return storage.describe();
+  }
+
+  DiskDelay sampleDelay() {
+    return isOnline() ? flush.sampleDelay() : DiskDelay.NONE;
   }
 
   boolean isOnline() {

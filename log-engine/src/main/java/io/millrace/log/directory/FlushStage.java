@@ -5,6 +5,7 @@ import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.DeferredWakeUps;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.IndependentTasks;
+import io.millrace.log.DiskDelay;
 import io.millrace.log.JournalConfig;
 import io.millrace.log.LogDirectory;
 import io.millrace.log.journal.Journal;
@@ -52,6 +53,7 @@ final class FlushStage {
   private final Journal journal;
   private final long inlineFlushNanos;
   private final Clock clock;
+  private final DiskTimer timer;
   private final Consumer<IOException> failure;
   private final Set<SegmentedLog> dirty = new LinkedHashSet<>();
   private final List<Runnable> waitingForIdle = new ArrayList<>();
@@ -78,6 +80,7 @@ final class FlushStage {
     this.journal = journal;
     this.inlineFlushNanos = config.inlineFlushNanos();
     this.clock = clock;
+    this.timer = new DiskTimer(clock, appendLoop, flushLoops.size());
     this.failure = failure;
   }
 
@@ -153,6 +156,11 @@ final class FlushStage {
     start();
   }
 
+  /** One thread at a time, which need not be the append loop. */
+  DiskDelay sampleDelay() {
+    return timer.sample(storage.describe());
+  }
+
   /** Prevents further passes. */
   void stop() {
     stopped = true;
@@ -186,6 +194,11 @@ final class FlushStage {
       this.flushes = flushes;
       this.loops = loops;
       this.left = new AtomicInteger(loops.size());
+      long bytes = 0;
+      for (Part part : parts) {
+        bytes += part.unit().appendedBytes();
+      }
+      timer.passBegins(loops.size(), bytes);
     }
 
     /**
@@ -199,6 +212,7 @@ final class FlushStage {
       try {
         for (; part < flushes.size(); part += loops.size()) {
           flushes.get(part).run();
+          timer.flushed(share);
         }
       } catch (TooManyOpenFilesException e) {
         LOG.warn("{}; trying to flush again", e.getMessage());
@@ -212,6 +226,9 @@ final class FlushStage {
         failed(share, new IOException("flush of " + storage.describe() + " failed: " + e, e));
         throw e;
       } finally {
+        if (ended) {
+          timer.shareEnded(share);
+        }
         if (ended && left.decrementAndGet() == 0) {
           end(share);
         }
@@ -222,6 +239,7 @@ final class FlushStage {
     private void end(int last) {
       IOException failure = null;
       if (!broken && hasNewLog()) {
+        timer.passBegins(1, 0);
         try {
           storage.syncDirectory("");
         } catch (TooManyOpenFilesException e) {
@@ -233,6 +251,7 @@ final class FlushStage {
           failure = new IOException("flush of " + storage.describe() + " failed: " + e, e);
         }
       }
+      timer.shareEnded(0);
       passUnderWay = false; // before the report, which may begin the next
       if (failure != null) {
         failed(last, failure);

@@ -101,6 +101,10 @@ public final class FlushUnit {
     return next;
   }
 
+  public long appendedBytes() {
+    return appendedBytes;
+  }
+
   public boolean makesRootEntry() {
     return directoryNew;
   }

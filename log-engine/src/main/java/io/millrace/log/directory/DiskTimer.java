@@ -1,0 +1,89 @@
+package io.millrace.log.directory;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.EventLoop;
+import io.millrace.log.DiskDelay;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+
+/**
+ * Measures the flushes that acknowledgements wait for, including one that never returns. Time that
+ * the amount of data explains is left out, so a busy disk does not look like a bad one.
+ *
+ * <p>Each share of a pass has one writer at a time. One thread takes the samples.
+ */
+final class DiskTimer {
+  /** A disk may be as slow as 20 MB/s. */
+  private static final long NANOS_PER_BYTE = 50;
+
+  /** A shorter wait for the append loop is more likely a queue than a blocked write. */
+  private static final long BLOCKED_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final long NOT_WAITING = Long.MIN_VALUE;
+
+  private final Clock clock;
+  private final EventLoop appendLoop;
+  private final AtomicLongArray dueNanos;
+  private final AtomicLong longest = new AtomicLong(DiskDelay.IDLE);
+  private volatile long allowanceNanos;
+  private volatile boolean loopAnswered = true;
+  private long loopAskedNanos;
+
+  DiskTimer(Clock clock, EventLoop appendLoop, int shares) {
+    this.clock = clock;
+    this.appendLoop = appendLoop;
+    this.dueNanos = new AtomicLongArray(shares);
+    this.loopAskedNanos = clock.monotonicNanos();
+    for (int share = 0; share < shares; share++) {
+      shareEnded(share);
+    }
+  }
+
+  void passBegins(int shares, long bytes) {
+    allowanceNanos = bytes * NANOS_PER_BYTE;
+    long due = clock.monotonicNanos() + allowanceNanos;
+    for (int share = 0; share < shares; share++) {
+      dueNanos.setRelease(share, due);
+    }
+  }
+
+  /** One flush of a share has ended, and its next begins. */
+  void flushed(int share) {
+    long now = clock.monotonicNanos();
+    long late = Math.max(0, now - dueNanos.getAcquire(share));
+    longest.accumulateAndGet(late, Math::max);
+    dueNanos.setRelease(share, now + allowanceNanos);
+  }
+
+  void shareEnded(int share) {
+    dueNanos.setRelease(share, NOT_WAITING);
+  }
+
+  DiskDelay sample(String directory) {
+    long now = clock.monotonicNanos();
+    long pending = blockedNanos(now);
+    for (int share = 0; share < dueNanos.length(); share++) {
+      long due = dueNanos.getAcquire(share);
+      if (due != NOT_WAITING) {
+        pending = Math.max(pending, now - due);
+      }
+    }
+    return new DiskDelay(directory, longest.getAndSet(DiskDelay.IDLE), pending);
+  }
+
+  /** The append loop writes to files too. If it hangs there, no flush begins. */
+  private long blockedNanos(long now) {
+    long waited = now - loopAskedNanos;
+    if (waited < BLOCKED_NANOS) {
+      return 0;
+    }
+    if (!loopAnswered) {
+      return waited;
+    }
+    loopAskedNanos = now;
+    loopAnswered = false;
+    appendLoop.schedule(() -> loopAnswered = true, 0); // bypasses the bounded queue
+    return 0;
+  }
+}
