@@ -26,6 +26,7 @@ final class ChangeAudit {
           RecordKey.BrokerState.class,
           RecordKey.BrokerStorage.class,
           RecordKey.BrokerMembership.class,
+          RecordKey.BrokerSlowness.class,
           RecordKey.Partition.class,
           RecordKey.ProducerIds.class);
 

@@ -24,6 +24,7 @@ import io.millrace.metadata.request.ControllerResponse;
 import io.millrace.metadata.request.DecisionContext;
 import io.millrace.metadata.request.Heartbeat;
 import io.millrace.metadata.request.RegisterBroker;
+import io.millrace.metadata.request.ReportPeers;
 import io.millrace.metadata.request.ReportSizes;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
@@ -85,6 +86,7 @@ public final class Controller implements AutoCloseable {
   private MetadataImage image = MetadataImage.EMPTY;
   private boolean active;
   private boolean closed;
+  private @Nullable SlowBrokers slowBrokers;
   private long nextSessionCheck;
   private MetadataLog.@Nullable Subscription subscription;
   private EventLoop.@Nullable Timer sessionTimer;
@@ -249,6 +251,9 @@ public final class Controller implements AutoCloseable {
     if (request instanceof Heartbeat heartbeat) {
       heard(heartbeat, connection);
     }
+    if (request instanceof ReportPeers report && slowBrokers != null) {
+      slowBrokers.take(report, image);
+    }
     if (request instanceof ReportSizes report) {
       balancing.take(report, image);
     }
@@ -311,7 +316,7 @@ public final class Controller implements AutoCloseable {
     if (!revisions.isIdle()) {
       List<Integer> live = new ArrayList<>();
       for (BrokerImage broker : image.cluster().brokers().values()) {
-        if (!broker.fenced() && sessions.isReachable(broker.id())) {
+        if (!broker.fenced() && sessions.isReachable(broker.id()) && !image.isSlow(broker.id())) {
           live.add(broker.id());
         }
       }
@@ -391,6 +396,8 @@ public final class Controller implements AutoCloseable {
     }
     balancing.clear();
     writer.activate(term);
+    slowBrokers = new SlowBrokers(log, clock, this::write, term);
+    slowBrokers.takeOver();
     nameCluster();
     applyUncleanElection();
     replaceFencedLeaders();
@@ -531,6 +538,9 @@ public final class Controller implements AutoCloseable {
     if (!config.rebalanceInterval().isZero()) {
       giveBack();
     }
+    if (slowBrokers != null) {
+      slowBrokers.check(image);
+    }
     balancing.check(image);
     checkRevisions();
     scheduleSessionCheck();
@@ -561,6 +571,7 @@ public final class Controller implements AutoCloseable {
 
   /** Returns leadership to restarted brokers whose replicas are all in sync. */
   private void giveBack() {
+    image.slowBrokers().keySet().forEach(returned::absent);
     returned.observe(image.cluster(), clock.monotonicNanos());
     List<Integer> whole =
         returned.due(clock.monotonicNanos()).stream()

@@ -38,6 +38,11 @@ final class ReturnedBrokers {
     givenAtNanos.clear();
   }
 
+  /** Treats a broker as if it had been away until now. */
+  void absent(int broker) {
+    epochs.remove(broker);
+  }
+
   /** Records which brokers are active, and with which epoch. */
   void observe(ClusterImage cluster, long now) {
     epochs.keySet().removeIf(id -> !cluster.isActive(id));

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param shuttingDown true from the start of a controlled shutdown
  * @param storage the state of its disks
  * @param membership whether its share of the partitions is changing
+ * @param slowMark null if there is none; {@link MetadataImage#isSlow} says whether it counts
  */
 public record BrokerImage(
     int id,
@@ -31,10 +32,37 @@ public record BrokerImage(
     boolean fenced,
     boolean shuttingDown,
     BrokerStorage storage,
-    Membership membership) {
+    Membership membership,
+    @Nullable SlowMark slowMark) {
 
   public BrokerImage {
     endpoints = List.copyOf(endpoints);
+  }
+
+  /** A broker that is not slow. */
+  public BrokerImage(
+      int id,
+      long epoch,
+      Uuid incarnation,
+      Uuid directory,
+      @Nullable String rack,
+      List<Endpoint> endpoints,
+      boolean fenced,
+      boolean shuttingDown,
+      BrokerStorage storage,
+      Membership membership) {
+    this(
+        id,
+        epoch,
+        incarnation,
+        directory,
+        rack,
+        endpoints,
+        fenced,
+        shuttingDown,
+        storage,
+        membership,
+        null);
   }
 
   /** A broker with its share of the partitions. */
@@ -100,6 +128,21 @@ public record BrokerImage(
     return with(fenced, shuttingDown, storage, now);
   }
 
+  public BrokerImage withSlowMark(@Nullable SlowMark now) {
+    return new BrokerImage(
+        id,
+        epoch,
+        incarnation,
+        directory,
+        rack,
+        endpoints,
+        fenced,
+        shuttingDown,
+        storage,
+        membership,
+        now);
+  }
+
   private BrokerImage with(
       boolean nowFenced,
       boolean nowShuttingDown,
@@ -115,6 +158,7 @@ public record BrokerImage(
         nowFenced,
         nowShuttingDown,
         nowStorage,
-        nowMembership);
+        nowMembership,
+        slowMark);
   }
 }

@@ -1,5 +1,7 @@
 package io.millrace.metadata.image;
 
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +66,9 @@ public record MetadataImage(
   /** How long a broker may be down before its replicas are rebuilt on others; 0 for no limit. */
   public static final String HEAL_AFTER = "replica.heal.after.ms";
 
+  /** Whether the cluster moves work away from slow brokers. */
+  public static final String SLOW_DETECTION = "slow.broker.detection.enable";
+
   /** Whether a replica outside the ISR may lead the topic if no in-sync replica is alive. */
   public boolean allowsUncleanElection(String topic) {
     String setting = configs.get(ConfigResource.topic(topic), UNCLEAN_ELECTION);
@@ -77,6 +82,30 @@ public record MetadataImage(
 
   private static boolean isTrue(@Nullable String value) {
     return value != null && Boolean.parseBoolean(value.trim());
+  }
+
+  /** Why the broker is much slower than its peers; null if it is not. */
+  public @Nullable Slowness slowness(int broker) {
+    BrokerImage state = cluster.broker(broker);
+    SlowMark mark = state == null ? null : state.slowMark();
+    return mark != null && mark.term() == term ? mark.slowness() : null;
+  }
+
+  /** Whether the broker should lead, and be in an ISR, only where a partition needs it. */
+  public boolean isSlow(int broker) {
+    return slowness(broker) != null;
+  }
+
+  /** All slow brokers, by id. */
+  public Map<Integer, Slowness> slowBrokers() {
+    Map<Integer, Slowness> slow = new TreeMap<>();
+    for (BrokerImage broker : cluster.brokers().values()) {
+      Slowness slowness = slowness(broker.id());
+      if (slowness != null) {
+        slow.put(broker.id(), slowness);
+      }
+    }
+    return slow;
   }
 
   /** Whether an operator wants the broker to get no new replicas. */

@@ -2,6 +2,7 @@ package io.millrace.metadata.kv;
 
 import io.millrace.metadata.kv.proto.KvCommand;
 import io.millrace.metadata.kv.proto.KvResult;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -54,6 +55,14 @@ public interface MetadataLog {
    */
   default int deadLeaderOf(long term) {
     return QuorumStatus.NO_LEADER;
+  }
+
+  /**
+   * If this node leads and is among the slow nodes, transfers leadership to a voter that is not.
+   * Completes when the attempt has ended, or at once if there is nothing to do.
+   */
+  default CompletableFuture<Void> moveLeadershipFrom(Set<Integer> slowNodes) {
+    return CompletableFuture.completedFuture(null);
   }
 
   /** Whether this node leads and has applied everything that earlier terms committed. */

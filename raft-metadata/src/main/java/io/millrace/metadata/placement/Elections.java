@@ -69,6 +69,22 @@ public final class Elections {
     return broker == null || broker.fenced();
   }
 
+  /** Moves leadership from these brokers to other in-sync replicas. The ISRs stay as they are. */
+  public static List<MetadataChange> awayFrom(
+      MetadataImage image, IntPredicate avoided, int limit) {
+    return Partitions.change(
+        image,
+        limit,
+        (topic, state) -> {
+          if (!avoided.test(state.leader())) {
+            return state;
+          }
+          IntPredicate others = Partitions.serving(image, topic, state).and(avoided.negate());
+          int leader = LeaderElector.firstActive(state.replicas(), state.isr(), others);
+          return leader == PartitionImage.NO_LEADER ? state : state.next(leader, state.isr());
+        });
+  }
+
   /** Takes a broker out of the ISRs of partitions that have a leader. */
   public static List<MetadataChange> withoutFollower(MetadataImage image, int id) {
     return Partitions.change(
@@ -136,7 +152,9 @@ public final class Elections {
 
   private static PartitionImage electPreferred(
       MetadataImage image, TopicImage topic, PartitionImage state) {
-    return state.reassignment() != null || image.isDrained(state.preferredLeader())
+    return state.reassignment() != null
+            || image.isDrained(state.preferredLeader())
+            || image.isSlow(state.preferredLeader())
         ? state
         : LeaderElector.electPreferred(state, Partitions.serving(image, topic, state));
   }

@@ -3,6 +3,7 @@ package io.millrace.metadata.quorum;
 import io.millrace.metadata.kv.QuorumStatus;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +34,7 @@ final class HandOver {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private int asked = QuorumStatus.NO_LEADER;
   private @Nullable CompletableFuture<?> attempt;
+  private Set<Integer> avoided = Set.of();
   private long waitedMillis;
   private long leaderlessMillis;
 
@@ -60,6 +62,12 @@ final class HandOver {
     return ended;
   }
 
+  /** As {@link #begin}, for a voter that is slow and keeps running. None of these takes over. */
+  CompletableFuture<Void> beginAvoiding(Set<Integer> slowNodes) {
+    avoided = Set.copyOf(slowNodes);
+    return begin();
+  }
+
   private void look() {
     try {
       lookAndAct();
@@ -78,7 +86,7 @@ final class HandOver {
       leaderlessMillis = 0;
       QuorumStatus.Voter next = successor();
       if (next == null) {
-        end("No other voter answers, so the metadata quorum has no leader now");
+        end("No other voter can take over the leadership of the metadata quorum");
         return;
       }
       if (attempt == null || attempt.isDone()) {
@@ -102,7 +110,7 @@ final class HandOver {
   /** The responding voter with the longest log; if possible not the one that was asked last. */
   private QuorumStatus.@Nullable Voter successor() {
     return raft.voters().stream()
-        .filter(voter -> voter.nodeId() != nodeId)
+        .filter(voter -> voter.nodeId() != nodeId && !avoided.contains(voter.nodeId()))
         .filter(
             voter -> voter.sinceContactMillis() >= 0 && voter.sinceContactMillis() < CONTACT_MILLIS)
         .max(

@@ -336,6 +336,14 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
                     new NotLeaderException("the leader is to be removed", running.leaderId())));
   }
 
+  @Override
+  public CompletableFuture<Void> moveLeadershipFrom(Set<Integer> slowNodes) {
+    RaftNode running = node;
+    return running == null || stopping.get() || !slowNodes.contains(config.nodeId())
+        ? CompletableFuture.completedFuture(null)
+        : new HandOver(config.nodeId(), running, this::schedule).beginAvoiding(slowNodes);
+  }
+
   private CompletableFuture<Void> handOver(RaftNode running) {
     return new HandOver(config.nodeId(), running, this::schedule).begin();
   }

@@ -12,6 +12,7 @@ import io.millrace.metadata.image.MetadataDelta;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.PersistentMap;
+import io.millrace.metadata.image.SlowMark;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
 import io.millrace.metadata.kv.KvView;
@@ -143,6 +144,8 @@ public final class ImageReplay {
       }
       touchedBrokers.add(reported.id());
       brokers = brokers.with(reported.id(), broker.withStorage(reported.storage()));
+    } else if (record instanceof MetadataRecord.BrokerSlownessRecord slow) {
+      setSlowMark(slow.id(), slow.mark(), revision);
     } else if (record instanceof MetadataRecord.BrokerMembershipRecord changed) {
       BrokerImage broker = brokers.get(changed.id());
       if (broker != null) { // a controller of an older version keeps the key of a removed broker
@@ -178,6 +181,15 @@ public final class ImageReplay {
                 old == null ? Membership.SETTLED : old.membership()));
   }
 
+  private void setSlowMark(int id, @Nullable SlowMark mark, long revision) {
+    BrokerImage broker = brokers.get(id);
+    // A controller of an older version keeps the key when the broker restarts or is removed.
+    if (broker != null && revision > broker.epoch()) {
+      touchedBrokers.add(id);
+      brokers = brokers.with(id, broker.withSlowMark(mark));
+    }
+  }
+
   private void delete(String key) {
     RecordKey parsed = RecordKey.parse(key);
     if (parsed != null) {
@@ -206,6 +218,8 @@ public final class ImageReplay {
         touchedBrokers.add(storage.id());
         brokers = brokers.with(storage.id(), broker.withStorage(BrokerStorage.WELL));
       }
+    } else if (key instanceof RecordKey.BrokerSlowness slow) {
+      setSlowMark(slow.id(), null, Long.MAX_VALUE);
     } else if (key instanceof RecordKey.BrokerMembership membership) {
       BrokerImage broker = brokers.get(membership.id());
       if (broker != null) {

@@ -8,6 +8,7 @@ import io.millrace.metadata.image.DelegationToken;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.Membership;
 import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.SlowMark;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.acl.Acl;
 import io.millrace.protocol.sasl.ScramCredential;
@@ -67,6 +68,14 @@ public sealed interface MetadataRecord {
     @Override
     public RecordKey key() {
       return new RecordKey.BrokerMembership(id);
+    }
+  }
+
+  /** Why a broker counts as slow. */
+  record BrokerSlownessRecord(int id, SlowMark mark) implements MetadataRecord {
+    @Override
+    public RecordKey key() {
+      return new RecordKey.BrokerSlowness(id);
     }
   }
 

@@ -57,6 +57,14 @@ public sealed interface RecordKey {
     }
   }
 
+  /** Why a broker counts as slow. */
+  record BrokerSlowness(int id) implements RecordKey {
+    @Override
+    public String text() {
+      return "/brokers/" + id + "/slowness";
+    }
+  }
+
   /** A key whose value contains secrets. */
   sealed interface Credential extends RecordKey {}
 
@@ -179,6 +187,7 @@ public sealed interface RecordKey {
       case "state" -> new BrokerState(id);
       case "storage" -> new BrokerStorage(id);
       case "membership" -> new BrokerMembership(id);
+      case "slowness" -> new BrokerSlowness(id);
       default -> null;
     };
   }

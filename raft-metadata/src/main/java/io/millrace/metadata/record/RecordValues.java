@@ -8,9 +8,12 @@ import io.millrace.metadata.image.Membership;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.Reassignment;
 import io.millrace.metadata.image.RemoteLog;
+import io.millrace.metadata.image.SlowMark;
+import io.millrace.metadata.image.Slowness;
 import io.millrace.metadata.record.MetadataRecord.AclRecord;
 import io.millrace.metadata.record.MetadataRecord.BrokerMembershipRecord;
 import io.millrace.metadata.record.MetadataRecord.BrokerRecord;
+import io.millrace.metadata.record.MetadataRecord.BrokerSlownessRecord;
 import io.millrace.metadata.record.MetadataRecord.BrokerStateRecord;
 import io.millrace.metadata.record.MetadataRecord.BrokerStorageRecord;
 import io.millrace.metadata.record.MetadataRecord.ClusterRecord;
@@ -19,6 +22,7 @@ import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
 import io.millrace.metadata.record.MetadataRecord.ProducerIdsRecord;
 import io.millrace.metadata.record.MetadataRecord.TopicRecord;
 import io.millrace.metadata.record.proto.BrokerMembershipValue;
+import io.millrace.metadata.record.proto.BrokerSlownessValue;
 import io.millrace.metadata.record.proto.BrokerStateValue;
 import io.millrace.metadata.record.proto.BrokerStorageValue;
 import io.millrace.metadata.record.proto.BrokerValue;
@@ -85,6 +89,9 @@ public final class RecordValues {
     if (key instanceof RecordKey.BrokerStorage broker) {
       return new BrokerStorageRecord(broker.id(), storage(BrokerStorageValue.parseFrom(value)));
     }
+    if (key instanceof RecordKey.BrokerSlowness broker) {
+      return new BrokerSlownessRecord(broker.id(), slowMark(BrokerSlownessValue.parseFrom(value)));
+    }
     if (key instanceof RecordKey.BrokerMembership broker) {
       return new BrokerMembershipRecord(
           broker.id(), membership(BrokerMembershipValue.parseFrom(value)));
@@ -124,6 +131,9 @@ public final class RecordValues {
     }
     if (record instanceof BrokerStorageRecord broker) {
       return storage(broker.storage()).toByteString();
+    }
+    if (record instanceof BrokerSlownessRecord broker) {
+      return slowMark(broker.mark()).toByteString();
     }
     if (record instanceof BrokerMembershipRecord broker) {
       return BrokerMembershipValue.newBuilder()
@@ -227,6 +237,26 @@ public final class RecordValues {
         value.getEndOffset(),
         value.getLastEpoch(),
         value.getBytes());
+  }
+
+  private static SlowMark slowMark(BrokerSlownessValue value) {
+    return new SlowMark(
+        new Slowness(
+            Slowness.Cause.valueOf(value.getCause()),
+            value.getDelayMillis(),
+            value.getUsualMillis(),
+            value.getDirectory()),
+        value.getTerm());
+  }
+
+  private static BrokerSlownessValue slowMark(SlowMark mark) {
+    return BrokerSlownessValue.newBuilder()
+        .setCause(mark.slowness().cause().name())
+        .setDelayMillis(mark.slowness().delayMillis())
+        .setUsualMillis(mark.slowness().usualMillis())
+        .setDirectory(mark.slowness().directory())
+        .setTerm(mark.term())
+        .build();
   }
 
   private static Membership membership(BrokerMembershipValue value) {

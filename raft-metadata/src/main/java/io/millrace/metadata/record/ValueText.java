@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.millrace.metadata.record.proto.BrokerMembershipValue;
+import io.millrace.metadata.record.proto.BrokerSlownessValue;
 import io.millrace.metadata.record.proto.BrokerStateValue;
 import io.millrace.metadata.record.proto.BrokerStorageValue;
 import io.millrace.metadata.record.proto.BrokerValue;
@@ -93,6 +95,10 @@ public final class ValueText {
         return BrokerStateValue.parseFrom(value);
       } else if (parsed instanceof RecordKey.BrokerStorage) {
         return BrokerStorageValue.parseFrom(value);
+      } else if (parsed instanceof RecordKey.BrokerMembership) {
+        return BrokerMembershipValue.parseFrom(value);
+      } else if (parsed instanceof RecordKey.BrokerSlowness) {
+        return BrokerSlownessValue.parseFrom(value);
       } else if (parsed instanceof RecordKey.Config) {
         return ConfigValue.parseFrom(value);
       } else if (parsed instanceof RecordKey.ProducerIds) {

@@ -56,7 +56,7 @@ public record ElectLeaders(boolean unclean, @Nullable List<Partition> partitions
           PartitionImage next =
               unclean
                   ? LeaderElector.elect(state, active, true)
-                  : LeaderElector.electPreferred(state, active);
+                  : elect(image, topic, state, false);
           if (!next.equals(state)) {
             changes.add(MetadataChange.put(new PartitionRecord(topic.id(), next)));
             answers.add(new PartitionResult(topic.name(), state.partition(), Result.OK));
@@ -84,7 +84,7 @@ public record ElectLeaders(boolean unclean, @Nullable List<Partition> partitions
     IntPredicate active = Partitions.serving(image, topic, state);
     return unclean
         ? LeaderElector.electAny(state, active)
-        : LeaderElector.electPreferred(state, active);
+        : LeaderElector.electPreferred(state, active.and(id -> !image.isSlow(id)));
   }
 
   private static Result result(
@@ -108,7 +108,7 @@ public record ElectLeaders(boolean unclean, @Nullable List<Partition> partitions
             ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE,
             "preferred leader "
                 + state.preferredLeader()
-                + " is not alive and in the ISR "
+                + " is down, slow or not in the ISR "
                 + state.isr());
   }
 }

@@ -34,6 +34,7 @@ public final class Operations {
           new Operation<>(20, ReadMetadata.class, ReadMetadata.Response.class),
           new Operation<>(21, UpdateFeatures.class, Result.class),
           new Operation<>(22, ChangeVoters.class, Result.class),
+          new Operation<>(26, ReportPeers.class, Result.class),
           new Operation<>(27, ClaimStorage.class, Result.class),
           new Operation<>(30, CreateAcls.class, Result.class),
           new Operation<>(31, DeleteAcls.class, DeleteAcls.Response.class),

@@ -12,6 +12,7 @@ import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.BrokerRecord;
 import io.millrace.metadata.record.MetadataRecord.BrokerStateRecord;
 import io.millrace.metadata.record.MetadataRecord.BrokerStorageRecord;
+import io.millrace.metadata.record.RecordKey;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
@@ -110,6 +111,9 @@ public record RegisterBroker(
     changes.add(MetadataChange.put(new BrokerStateRecord(brokerId, true, false)));
     if (old == null) {
       changes.addAll(Memberships.registered(image, brokerId));
+    }
+    if (old != null && old.slowMark() != null) {
+      changes.add(MetadataChange.delete(new RecordKey.BrokerSlowness(brokerId)));
     }
     if (old != null && !old.storage().equals(BrokerStorage.WELL)) {
       // The disks may have been replaced or repaired. The broker reports them again.

@@ -41,6 +41,7 @@ public record UnregisterBroker(int brokerId) implements ControllerRequest<Result
     // Also when all disks work: the key stays after a disk was repaired.
     changes.add(MetadataChange.delete(new RecordKey.BrokerStorage(brokerId)));
     changes.add(MetadataChange.delete(new RecordKey.BrokerMembership(brokerId)));
+    changes.add(MetadataChange.delete(new RecordKey.BrokerSlowness(brokerId)));
     changes.add(MetadataChange.delete(new RecordKey.Broker(brokerId)));
     // These configs applied to this broker, not to a later one with the same id.
     ConfigResource resource = ConfigResource.broker(brokerId);

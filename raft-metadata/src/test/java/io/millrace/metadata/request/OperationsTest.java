@@ -11,6 +11,7 @@ import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.CredentialsImage;
 import io.millrace.metadata.image.DelegationToken;
 import io.millrace.metadata.image.Endpoint;
+import io.millrace.metadata.image.Slowness;
 import io.millrace.metadata.kv.QuorumStatus;
 import io.millrace.metadata.kv.VoterChange;
 import io.millrace.protocol.ErrorCode;
@@ -66,6 +67,13 @@ class OperationsTest {
         new Example<>(new ReportSizes(1, 2, Map.of(ID, Map.of(0, 5L, 7, 1L << 40)), -7L), ERROR),
         new Example<>(
             new ReportStorage(1, 2, new BrokerStorage(true, 1, Map.of(ID, List.of(0, 7)))), ERROR),
+        new Example<>(
+            new ReportPeers(
+                1,
+                2,
+                Map.of(3, new Slowness(Slowness.Cause.SLOW_DISK, 300, 2, "/data")),
+                List.of(3)),
+            ERROR),
         new Example<>(new CreateAcls(List.of(acl)), ERROR),
         new Example<>(
             new DeleteAcls(List.of(AclFilter.ALL, AclFilter.of(acl))),

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -256,6 +257,23 @@ public final class SimulatedQuorum {
     @Override
     public KvView view() {
       return applied.view();
+    }
+
+    @Override
+    public CompletableFuture<Void> moveLeadershipFrom(Set<Integer> slowNodes) {
+      if (leader != id || !slowNodes.contains(id)) {
+        return CompletableFuture.completedFuture(null);
+      }
+      CompletableFuture<Void> done = new CompletableFuture<>();
+      later(
+          () -> {
+            nodes.keySet().stream()
+                .filter(one -> !slowNodes.contains(one))
+                .findFirst()
+                .ifPresent(SimulatedQuorum.this::elect);
+            done.complete(null);
+          });
+      return done;
     }
 
     @Override
