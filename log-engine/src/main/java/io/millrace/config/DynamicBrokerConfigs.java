@@ -102,6 +102,13 @@ public final class DynamicBrokerConfigs {
                   + " 0 for never. If you use a properties file, set it on the voters.")
           .usable(0L, Integer.MAX_VALUE * 1_000L);
 
+  public static final ConfigKey<Boolean> SLOW_DETECTION =
+      ConfigKey.bool(
+          "slow.broker.detection.enable",
+          true,
+          "Moves leadership away from a broker that is much slower than its peers, and takes it out of"
+              + " the in-sync replicas until it has recovered. If you use a properties file, set it on all brokers.");
+
   /** See {@code MetadataImage.isCordoned}. */
   static final ConfigKey<String> CORDONED =
       new ConfigKey<>(
@@ -146,10 +153,12 @@ public final class DynamicBrokerConfigs {
           CLEANER_THREADS,
           HEAL_AFTER,
           MAX_CONNECTIONS,
-          PRODUCER_EXPIRATION_MS);
+          PRODUCER_EXPIRATION_MS,
+          SLOW_DETECTION);
 
   /** The active controller uses these for the whole cluster. */
-  private static final Set<ConfigKey<?>> CLUSTER_WIDE = Set.of(AUTO_REBALANCE, HEAL_AFTER);
+  private static final Set<ConfigKey<?>> CLUSTER_WIDE =
+      Set.of(AUTO_REBALANCE, HEAL_AFTER, SLOW_DETECTION);
 
   /** Defaults of topic configs that are not read again while the broker runs. */
   private static final Set<ConfigKey<?>> FIXED =

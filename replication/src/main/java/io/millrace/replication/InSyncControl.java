@@ -4,6 +4,7 @@ import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.PartitionLog;
 import io.millrace.metadata.image.BrokerImage;
+import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.replication.leader.InSyncReplicas;
@@ -11,6 +12,7 @@ import io.millrace.replication.leader.InSyncRules;
 import io.millrace.replication.leader.IsrAnswer;
 import io.millrace.replication.leader.IsrProposal;
 import io.millrace.replication.leader.ReplicaProgress;
+import io.millrace.replication.leader.SlowReplicaRule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
@@ -55,6 +57,7 @@ final class InSyncControl {
   void start() {
     lagTimer = loop.schedule(this::checkLag, maxLagNanos / 2);
     releaseEligible();
+    dropSlowFollowers();
   }
 
   void close() {
@@ -103,6 +106,20 @@ final class InSyncControl {
     }
     leader.onInSyncChanged();
     releaseEligible();
+    dropSlowFollowers();
+  }
+
+  /** Proposes to go on without the followers on slow brokers, as far as the partition can. */
+  void dropSlowFollowers() {
+    MetadataImage image = context.image().get();
+    if (isr.isProposed() || leader.isClosed() || accepted().stream().noneMatch(image::isSlow)) {
+      return;
+    }
+    List<Integer> rest =
+        SlowReplicaRule.shrink(accepted(), context.nodeId(), leader.minInSync(), image::isSlow);
+    if (rest.size() < size()) {
+      propose(rest, "a broker is slow");
+    }
   }
 
   /**
@@ -127,6 +144,7 @@ final class InSyncControl {
     }
     lagTimer = loop.schedule(this::checkLag, maxLagNanos / 2);
     releaseEligible(); // the settings may have changed
+    dropSlowFollowers();
     if (isr.isProposed() || isr.accepted().size() == 1) {
       return;
     }
@@ -160,6 +178,7 @@ final class InSyncControl {
             replica.durableEnd(), log.highWatermark(), leader.epochStartOffset())
         || context.clock().monotonicNanos() - quietUntilNanos < 0
         || !isEligible(replica)
+        || (context.image().get().isSlow(replica.replicaId()) && size() >= leader.minInSync())
         || !leader.deletions().admits(replica.logStart())) {
       return;
     }

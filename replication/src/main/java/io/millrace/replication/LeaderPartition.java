@@ -5,6 +5,7 @@ import io.millrace.concurrent.SingleWriter;
 import io.millrace.log.AppendResult;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.TransactionMarker;
+import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.MemoryRecords;
@@ -153,10 +154,20 @@ final class LeaderPartition implements PartitionRole {
    */
   boolean isConfirmed() {
     return switch (context.standing().get()) {
-      case CONFIRMED -> true;
+      case CONFIRMED -> !isReplacedAsSlow();
       case UNCONFIRMED -> silentReplicas().isEmpty();
       case FENCED -> false;
     };
+  }
+
+  /** If the append loop hangs on its disk, this role outlives its epoch while heartbeats go on. */
+  private boolean isReplacedAsSlow() {
+    MetadataImage image = context.image().get();
+    if (!image.isSlow(context.nodeId())) {
+      return false;
+    }
+    PartitionImage state = image.topics().partition(log.id().topicId(), log.id().partition());
+    return state != null && state.leaderEpoch() > leaderEpoch;
   }
 
   /**
@@ -196,6 +207,9 @@ final class LeaderPartition implements PartitionRole {
   String whyUnconfirmed() {
     String leading =
         "broker " + context.nodeId() + " leads " + log.id() + " in leader epoch " + leaderEpoch;
+    if (isReplacedAsSlow()) {
+      return leading + ", but it is slow, and another leader was elected";
+    }
     return context.standing().get() == BrokerStanding.FENCED
         ? leading + ", but the controller has fenced it: another leader is being elected"
         : leading
@@ -605,6 +619,10 @@ final class LeaderPartition implements PartitionRole {
   }
 
   // ---- metadata
+
+  void dropSlowFollowers() {
+    inSync.dropSlowFollowers();
+  }
 
   /** Applies a newer state of the same leader epoch. */
   void onState(PartitionImage state) {

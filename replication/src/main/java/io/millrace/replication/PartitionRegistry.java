@@ -322,6 +322,9 @@ public final class PartitionRegistry implements ImageListener {
     applied = image;
     change(delta);
     reconfigure(delta);
+    if (delta.brokers().stream().anyMatch(image::isSlow)) {
+      partitions.values().forEach(ReplicatedPartition::dropSlowFollowers);
+    }
   }
 
   private void change(MetadataDelta delta) {

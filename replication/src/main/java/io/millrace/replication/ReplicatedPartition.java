@@ -525,6 +525,17 @@ public final class ReplicatedPartition {
     loop.execute(() -> role.apply(state, onRole));
   }
 
+  /** A broker was marked as slow. */
+  void dropSlowFollowers() {
+    boolean unused = // the next check of the lag does it too
+        loop.tryExecute(
+            () -> {
+              if (role.now() instanceof LeaderPartition leader) {
+                leader.dropSlowFollowers();
+              }
+            });
+  }
+
   /** Takes the log out of service, so that it can be rebuilt. */
   void takeOutOfService(String reason) {
     loop.execute(

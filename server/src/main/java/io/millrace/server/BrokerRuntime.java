@@ -31,6 +31,7 @@ import io.millrace.replication.ReplicationConfig;
 import io.millrace.replication.RoleSnapshot;
 import io.millrace.replication.StorageKeeper;
 import io.millrace.replication.TopicSettings;
+import io.millrace.replication.health.PeerWatch;
 import io.millrace.server.acl.AccessControl;
 import io.millrace.server.acl.Permissions;
 import io.millrace.server.config.NodeConfig;
@@ -53,6 +54,7 @@ import io.millrace.server.peer.BrokerFetchers;
 import io.millrace.server.peer.MarkerRequests;
 import io.millrace.server.peer.OpenTransactions;
 import io.millrace.server.peer.PartitionEnds;
+import io.millrace.server.peer.Probes;
 import io.millrace.server.peer.QueueRegistrations;
 import io.millrace.server.peer.TransactionQuestions;
 import java.io.IOException;
@@ -83,6 +85,7 @@ final class BrokerRuntime {
   private final GroupService groups;
   private final TransactionService transactions;
   private final ShareService shares;
+  private final PeerWatch peers;
   private final HangingTransactions hanging;
   private final StorageKeeper storage;
   private final SizeReporter sizes;
@@ -155,6 +158,7 @@ final class BrokerRuntime {
             config, metadata, registry, settings, brokers, coordinatorLoops, clock, budgets);
     registry.onLeadership(
         LeadershipListener.all(groups.roles(), transactions.roles(), shares.roles()));
+    this.peers = SlowBrokerWatch.create(node, metadata, brokers, logs);
     this.hanging =
         new HangingTransactions(
             registry::partitions,
@@ -351,7 +355,7 @@ final class BrokerRuntime {
   }
 
   RequestProcessor dispatcher() {
-    return dispatcher;
+    return new Probes.Responder(dispatcher, peers::ownDisk);
   }
 
   GroupLags newLags(HeapBudgets budgets) {
@@ -372,6 +376,7 @@ final class BrokerRuntime {
     metadata.addListener(registry);
     metadata.addListener(groups);
     metadata.addListener(shares);
+    peers.start();
     groups.start();
     shares.start();
     storage.start();
@@ -505,6 +510,7 @@ final class BrokerRuntime {
     metadata.removeListener(registry);
     metadata.removeListener(groups);
     metadata.removeListener(shares);
+    peers.close();
     groups.stop();
     transactions.stop();
     shares.stop();

@@ -49,6 +49,7 @@ final class BrokerService implements NodeService {
             settings);
     runtime.publishMetrics(context.metrics());
     NettyServer server = listeners.server();
+    metadata.addListener(SlowBrokerWatch.disconnectWhenDiskHangs(context.nodeId(), server));
     context.broker(
         new BrokerAccess(
             listeners.logins(),

@@ -129,8 +129,27 @@ final class SimulatedCluster implements AutoCloseable {
     finish();
   }
 
+  /** Starts the nodes and their load, for a test that makes its own faults. */
+  void startWithoutFaults() {
+    quorum.foul = false;
+    nodes.values().forEach(SimulatedNode::start);
+    createTopic();
+    for (int i = 0; i < partitions; i++) {
+      producers.add(new SimulatedProducer(this, i, false));
+      new SimulatedConsumer(this, i);
+    }
+  }
+
+  SimulatedScheduler time() {
+    return time;
+  }
+
+  Fate fate() {
+    return fate;
+  }
+
   /** Ends the faults and the load, and checks what is left. */
-  private void finish() {
+  void finish() {
     makePeace();
     time.runUntil(
         "producers idle",

@@ -5,8 +5,10 @@ import io.millrace.concurrent.EventLoop;
 import io.millrace.replication.ReadRequest;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +27,7 @@ final class SimulatedNetwork {
   private final Clock clock;
   private final SplittableRandom random;
   private final Set<Long> cuts = new HashSet<>();
+  private final Map<Integer, Pause> pauses = new HashMap<>();
   private final List<Connection> connections = new ArrayList<>();
 
   SimulatedNetwork(EventLoop loop, Clock clock, SplittableRandom random) {
@@ -47,6 +50,11 @@ final class SimulatedNetwork {
 
   void cut(int a, int b) {
     cuts.add(link(a, b));
+  }
+
+  /** Freezes the process of a node. Messages to it wait meanwhile. */
+  Pause pauseOf(int node) {
+    return pauses.computeIfAbsent(node, id -> new Pause());
   }
 
   void healAll() {
@@ -133,7 +141,7 @@ final class SimulatedNetwork {
       loop.schedule(
           () -> {
             if (!isCut(from, to) && !dead && (!broken || arrivesAfterReset)) {
-              arrive(handler, answer);
+              pauseOf(to).pass(() -> arrive(handler, answer));
             }
           },
           lastThere - now);
@@ -158,7 +166,9 @@ final class SimulatedNetwork {
                   (value, failure) -> {
                     long now = clock.monotonicNanos();
                     lastBack = Math.max(lastBack, now + delay());
-                    loop.schedule(() -> deliver(answer, value, failure), lastBack - now);
+                    loop.schedule(
+                        () -> pauseOf(from).pass(() -> deliver(answer, value, failure)),
+                        lastBack - now);
                   }));
     }
 

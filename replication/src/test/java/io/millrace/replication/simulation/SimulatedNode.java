@@ -24,6 +24,7 @@ import io.millrace.replication.ReplicationConfig;
 import io.millrace.replication.StorageKeeper;
 import io.millrace.replication.TopicSettings;
 import io.millrace.replication.follower.LeaderEndpoint;
+import io.millrace.replication.health.PeerWatch;
 import io.millrace.replication.leader.IsrProposal;
 import java.io.IOException;
 import java.time.Duration;
@@ -80,6 +81,13 @@ final class SimulatedNode {
   private long clockErrorMillis;
   private int lives;
   private long busyUntil;
+
+  /** Blocks the loops that use the disk. */
+  final Pause hungDisk = new Pause();
+
+  /** How long a flush takes; 0 for a random time. To use it, set it before the start. */
+  long flushNanos;
+
   private @Nullable Running running;
 
   /** The state that a crash loses. */
@@ -133,6 +141,22 @@ final class SimulatedNode {
     clockErrorMillis += jump.toMillis();
   }
 
+  /** Probes other brokers until this run ends. */
+  PeerWatch watchPeers(PeerWatch.Network peers) {
+    Running run = Objects.requireNonNull(running);
+    PeerWatch watch =
+        new PeerWatch(
+            id,
+            run.metadata::image,
+            () -> true,
+            run.logs::sampleSlowestDisk,
+            peers,
+            loop(run.life, "probes", () -> 0),
+            clock);
+    watch.start();
+    return watch;
+  }
+
   /** How a disk fails. */
   enum DiskFault {
     WRITES_FAIL,
@@ -166,7 +190,10 @@ final class SimulatedNode {
     Life life = new Life(id, ++lives);
     boolean slowDisk = random.nextInt(3) == 0;
     LongSupplier flushTime =
-        () -> random.nextLong(100_000, slowDisk && random.nextInt(10) == 0 ? SLOW : 2_000_000);
+        () ->
+            flushNanos > 0
+                ? flushNanos
+                : random.nextLong(100_000, slowDisk && random.nextInt(10) == 0 ? SLOW : 2_000_000);
     EventLoop append = loop(life, "append", this::timeInAppendQueue);
     EventLoop flush = loop(life, "flush", flushTime);
     EventLoop clean = loop(life, "clean", flushTime);
@@ -181,7 +208,7 @@ final class SimulatedNode {
             new LogManagerConfig(
                     logConfig, tailBytes, ProducerExpiration.DEFAULT, 60_000L, 700L, CLEANER)
                 // Small, so that it fills. Every other node flushes it on the append loop.
-                .with(new JournalConfig(64 << 10, id % 2)),
+                .with(new JournalConfig(64 << 10, flushNanos > 0 ? 0 : id % 2)),
             List.of(new LogDirectory(disk, append, List.of(flush), List.of(clean))),
             clock);
     ReplicaContext context =
@@ -235,8 +262,10 @@ final class SimulatedNode {
   }
 
   private EventLoop loop(Life life, String name, LongSupplier slowness) {
+    EventLoop inner =
+        new PausedLoop(time.loop(name + "-" + id + "." + life.number), network.pauseOf(id));
     return new NodeLoop(
-        time.loop(name + "-" + id + "." + life.number),
+        name.equals("append") || name.equals("flush") ? new PausedLoop(inner, hungDisk) : inner,
         time,
         life,
         slowness,

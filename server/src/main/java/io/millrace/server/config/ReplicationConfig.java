@@ -110,6 +110,7 @@ public record ReplicationConfig(
         REBALANCE_CHECK,
         CONTROLLED_SHUTDOWN,
         DynamicBrokerConfigs.AUTO_REBALANCE,
+        DynamicBrokerConfigs.SLOW_DETECTION,
         DynamicBrokerConfigs.HEAL_AFTER);
   }
 

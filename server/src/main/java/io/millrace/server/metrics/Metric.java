@@ -24,6 +24,8 @@ public enum Metric {
   // ---- the cluster, as each node sees it
   CLUSTER_BROKERS(Type.GAUGE, "Registered brokers."),
   CLUSTER_BROKERS_DOWN(Type.GAUGE, "Registered brokers that are fenced."),
+  CLUSTER_SLOW_BROKER(
+      Type.GAUGE, "1 for each broker that is much slower than its peers.", "broker", "cause"),
   CLUSTER_PARTITIONS(Type.GAUGE, "Partitions of all topics."),
   CLUSTER_LEADERLESS_PARTITIONS(Type.GAUGE, "Partitions without a leader."),
   CLUSTER_UNDER_REPLICATED_PARTITIONS(

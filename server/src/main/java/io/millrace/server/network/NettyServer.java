@@ -168,6 +168,11 @@ public final class NettyServer implements AutoCloseable {
     listeners.forEach(channel -> channel.config().setAutoRead(true));
   }
 
+  /** Closes the connections, without waiting. New ones are accepted. Any thread. */
+  public void closeConnections() {
+    connections.close();
+  }
+
   /** Closes the ports; connections stay. */
   public void stopAccepting() {
     listeners.forEach(channel -> channel.close().syncUninterruptibly());

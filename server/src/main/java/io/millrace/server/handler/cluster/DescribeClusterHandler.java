@@ -5,6 +5,7 @@ import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.Membership;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.Slowness;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.protocol.ErrorCode;
@@ -73,6 +74,7 @@ final class DescribeClusterHandler implements RequestHandler<DescribeClusterRequ
                 .rack(broker.rack())
                 .isFenced(request.includeFencedBrokers() && isFenced(broker))
                 .condition(condition(image, broker))
+                .slowReason(showsReplicas ? slowReason(image, broker) : "")
                 .replicaCount(replicas.getOrDefault(broker.id(), showsReplicas ? 0 : -1))
                 .build());
       }
@@ -103,6 +105,11 @@ final class DescribeClusterHandler implements RequestHandler<DescribeClusterRequ
       }
     }
     return counts;
+  }
+
+  private static String slowReason(MetadataImage image, BrokerImage broker) {
+    Slowness slowness = image.slowness(broker.id());
+    return slowness == null || broker.fenced() ? "" : slowness.reason();
   }
 
   private static String condition(MetadataImage image, BrokerImage broker) {

@@ -1,0 +1,58 @@
+package io.millrace.replication.health;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.log.DiskDelay;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** The probes of one registration of another broker. At most one is in flight. */
+@ConfinedTo("the loop of the PeerWatch")
+final class ProbedBroker {
+  private record Answer(long nanos, DiskDelay disk) {}
+
+  /** A refused connection says nothing about speed, and the controller finds dead brokers. */
+  private static final Answer FAILED = new Answer(Delays.UNKNOWN, DiskDelay.NONE);
+
+  private final long epoch;
+  private final Clock clock;
+  private final Supplier<CompletableFuture<DiskDelay>> probe;
+  private final BrokerDelays delays = new BrokerDelays();
+  private CompletableFuture<Answer> answer = CompletableFuture.completedFuture(FAILED);
+
+  /** The fastest answer so far. It is subtracted, because a distant broker is not a slow one. */
+  private long distanceNanos = Long.MAX_VALUE;
+
+  ProbedBroker(long epoch, Clock clock, Supplier<CompletableFuture<DiskDelay>> probe) {
+    this.epoch = epoch;
+    this.clock = clock;
+    this.probe = probe;
+  }
+
+  long epoch() {
+    return epoch;
+  }
+
+  BrokerDelays delays() {
+    return delays;
+  }
+
+  void nextRound() {
+    if (!answer.isDone()) {
+      delays.silent(distanceNanos == Long.MAX_VALUE ? 0 : distanceNanos);
+      return;
+    }
+    Answer last = answer.join();
+    if (last.nanos >= 0) {
+      distanceNanos = Math.min(distanceNanos, last.nanos);
+    }
+    delays.answered(last.nanos < 0 ? Delays.UNKNOWN : last.nanos - distanceNanos, last.disk);
+    long sent = clock.monotonicNanos();
+    answer =
+        probe
+            .get()
+            .handle(
+                (disk, failure) ->
+                    failure == null ? new Answer(clock.monotonicNanos() - sent, disk) : FAILED);
+  }
+}

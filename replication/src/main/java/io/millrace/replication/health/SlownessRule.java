@@ -1,0 +1,109 @@
+package io.millrace.replication.health;
+
+import io.millrace.metadata.image.Slowness;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares a broker with its peers. A delay counts only if it is long in itself and many times the
+ * usual one, which is the median of the peers. Pure.
+ *
+ * @param peers the observer and the other brokers that it probes, except those marked as slow
+ */
+record SlownessRule(BrokerDelays broker, List<BrokerDelays> peers) {
+  static final long HARMLESS_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  /** A process that has just started is slow for a while. */
+  private static final int WARM_UP_ROUNDS = 48;
+
+  /** A pause of one second is shorter. */
+  private static final int SILENT_ROUNDS = 6;
+
+  private static final int HUNG_ROUNDS = 14;
+  private static final int STALL_FACTOR = 5;
+
+  private static final Limit SLOW = new Limit(Delays.ROUNDS, 80, HARMLESS_NANOS, 10);
+
+  /** Stricter than {@link #SLOW}, so that a broker near that limit does not come and go. */
+  private static final Limit UNSTEADY = new Limit(30, 90, HARMLESS_NANOS / 2, 5);
+
+  /** A percentile of some rounds must stay below the floor, or below a multiple of the usual. */
+  private record Limit(int rounds, int percentile, long floorNanos, int factor) {}
+
+  /** Why the broker is slow; null if it is not. */
+  @Nullable Slowness find() {
+    long warmRounds = broker.rounds() - WARM_UP_ROUNDS;
+    if (warmRounds <= 0) {
+      return null;
+    }
+    Slowness stall = findStall();
+    return stall != null ? stall : findExcess(SLOW, (int) Math.min(warmRounds, SLOW.rounds));
+  }
+
+  boolean isSteady() {
+    return find() == null && findStall() == null && findExcess(UNSTEADY, UNSTEADY.rounds) == null;
+  }
+
+  private @Nullable Slowness findStall() {
+    Slowness silence = stall(Slowness.Cause.NO_ANSWER, broker.silentNanos(), SILENT_ROUNDS);
+    return silence != null
+        ? silence
+        : stall(Slowness.Cause.HUNG_DISK, broker.hungNanos(), HUNG_ROUNDS);
+  }
+
+  private @Nullable Slowness stall(Slowness.Cause cause, long nanos, int rounds) {
+    if (nanos < rounds * BrokerDelays.ROUND_NANOS) {
+      return null;
+    }
+    // Idle disks count as fast here, because the stall may be what keeps them idle.
+    long usual = Math.max(0, usual(cause, 100, rounds));
+    return nanos >= STALL_FACTOR * usual ? slowness(cause, nanos, usual) : null;
+  }
+
+  private @Nullable Slowness findExcess(Limit limit, int rounds) {
+    Slowness answers = excess(Slowness.Cause.SLOW_ANSWERS, limit, rounds);
+    return answers != null ? answers : excess(Slowness.Cause.SLOW_DISK, limit, rounds);
+  }
+
+  private @Nullable Slowness excess(Slowness.Cause cause, Limit limit, int rounds) {
+    Delays delays = delays(broker, cause);
+    int needed = limit.rounds * (100 - limit.percentile) / 100;
+    if (delays.countAtLeast(limit.floorNanos, rounds) < needed) {
+      return null;
+    }
+    // Peers that slow down together cross the limit a few rounds apart. Their higher percentile
+    // rises first, so the broker that happens to be ahead does not stand out.
+    long usual = usual(cause, (100 + limit.percentile) / 2, rounds);
+    return usual >= 0 && delays.countAtLeast(limit.factor * usual, rounds) >= needed
+        ? slowness(cause, delays.percentile(limit.percentile, rounds), usual)
+        : null;
+  }
+
+  /** The upper median, so that half of the peers being slow makes that the usual speed. */
+  private long usual(Slowness.Cause cause, int percentile, int rounds) {
+    long[] known =
+        peers.stream()
+            .mapToLong(peer -> delays(peer, cause).percentile(percentile, rounds))
+            .filter(nanos -> nanos >= 0)
+            .sorted()
+            .toArray();
+    return known.length == 0 ? Delays.UNKNOWN : known[known.length / 2];
+  }
+
+  private static Delays delays(BrokerDelays of, Slowness.Cause cause) {
+    return isDisk(cause) ? of.flushes() : of.answers();
+  }
+
+  private static boolean isDisk(Slowness.Cause cause) {
+    return cause == Slowness.Cause.HUNG_DISK || cause == Slowness.Cause.SLOW_DISK;
+  }
+
+  private Slowness slowness(Slowness.Cause cause, long nanos, long usual) {
+    return new Slowness(
+        cause,
+        TimeUnit.NANOSECONDS.toMillis(nanos),
+        TimeUnit.NANOSECONDS.toMillis(usual),
+        isDisk(cause) ? broker.slowDirectory() : "");
+  }
+}

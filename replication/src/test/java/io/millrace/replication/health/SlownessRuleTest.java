@@ -1,0 +1,83 @@
+package io.millrace.replication.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.log.DiskDelay;
+import io.millrace.metadata.image.Slowness;
+import io.millrace.metadata.simulation.SimulatedScheduler;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntToLongFunction;
+import org.junit.jupiter.api.Test;
+
+class SlownessRuleTest {
+  private static final long MILLI = 1_000_000;
+  private static final BrokerDelays FAST = answering(round -> 1);
+
+  @Test
+  void delay_mustBeLongAndManyTimesTheUsual() {
+    assertThat(rule(answering(round -> 40), FAST).find()).isNull();
+    assertThat(rule(answering(round -> 300), answering(round -> 40)).find()).isNull();
+    assertThat(rule(answering(round -> 300), FAST).find())
+        .isEqualTo(new Slowness(Slowness.Cause.SLOW_ANSWERS, 300, 1, ""));
+  }
+
+  @Test
+  void brokerNearTheLimit_isNeitherSlowNorSteady() {
+    SlownessRule rule = rule(answering(round -> round % 7 == 0 ? 300 : 1), FAST);
+
+    assertThat(rule.find()).isNull();
+    assertThat(rule.isSteady()).isFalse();
+  }
+
+  @Test
+  void slowStart_doesNotCount() {
+    assertThat(rule(answering(round -> round < 48 ? 300 : 1), FAST).find()).isNull();
+  }
+
+  @Test
+  void diskBesideIdleOnes_isSlowOnlyIfItHangs() {
+    BrokerDelays busy = answering(round -> 1);
+    for (int round = 0; round < Delays.ROUNDS; round++) {
+      busy.answered(MILLI, new DiskDelay("/data", 200 * MILLI, 0));
+    }
+    assertThat(rule(busy, FAST).find()).isNull();
+
+    busy.answered(MILLI, new DiskDelay("/data", DiskDelay.IDLE, 3_000 * MILLI));
+    assertThat(rule(busy, FAST).find())
+        .isEqualTo(new Slowness(Slowness.Cause.HUNG_DISK, 3_000, 0, "/data"));
+  }
+
+  @Test
+  void distantBroker_isNotSlow() {
+    SimulatedScheduler time = new SimulatedScheduler(new SplittableRandom(1));
+    ProbedBroker distant =
+        new ProbedBroker(
+            1,
+            time,
+            () -> {
+              CompletableFuture<DiskDelay> answer = new CompletableFuture<>();
+              time.loop("network").schedule(() -> answer.complete(DiskDelay.NONE), 250 * MILLI);
+              return answer;
+            });
+    for (int round = 0; round < 200; round++) {
+      distant.nextRound();
+      time.runFor(BrokerDelays.ROUND_NANOS);
+    }
+
+    assertThat(rule(distant.delays(), FAST).isSteady()).isTrue();
+  }
+
+  private static SlownessRule rule(BrokerDelays broker, BrokerDelays other) {
+    return new SlownessRule(broker, List.of(FAST, other));
+  }
+
+  private static BrokerDelays answering(IntToLongFunction millisInRound) {
+    BrokerDelays delays = new BrokerDelays();
+    for (int round = 0; round < 100; round++) {
+      delays.answered(millisInRound.applyAsLong(round) * MILLI, DiskDelay.NONE);
+    }
+    return delays;
+  }
+}
