@@ -12,6 +12,16 @@ groups:
             Run 'millrace node status' on its machine and read its log. If the node runs, request /metrics with curl. The
             answer says whether it is still starting, or which login, permission or host name is missing.
 
+      - alert: MillraceBrokerSlow
+        expr: max by (job, broker, cause) (millrace_cluster_slow_broker) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Broker {{ $labels.broker }} is much slower than its peers ({{ $labels.cause }})"
+          description: >-
+            Other brokers do its work. 'millrace cluster status' says what was measured. Check the disks, CPU and network
+            of its machine.
+
       - alert: MillraceBrokerDown
         expr: max by (job) (millrace_cluster_brokers_down) > 0
         for: 5m

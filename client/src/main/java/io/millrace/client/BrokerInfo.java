@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param replicaCount the number of its replicas, including those of topics that the caller may not
  *     see; -1 if it is unknown. Only {@link Admin#describeCluster()} returns it, with permission to
  *     describe the cluster
+ * @param slowReason why the cluster has moved work away from the broker; null if it is not slow. It
+ *     is returned on the same conditions as {@code replicaCount}
  */
 public record BrokerInfo(
     int id,
@@ -22,7 +24,8 @@ public record BrokerInfo(
     @Nullable String rack,
     boolean fenced,
     Condition condition,
-    int replicaCount) {
+    int replicaCount,
+    @Nullable String slowReason) {
 
   /** How the cluster treats a broker when it places replicas. */
   public enum Condition {
@@ -56,6 +59,18 @@ public record BrokerInfo(
     this(id, host, port, rack, fenced, Condition.NORMAL, -1);
   }
 
+  /** A broker that is not slow. */
+  public BrokerInfo(
+      int id,
+      String host,
+      int port,
+      @Nullable String rack,
+      boolean fenced,
+      Condition condition,
+      int replicaCount) {
+    this(id, host, port, rack, fenced, condition, replicaCount, null);
+  }
+
   /** A broker that is not fenced. */
   public BrokerInfo(int id, String host, int port, @Nullable String rack) {
     this(id, host, port, rack, false);
@@ -73,6 +88,9 @@ public record BrokerInfo(
 
   /** The human-readable state, such as "alive", "fenced" or "fenced, draining". */
   public String state() {
+    if (slowReason != null && !fenced) {
+      return condition == Condition.NORMAL ? "slow" : "slow, " + condition;
+    }
     return switch (condition) {
       case NORMAL -> fenced ? "fenced" : "alive";
       case LOST -> "lost";

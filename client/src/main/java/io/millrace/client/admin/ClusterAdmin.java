@@ -249,7 +249,8 @@ public final class ClusterAdmin implements Admin {
               broker.rack(),
               broker.isFenced(),
               BrokerInfo.Condition.of(broker.condition()),
-              broker.replicaCount()));
+              broker.replicaCount(),
+              broker.slowReason().isEmpty() ? null : broker.slowReason()));
     }
     brokers.sort(Comparator.comparingInt(BrokerInfo::id));
     return new ClusterDescription(answer.clusterId(), answer.controllerId(), brokers);

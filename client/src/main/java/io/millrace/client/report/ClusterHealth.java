@@ -106,6 +106,18 @@ public record ClusterHealth(
     return quorum.voters().stream().allMatch(voter -> quorum.hasAnsweredWithin(voter, millis));
   }
 
+  /** One problem for each broker that is much slower than its peers. */
+  public static List<Problem> slowBrokers(List<BrokerInfo> brokers) {
+    return brokers.stream()
+        .filter(broker -> broker.slowReason() != null)
+        .map(
+            broker ->
+                new Problem(
+                    "Broker " + broker.id() + " is slow: " + broker.slowReason(),
+                    "Check its machine. It gets its work back when it has recovered."))
+        .toList();
+  }
+
   /** What is wrong, with causes before their effects. */
   public List<Problem> problems() {
     List<Problem> problems = new ArrayList<>();
@@ -127,6 +139,7 @@ public record ClusterHealth(
                 "Start the node. If it is lost: millrace broker drain " + broker.id()));
       }
     }
+    problems.addAll(slowBrokers(cluster.brokers()));
     disks
         .advice()
         .forEach(advice -> problems.add(new Problem("A log directory is out of service", advice)));

@@ -25,6 +25,7 @@ import picocli.CommandLine.Mixin;
     footer = {
       "  alive      works as usual",
       "  fenced     is down, starting, or cannot reach the controller",
+      "  slow       is much slower than the others, which do its work; see 'cluster status'",
       "  joining    gets its share of the partitions",
       "  cordoned   keeps its replicas and gets no new ones",
       "  draining   its replicas move to other brokers",
@@ -71,6 +72,7 @@ final class BrokerListCommand implements Callable<Integer> {
       one.put("port", broker.port());
       one.put("rack", broker.rack());
       one.put("fenced", broker.fenced());
+      one.put("slowReason", broker.slowReason());
       one.put("condition", broker.condition().toString());
       one.put("leaders", survey.leaders(broker.id()));
       one.put("replicas", survey.replicas(broker.id()));

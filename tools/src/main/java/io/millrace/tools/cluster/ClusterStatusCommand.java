@@ -150,6 +150,8 @@ final class ClusterStatusCommand implements Callable<Integer> {
           load.replicas());
     }
     console.print(brokers);
+    ClusterHealth.slowBrokers(health.cluster().brokers())
+        .forEach(slow -> console.say(slow.summary() + ". " + slow.advice()));
     health.disks().advice().forEach(console::say);
     console.say("");
     console.say(
@@ -225,6 +227,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
       one.put("port", broker.port());
       one.put("rack", broker.rack());
       one.put("fenced", broker.fenced());
+      one.put("slowReason", broker.slowReason());
       one.put("condition", broker.condition().toString());
       one.put("failedDirectories", health.disks().paths(broker.id(), false));
       one.put("fullDirectories", health.disks().paths(broker.id(), true));

@@ -5,6 +5,7 @@ import io.millrace.client.LogDirectory;
 import io.millrace.client.PartitionDescription;
 import io.millrace.client.QuorumDescription;
 import io.millrace.client.TopicDescription;
+import io.millrace.client.report.ClusterHealth;
 import io.millrace.tools.doctor.Finding.Severity;
 import io.millrace.tools.output.ByteCount;
 import java.util.ArrayList;
@@ -46,6 +47,9 @@ final class RiskChecks {
         "brokers that are down",
         cluster.brokers().stream().filter(BrokerInfo::fenced).map(BrokerInfo::id).toList(),
         "Start them. For one that is gone for good, see: millrace broker --help");
+    ClusterHealth.slowBrokers(cluster.brokers())
+        .forEach(
+            slow -> findings.add(Finding.warning("broker-slow", slow.summary(), slow.advice())));
   }
 
   private void quorum() {

@@ -28,6 +28,7 @@ final class Decisions {
   private static final long MERGE_MILLIS = 5_000;
 
   private static final Pattern BROKER = Pattern.compile("/brokers/(\\d+)/(state|membership)");
+  private static final Pattern SLOWNESS = Pattern.compile("/brokers/(\\d+)/slowness");
   private static final Pattern PARTITION = Pattern.compile("/topics/[^/]+/partitions/\\d+");
 
   record Decision(Instant time, String kind, String summary, String reason) {}
@@ -71,10 +72,13 @@ final class Decisions {
   /** Takes the changes in the order of their revisions. */
   void add(Entry change) {
     Matcher broker = BROKER.matcher(change.key());
+    Matcher slow = SLOWNESS.matcher(change.key());
     if (change.key().isEmpty()) { // the history only counted the rest of this revision
       newestFirst.forEach(tally -> tally.hasMore |= tally.revision == change.revision());
     } else if (Actor.parse(change.actor()).principal() != null) {
       return; // a client asked for it
+    } else if (slow.matches()) {
+      count(change, ofSlowness("Broker " + slow.group(1), change));
     } else if (broker.matches()) {
       count(change, ofBroker("Broker " + broker.group(1), broker.group(2).equals("state"), change));
     } else if (PARTITION.matcher(change.key()).matches()
@@ -103,6 +107,23 @@ final class Decisions {
     if (newestFirst.size() > MAX) {
       newestFirst.removeLast();
     }
+  }
+
+  private static @Nullable Event ofSlowness(String broker, Entry change) {
+    if (change.operation().equals("release slow broker")) {
+      return new Event(
+          "broker", broker + " gets its work back", "It does not count as slow any more.");
+    }
+    if (!change.operation().equals("avoid slow leaders")) {
+      return null;
+    }
+    boolean disk = !parse(change.value()).path("directory").asText("").isEmpty();
+    return new Event(
+        "broker",
+        broker + " counts as slow",
+        disk
+            ? "Its disk took much longer than those of other brokers."
+            : "It took much longer to answer than other brokers.");
   }
 
   private static @Nullable Event ofBroker(String broker, boolean isState, Entry change) {
@@ -200,6 +221,7 @@ final class Decisions {
             : switch (operation) {
               case "give back", "rebalance", "settle brokers" ->
                   "The preferred replica is in sync.";
+              case "avoid slow leaders" -> "Broker " + former + " is slow.";
               case "ControlledShutdown" -> "Broker " + former + " is stopping.";
               case "ReportStorage" -> "A disk or a log of broker " + former + " failed.";
               case "fence", "replace fenced leaders", "Heartbeat", "RegisterBroker" ->

@@ -2,6 +2,11 @@ package io.millrace.console.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.image.Membership;
+import io.millrace.metadata.image.SlowMark;
+import io.millrace.metadata.image.Slowness;
+import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.record.ValueText;
 import io.millrace.metadata.request.ReadMetadata;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -37,6 +42,27 @@ class DecisionsTest {
             "Elected an out-of-sync leader for 1 partition: No in-sync replica was available. Records may be lost.",
             "Broker 2 is out of sync in 1 partition: It did not keep up with the leader.",
             "Began to move at least 2 partitions: Broker 4 joined.");
+  }
+
+  @Test
+  void slowAndLostBrokers_areExplained() {
+    var mark = new SlowMark(new Slowness(Slowness.Cause.HUNG_DISK, 3_000, 1, "/data"), 1);
+    store("avoid slow leaders", new MetadataRecord.BrokerSlownessRecord(3, mark));
+    store("renew slow brokers", new MetadataRecord.BrokerSlownessRecord(3, mark));
+    store("any", new MetadataRecord.BrokerMembershipRecord(3, Membership.LOST));
+
+    assertThat(decisions.newest(10))
+        .map(one -> one.summary() + ": " + one.reason())
+        .containsExactly(
+            "Broker 3 counts as lost: It was down for longer than replica.heal.after.ms.",
+            "Broker 3 counts as slow: Its disk took much longer than those of other brokers.");
+  }
+
+  private void store(String operation, MetadataRecord record) {
+    String key = record.key().text();
+    decisions.add(
+        new ReadMetadata.Entry(
+            key, ValueText.json(key, record.value()), null, 1, 1, "controller", operation, ""));
   }
 
   @Test
