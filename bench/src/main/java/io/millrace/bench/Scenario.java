@@ -9,6 +9,7 @@ import io.millrace.bench.workload.Latency;
 import io.millrace.bench.workload.Move;
 import io.millrace.bench.workload.Produce;
 import io.millrace.bench.workload.Receive;
+import io.millrace.bench.workload.SickNode;
 import io.millrace.bench.workload.SmallRequests;
 import io.millrace.bench.workload.Transactions;
 import io.millrace.bench.workload.Workload;
@@ -37,6 +38,9 @@ public record Scenario(String name, int nodes, Workload workload) {
           new Scenario("move-under-load", 3, Move.UNDER_LOAD),
           new Scenario("move-idle", 3, Move.IDLE),
           new Scenario("create-topics", 3, new CreateTopics()),
+          new Scenario("frozen-follower", 3, SickNode.FROZEN_FOLLOWER),
+          new Scenario("frozen-controller", 3, SickNode.FROZEN_CONTROLLER),
+          new Scenario("stutter", 3, SickNode.STUTTER),
           new Scenario("stop-leader", 3, Failover.STOP),
           new Scenario("kill-leader", 3, Failover.KILL));
 

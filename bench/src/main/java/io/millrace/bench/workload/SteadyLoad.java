@@ -20,18 +20,33 @@ final class SteadyLoad implements AutoCloseable {
 
   private final Histogram nanos = new SynchronizedHistogram(3);
   private final KafkaProducer<byte[], byte[]> producer;
+  private final String topic;
   private final CompletableFuture<Void> sending;
   private volatile boolean stopped;
   private volatile @Nullable Exception failed;
 
   SteadyLoad(Cluster cluster, int recordsPerSecond) throws Exception {
-    cluster.clients().createOnce(TOPIC, Produce.PARTITIONS, cluster.size());
+    this(cluster, sharedTopic(cluster), recordsPerSecond);
+  }
+
+  /** Writes to a topic that exists. */
+  SteadyLoad(Cluster cluster, String topic, int recordsPerSecond) throws Exception {
+    this.topic = topic;
     producer = cluster.clients().producer(Map.of("linger.ms", 0));
     reachAllPartitions();
     sending =
         CompletableFuture.runAsync(
             () -> send(1_000_000_000L / recordsPerSecond),
             task -> new Thread(task, "steady-load").start());
+  }
+
+  private static String sharedTopic(Cluster cluster) throws Exception {
+    cluster.clients().createOnce(TOPIC, Produce.PARTITIONS, cluster.size());
+    return TOPIC;
+  }
+
+  void forgetDelays() {
+    nanos.reset();
   }
 
   /** Returns when each partition has acknowledged another record. */
@@ -68,8 +83,8 @@ final class SteadyLoad implements AutoCloseable {
     }
   }
 
-  private static ProducerRecord<byte[], byte[]> record(int partition) {
-    return new ProducerRecord<>(TOPIC, partition, null, new byte[1024]);
+  private ProducerRecord<byte[], byte[]> record(int partition) {
+    return new ProducerRecord<>(topic, partition, null, new byte[1024]);
   }
 
   @Override
