@@ -38,11 +38,17 @@ final class PausedLoop implements EventLoop {
 
   @Override
   public Timer schedule(Runnable task, long delayNanos) {
-    Runnable unique = task::run;
-    Timer timer = inner.schedule(() -> run(unique), delayNanos);
+    boolean[] cancelled = {false};
+    Runnable unlessCancelled =
+        () -> {
+          if (!cancelled[0]) {
+            task.run();
+          }
+        };
+    Timer timer = inner.schedule(() -> run(unlessCancelled), delayNanos);
     return () -> {
       timer.cancel();
-      due.remove(unique);
+      cancelled[0] = true;
     };
   }
 

@@ -113,21 +113,16 @@ class SlowBrokerSimulationTest {
   @Test
   void slowFollower_rejoinsWhenThePartitionNeedsIt() {
     simulate(
-        10,
+        40,
         cluster -> {
           List<Integer> replicas = states(cluster).get(0).replicas();
-          if (replicas.size() < 3) {
-            return;
-          }
           accuse(cluster, replicas.get(2));
           cluster.time().runFor(SECOND);
-          assertThat(states(cluster).get(0).isr())
-              .containsExactly(replicas.get(0), replicas.get(1));
+          assertThat(states(cluster).get(0).isr()).containsOnly(replicas.get(0), replicas.get(1));
 
           cluster.node(replicas.get(1)).crash(true);
           cluster.time().runFor(4 * SECOND);
-          assertThat(states(cluster).get(0).isr())
-              .containsExactly(replicas.get(0), replicas.get(2));
+          assertThat(states(cluster).get(0).isr()).containsOnly(replicas.get(0), replicas.get(2));
           cluster.node(replicas.get(1)).start();
           cluster.time().runFor(10 * SECOND);
         });
@@ -213,6 +208,18 @@ class SlowBrokerSimulationTest {
             cluster.node(id).flushNanos = MILLI;
           }
           cluster.startWithoutFaults();
+          cluster.askForMove(0, List.of(1, 2, 3)); // the other partitions may have two replicas
+          cluster
+              .time()
+              .runUntil(
+                  "broker 1 leads three replicas",
+                  () -> {
+                    PartitionImage state = states(cluster).get(0);
+                    return state.replicas().equals(List.of(1, 2, 3))
+                        && state.isr().size() == 3
+                        && state.leader() == 1;
+                  },
+                  10 * SECOND);
           scenario.accept(cluster);
           cluster.finish();
         } catch (RuntimeException | Error e) {
