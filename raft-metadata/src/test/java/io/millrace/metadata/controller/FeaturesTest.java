@@ -6,10 +6,12 @@ import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Feature;
 import io.millrace.metadata.image.RevokedKey;
 import io.millrace.metadata.request.AlterConfigs;
+import io.millrace.metadata.request.CreateTopics;
 import io.millrace.metadata.request.UpdateFeatures;
 import io.millrace.metadata.simulation.SimulatedQuorum.Weather;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -77,6 +79,28 @@ class FeaturesTest {
     startTwoBrokersOfWhichOneReports();
 
     assertThat(setRevoked("2:" + "a".repeat(64))).isNull();
+  }
+
+  @Test
+  void tieredTopic_isRefusedUntilEveryNodeSupportsIt_andThenRaisesTheFeature() {
+    startTwoBrokersOfWhichOneReports();
+    CreateTopics create =
+        new CreateTopics(
+            Stream.of("a", "b")
+                .map(
+                    name ->
+                        new CreateTopics.NewTopic(
+                            name, 1, 1, Map.of(), Map.of("remote.storage.enable", "true")))
+                .toList(),
+            false);
+    assertThat(cluster.await(create).topics().get(0).result().message())
+        .contains("node 2", "upgrade it");
+
+    cluster.leader().featuresReported(2, 2, Feature.supported());
+
+    assertThat(cluster.await(create).topics()).allMatch(topic -> topic.result().isOk());
+    assertThat(Feature.missingFrom(Map.of(), cluster.image()))
+        .isEqualTo("millrace.tiered.storage=1");
   }
 
   private void startTwoBrokersOfWhichOneReports() {

@@ -214,7 +214,7 @@ final class Invariants {
    * At the end, with everything healed: all replicas against each other, and against what clients
    * saw.
    */
-  void checkFinalState(Place partition, Map<Integer, PartitionLog> replicas) {
+  void checkFinalState(Place partition, Map<Integer, ReplicatedPartition> replicas) {
     Map<Integer, Map<Long, ByteBuffer>> contents = new LinkedHashMap<>();
     replicas.forEach((node, log) -> contents.put(node, contentOf(partition, log)));
     if (compacted) {
@@ -325,10 +325,11 @@ final class Invariants {
    *
    * @param onDisk the last offset of each batch in the replica's files
    */
-  static void checkCleanedVersion(Place partition, int node, PartitionLog log, Set<Long> onDisk) {
+  static void checkCleanedVersion(
+      Place partition, int node, ReplicatedPartition replica, Set<Long> onDisk) {
     long written =
         onDisk.stream().max(Long::compare).orElse(-1L); // later ones may still be written
-    for (ByteBuffer bytes : contentOf(partition, log).values()) {
+    for (ByteBuffer bytes : contentOf(partition, replica).values()) {
       long last = new RecordBatch(bytes, 0).lastOffset();
       if (last < written && !onDisk.contains(last)) {
         throw violated(
@@ -338,11 +339,11 @@ final class Invariants {
     }
   }
 
-  private static Map<Long, ByteBuffer> contentOf(Place partition, PartitionLog log) {
+  private static Map<Long, ByteBuffer> contentOf(Place partition, ReplicatedPartition replica) {
     Map<Long, ByteBuffer> content = new TreeMap<>();
-    long offset = log.logStartOffset();
-    while (offset < log.highWatermark()) {
-      LogRead read = log.read(offset, 1 << 20, log.highWatermark(), true);
+    long offset = replica.records().startOffset();
+    while (offset < replica.log().highWatermark()) {
+      LogRead read = replica.records().readAtRandom(offset, 1 << 20, false);
       MemoryRecords records = inMemory(read.asRecords());
       if (records.sizeInBytes() == 0) {
         throw violated(

@@ -22,6 +22,29 @@ class ReplicationSimulationTest {
   }
 
   @Test
+  void tieredTopicUnderFaults_keepsItsInvariantsAcrossBothTiers() {
+    List<Long> seeds = Seeds.oneIn(8);
+    long remoteOnly = 0;
+    for (long seed : seeds) {
+      try (SimulatedCluster cluster = new SimulatedCluster(seed, false)) {
+        try {
+          remoteOnly += cluster.runTiered();
+        } catch (RuntimeException | Error e) {
+          throw new AssertionError(
+              "seed "
+                  + seed
+                  + " failed: "
+                  + e.getMessage()
+                  + "\n"
+                  + String.join("\n", cluster.history()),
+              e);
+        }
+      }
+    }
+    assertThat(remoteOnly).as("records that left the disks").isGreaterThan(seeds.size() * 50L);
+  }
+
+  @Test
   void metadataQuorumWithoutLeader_readsAndWritesContinue() {
     for (long seed : Seeds.oneIn(20)) {
       try (SimulatedCluster cluster = new SimulatedCluster(seed, false)) {

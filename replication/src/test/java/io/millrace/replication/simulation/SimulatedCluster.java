@@ -52,6 +52,7 @@ final class SimulatedCluster implements AutoCloseable {
   private final List<String> history = new ArrayList<>();
   private final Fate fate;
   private int producerIds;
+  private @Nullable SimulatedStore store;
 
   /**
    * @param compacted whether the topic is, with keys that are written again and again
@@ -148,9 +149,36 @@ final class SimulatedCluster implements AutoCloseable {
     return fate;
   }
 
+  /**
+   * Like {@link #run} with a tiered topic. Returns how many records only the store has in the end.
+   */
+  long runTiered() {
+    SimulatedStore remote = new SimulatedStore(time, random);
+    store = remote;
+    nodes.values().forEach(node -> node.use(remote));
+    run();
+    time.runFor(CATCH_UP);
+    long remoteOnly = 0;
+    TopicImage topic = Objects.requireNonNull(currentTopic());
+    for (PartitionImage state : topic.partitions()) {
+      PartitionLog log =
+          Objects.requireNonNull(replica(state.leader(), topic.id(), state.partition())).log();
+      if (remote.restorableEnd(topic.id(), state.partition()) != log.logEndOffset()) {
+        throw Invariants.violated("everyRecordIsUploaded", state + " " + log);
+      }
+      remoteOnly += log.logStartOffset();
+    }
+    checkFinalState();
+    return remoteOnly;
+  }
+
   /** Ends the faults and the load, and checks what is left. */
   void finish() {
     makePeace();
+    if (store != null) {
+      store.heal();
+      time.runFor(SECOND); // until no download is in progress
+    }
     time.runUntil(
         "producers idle",
         () -> producers.stream().allMatch(SimulatedProducer::isIdle),
@@ -171,14 +199,14 @@ final class SimulatedCluster implements AutoCloseable {
   private void checkFinalState() {
     TopicImage topic = Objects.requireNonNull(currentTopic());
     for (int i = 0; i < partitions; i++) {
-      Map<Integer, PartitionLog> logs = new HashMap<>();
+      Map<Integer, ReplicatedPartition> logs = new HashMap<>();
       for (int id : Objects.requireNonNull(currentState(i)).replicas()) {
         ReplicatedPartition replica = replica(id, topic.id(), i);
         if (replica != null) {
-          logs.put(id, replica.log());
+          logs.put(id, replica);
           if (compacted) {
             Invariants.checkCleanedVersion(
-                new Invariants.Place(topic.id(), i), id, replica.log(), node(id).batches(TOPIC, i));
+                new Invariants.Place(topic.id(), i), id, replica, node(id).batches(TOPIC, i));
           }
         }
       }
@@ -391,7 +419,15 @@ final class SimulatedCluster implements AutoCloseable {
   void askForTopic() {
     quorum.ask(
         ADMINISTRATOR,
-        new CreateTopics(List.of(new CreateTopics.NewTopic(TOPIC, partitions, replicas)), false));
+        new CreateTopics(
+            List.of(
+                new CreateTopics.NewTopic(
+                    TOPIC,
+                    partitions,
+                    replicas,
+                    Map.of(),
+                    store == null ? Map.of() : SimulatedStore.TOPIC_CONFIGS)),
+            false));
   }
 
   /** Asks once to delete the topic of an id. */

@@ -72,6 +72,9 @@ final class SimulatedConsumer {
       return CompletableFuture.completedFuture(
           new Answer(ErrorCode.NOT_LEADER_OR_FOLLOWER, MemoryRecords.EMPTY, -1, 0));
     }
+    if (replica.records().isRemote(position)) {
+      replica.load(position, 5_000); // a later fetch gets the records
+    }
     ReadResult result =
         replica.read(
             ReadRequest.ofConsumer(

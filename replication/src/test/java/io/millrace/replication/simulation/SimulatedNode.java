@@ -89,6 +89,7 @@ final class SimulatedNode {
   long flushNanos;
 
   private @Nullable Running running;
+  private @Nullable SimulatedStore store;
 
   /** The state that a crash loses. */
   private record Running(
@@ -114,6 +115,11 @@ final class SimulatedNode {
     this.proposals = proposals;
     this.random = random.split();
     this.disk = new SimulatedStorage("disk-" + id);
+  }
+
+  /** Call before the first start. */
+  void use(SimulatedStore remote) {
+    store = remote;
   }
 
   boolean isRunning() {
@@ -206,7 +212,12 @@ final class SimulatedNode {
     LogManager logs =
         DirectoryLogManager.open(
             new LogManagerConfig(
-                    logConfig, tailBytes, ProducerExpiration.DEFAULT, 60_000L, 700L, CLEANER)
+                    logConfig,
+                    tailBytes,
+                    ProducerExpiration.DEFAULT,
+                    store == null ? 60_000L : 300L,
+                    700L,
+                    CLEANER)
                 // Small, so that it fills. Every other node flushes it on the append loop.
                 .with(new JournalConfig(64 << 10, flushNanos > 0 ? 0 : id % 2)),
             List.of(new LogDirectory(disk, append, List.of(flush), List.of(clean))),
@@ -224,6 +235,10 @@ final class SimulatedNode {
               proposals.accept(id, proposal);
               return metadata.get().propose(proposal);
             });
+    if (store != null) {
+      context =
+          context.withTier(store.contextOf(life, quorum, loop(life, "tier", flushTime), clock));
+    }
     EventLoop fetch = loop(life, "fetch", () -> 0);
     PartitionRegistry registry =
         new PartitionRegistry(

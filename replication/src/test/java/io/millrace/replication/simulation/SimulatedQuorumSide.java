@@ -3,6 +3,7 @@ package io.millrace.replication.simulation;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.controller.ControllerConfig;
+import io.millrace.metadata.image.Feature;
 import io.millrace.metadata.kv.MetadataLog;
 import io.millrace.metadata.kv.MetadataLogListener;
 import io.millrace.metadata.request.ConfigValidator;
@@ -18,12 +19,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /** Three real controllers on a stub of the quorum, with lossy connections from the brokers. */
 final class SimulatedQuorumSide {
 
   static final int FIRST_VOTER = 101;
   static final int VOTERS = 3;
+  private static final int MAX_BROKERS = 5;
 
   private final SplittableRandom random;
   private final SimulatedQuorum quorum;
@@ -58,6 +61,10 @@ final class SimulatedQuorumSide {
               ConfigValidator.PERMISSIVE,
               endpoints -> CompletableFuture.completedFuture(random.nextBoolean()));
       controller.start();
+      IntStream.concat(
+              IntStream.rangeClosed(1, MAX_BROKERS),
+              IntStream.range(FIRST_VOTER, FIRST_VOTER + VOTERS))
+          .forEach(node -> controller.featuresReported(-node, node, Feature.supported()));
       controllers.put(id, controller);
     }
     elect();
