@@ -5,7 +5,9 @@ import io.millrace.client.MillraceException;
 import io.millrace.client.admin.Coordinators.Found;
 import io.millrace.client.cluster.ClusterClient;
 import io.millrace.client.cluster.CoordinatorKind;
+import io.millrace.client.cluster.CoordinatorLookup;
 import io.millrace.client.network.Failures;
+import io.millrace.client.network.LinkUse;
 import io.millrace.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -149,6 +151,7 @@ final class ByCoordinator<T> {
     } catch (RuntimeException broken) {
       under = CompletableFuture.failedFuture(broken);
     }
+    CoordinatorLookup.watch(cluster, kind, keys, coordinator, LinkUse.REQUESTS, under);
     return under.whenComplete(
         (outcomes, failure) -> {
           if (outcomes == null) {

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,7 @@ final class AnyBroker {
   private final BrokerPool pool;
   private final SplittableRandom random;
   private final Supplier<ClusterView> view;
+  private final Predicate<BrokerInfo> isOverdue;
   private final List<BrokerInfo> bootstrap;
   private final Set<String> silent = new HashSet<>();
   private int failuresInARow;
@@ -45,7 +47,9 @@ final class AnyBroker {
       Clock clock,
       BrokerPool pool,
       SplittableRandom random,
-      Supplier<ClusterView> view) {
+      Supplier<ClusterView> view,
+      Predicate<BrokerInfo> isOverdue) {
+    this.isOverdue = isOverdue;
     this.loop = loop;
     this.clock = clock;
     this.pool = pool;
@@ -58,6 +62,17 @@ final class AnyBroker {
                     new BrokerInfo(
                         -1, ClientConfig.hostOf(address), ClientConfig.portOf(address), null))
             .toList();
+  }
+
+  List<BrokerInfo> bootstrap() {
+    return bootstrap;
+  }
+
+  /** Whether there is any other broker to ask. */
+  boolean knowsOthersThan(BrokerInfo broker) {
+    var known = view.get().brokers().values();
+    return (known.isEmpty() ? bootstrap : known)
+        .stream().anyMatch(other -> !other.address().equals(broker.address()));
   }
 
   /** Prefers a broker that is likely to respond; otherwise returns any other. */
@@ -88,7 +103,9 @@ final class AnyBroker {
             .filter(broker -> !silent.contains(broker.address()))
             .filter(broker -> !asked.contains(broker.address()))
             .toList();
-    return usable.isEmpty() ? null : usable.get(random.nextInt(usable.size()));
+    List<BrokerInfo> prompt = usable.stream().filter(isOverdue.negate()).toList();
+    List<BrokerInfo> best = prompt.isEmpty() ? usable : prompt;
+    return best.isEmpty() ? null : best.get(random.nextInt(best.size()));
   }
 
   /**

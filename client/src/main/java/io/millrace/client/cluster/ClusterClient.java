@@ -11,10 +11,13 @@ import io.millrace.client.network.LinkUse;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.SingleWriter;
+import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.MetadataResponse;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
+import io.millrace.protocol.message.ShareFetchRequest;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -23,6 +26,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -55,12 +59,14 @@ public final class ClusterClient {
   private final Backoff retryBackoff;
   private final boolean autoCreateTopics;
   private final AnyBroker anyBroker;
+  private final OverdueRequests overdue;
   private final Set<String> tracked = new TreeSet<>();
   private final List<Consumer<ClusterView>> listeners = new ArrayList<>();
   private final Set<CompletableFuture<?>> unfinished = new LinkedHashSet<>();
   private volatile ClusterView view = ClusterView.UNKNOWN;
 
   private Consumer<MillraceException> onRefusal = reason -> {};
+  private CompletableFuture<ClusterView> nextView = new CompletableFuture<>();
   private boolean asking;
   private boolean askAgain;
   private int failures;
@@ -88,7 +94,9 @@ public final class ClusterClient {
             new Backoff(config.reconnectBackoff(), config.reconnectBackoffMax(), random.split()));
     this.retryBackoff =
         new Backoff(config.retryBackoff(), config.retryBackoffMax(), random.split());
-    this.anyBroker = new AnyBroker(config, loop, clock, pool, random, this::view);
+    this.overdue = new OverdueRequests(loop, clock, pool);
+    this.anyBroker =
+        new AnyBroker(config, loop, clock, pool, random, this::view, overdue::isOverdue);
   }
 
   /** The newest metadata. Any thread; a volatile read. */
@@ -229,18 +237,64 @@ public final class ClusterClient {
               ErrorCode.LEADER_NOT_AVAILABLE,
               request.apiKey() + ": broker " + brokerId + " is not known or not alive"));
     }
-    return pool.send(broker, use, request, maxVersion, timeoutNanos);
+    return sendTo(broker, use, request, maxVersion, timeoutNanos);
   }
 
   /** Sends a request to this broker, in a version of at most {@code maxVersion}. */
   public CompletableFuture<ResponseMessage> sendTo(
       BrokerInfo broker, LinkUse use, RequestMessage request, short maxVersion, long timeoutNanos) {
-    return pool.send(broker, use, request, maxVersion, timeoutNanos);
+    var answer = pool.send(broker, use, request, maxVersion, timeoutNanos);
+    ClusterView before = view;
+    watch(
+        broker,
+        use,
+        waitNanos(request),
+        answer,
+        () -> isReplaced(broker, request.apiKey(), before));
+    return answer;
+  }
+
+  /** See {@link OverdueRequests}. */
+  void watch(
+      BrokerInfo broker,
+      LinkUse use,
+      long waitNanos,
+      CompletableFuture<?> answer,
+      OverdueRequests.Check check) {
+    overdue.watch(
+        broker,
+        use,
+        waitNanos,
+        answer,
+        () ->
+            anyBroker.knowsOthersThan(broker)
+                ? check.get()
+                : CompletableFuture.completedFuture(false));
+  }
+
+  private CompletableFuture<Boolean> isReplaced(BrokerInfo broker, ApiKey api, ClusterView before) {
+    var verdict =
+        nextView.thenApply(
+            now -> new Replacement(broker, before, now).appliesTo(api, anyBroker.bootstrap()));
+    if (!asking) {
+      refresh();
+    }
+    return verdict;
+  }
+
+  private static long waitNanos(RequestMessage request) {
+    int millis = 0;
+    if (request instanceof FetchRequest fetch) {
+      millis = fetch.maxWaitMs();
+    } else if (request instanceof ShareFetchRequest fetch) {
+      millis = fetch.maxWaitMs();
+    }
+    return TimeUnit.MILLISECONDS.toNanos(millis);
   }
 
   /** Sends a request to any broker; if possible to one that has not failed recently. */
   public CompletableFuture<ResponseMessage> sendToAny(RequestMessage request, long timeoutNanos) {
-    return pool.send(anyBroker.choose(), LinkUse.REQUESTS, request, timeoutNanos);
+    return sendTo(anyBroker.choose(), LinkUse.REQUESTS, request, Short.MAX_VALUE, timeoutNanos);
   }
 
   /**
@@ -257,10 +311,11 @@ public final class ClusterClient {
       RequestMessage request, long timeoutNanos) {
     BrokerInfo controller = view.brokers().get(view.controllerId());
     boolean isUsable = controller != null && !pool.isBackingOff(controller, LinkUse.REQUESTS);
-    return pool.send(
+    return sendTo(
         controller != null && isUsable ? controller : anyBroker.choose(),
         LinkUse.REQUESTS,
         request,
+        Short.MAX_VALUE,
         timeoutNanos);
   }
 
@@ -312,10 +367,14 @@ public final class ClusterClient {
     if (closed) {
       return;
     }
+    CompletableFuture<ClusterView> awaited = nextView;
+    nextView = new CompletableFuture<>();
     if (answer instanceof MetadataResponse metadata && !metadata.brokers().isEmpty()) {
       failures = 0;
       publish(view.with(MetadataCodec.view(metadata)));
+      awaited.complete(view);
     } else {
+      awaited.cancel(false);
       failures++;
       if (failure != null && Failures.of(failure).error() == ErrorCode.SASL_AUTHENTICATION_FAILED) {
         onRefusal.accept(Failures.of(failure));

@@ -90,15 +90,49 @@ public final class CoordinatorLookup {
       String key, RequestMessage request, short maxVersion, long timeoutNanos) {
     return find(key)
         .thenCompose(
-            coordinator ->
-                cluster
-                    .sendTo(coordinator, LinkUse.COORDINATOR, request, maxVersion, timeoutNanos)
-                    .whenComplete(
-                        (answer, failure) -> {
-                          if (failure != null && isBroken(Failures.of(failure))) {
-                            forget(key, coordinator);
-                          }
-                        }));
+            coordinator -> {
+              var sent =
+                  cluster.sendTo(
+                      coordinator, LinkUse.COORDINATOR, request, maxVersion, timeoutNanos);
+              watch(cluster, kind, List.of(key), coordinator, LinkUse.COORDINATOR, sent);
+              return sent.whenComplete(
+                  (answer, failure) -> {
+                    if (failure != null && isBroken(Failures.of(failure))) {
+                      forget(key, coordinator);
+                    }
+                  });
+            });
+  }
+
+  /** Closes the connection if the answer is overdue and one of the keys has another coordinator. */
+  public static void watch(
+      ClusterClient cluster,
+      CoordinatorKind kind,
+      List<String> keys,
+      BrokerInfo coordinator,
+      LinkUse use,
+      CompletableFuture<?> answer) {
+    cluster.watch(
+        coordinator,
+        use,
+        0,
+        answer,
+        () ->
+            lookUp(cluster, kind, keys)
+                .thenApply(found -> namesAnother((FindCoordinatorResponse) found, coordinator)));
+  }
+
+  private static boolean namesAnother(FindCoordinatorResponse response, BrokerInfo former) {
+    return response.coordinators().stream()
+        .anyMatch(
+            found -> found.errorCode() == ErrorCode.NONE.code() && found.nodeId() != former.id());
+  }
+
+  private static CompletableFuture<ResponseMessage> lookUp(
+      ClusterClient cluster, CoordinatorKind kind, List<String> keys) {
+    return cluster.askAny(
+        FindCoordinatorRequest.builder().keyType(kind.code()).coordinatorKeys(keys).build(),
+        cluster.config().requestTimeout().toNanos());
   }
 
   /** Removes the coordinator from the cache if this error means that it has changed. */
@@ -121,10 +155,7 @@ public final class CoordinatorLookup {
   }
 
   private void ask(String key, CompletableFuture<BrokerInfo> result) {
-    FindCoordinatorRequest request =
-        FindCoordinatorRequest.builder().keyType(kind.code()).coordinatorKeys(List.of(key)).build();
-    cluster
-        .askAny(request, cluster.config().requestTimeout().toNanos())
+    lookUp(cluster, kind, List.of(key))
         .whenComplete(
             (answer, failure) -> {
               asking.remove(key);

@@ -94,12 +94,21 @@ public final class BrokerPool {
     }
   }
 
+  /** Gives up on a silent connection. Its requests fail, and so do those that wait for it. */
+  public void disconnect(BrokerInfo broker, LinkUse use) {
+    assert loop.owns("disconnect");
+    Slot slot = slots.get(new Slot.Key(broker.host(), broker.port(), use));
+    if (slot != null) {
+      slot.close(slot.notConnected("before the cluster replaced the broker"));
+    }
+  }
+
   /** Closes all connections; requests in flight fail. */
   public void close() {
     assert loop.owns("close");
     closed = true;
     firstContact.end();
-    slots.values().forEach(Slot::close);
+    slots.values().forEach(slot -> slot.close(Failures.closed()));
     slots.clear();
     links.close();
   }
@@ -261,8 +270,8 @@ public final class BrokerPool {
       notBeforeNanos = clock.monotonicNanos() + reconnectBackoff.nanosAfter(failures);
     }
 
-    void close() {
-      takeWaiting().forEach(call -> call.fail(Failures.closed()));
+    void close(Throwable reason) {
+      takeWaiting().forEach(call -> call.fail(reason));
       if (current != null) {
         current.close();
       }

@@ -69,11 +69,8 @@ class GroupListerTest {
     return MetadataResponse.builder()
         .brokers(
             List.of(
-                MetadataResponse.MetadataResponseBroker.builder()
-                    .nodeId(1)
-                    .host("localhost")
-                    .port(9091)
-                    .build()))
+                new MetadataResponse.MetadataResponseBroker(1, "localhost", 9091, null),
+                new MetadataResponse.MetadataResponseBroker(2, "localhost", 9092, null)))
         .topics(
             List.of(
                 MetadataResponse.MetadataResponseTopic.builder()

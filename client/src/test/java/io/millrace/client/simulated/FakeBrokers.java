@@ -54,6 +54,9 @@ public final class FakeBrokers implements ScriptedLinks.Brokers {
 
   public boolean loading;
 
+  /** The leader of all partitions. It may only increase, because the epoch is derived from it. */
+  public int leader;
+
   /** The id of the topic for metadata and fetches. The group keeps {@link #TOPIC_ID}. */
   public Uuid topicId = TOPIC_ID;
 
@@ -241,8 +244,8 @@ public final class FakeBrokers implements ScriptedLinks.Brokers {
             index ->
                 MetadataResponse.MetadataResponsePartition.builder()
                     .partitionIndex(index)
-                    .leaderId(0)
-                    .leaderEpoch(3)
+                    .leaderId(leader)
+                    .leaderEpoch(3 + leader)
                     .replicaNodes(List.of(0))
                     .isrNodes(List.of(0))
                     .build())

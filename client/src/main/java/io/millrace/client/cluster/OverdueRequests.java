@@ -1,0 +1,148 @@
+package io.millrace.client.cluster;
+
+import io.millrace.client.BrokerInfo;
+import io.millrace.client.network.BrokerPool;
+import io.millrace.client.network.LinkUse;
+import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.concurrent.EventLoop;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends the wait for a broker that the cluster has replaced. A frozen machine keeps its connections
+ * open, so requests would wait for their timeout. While a connection is silent, other brokers are
+ * asked. If they name a replacement, the connection is closed, and its requests fail with a
+ * retriable error. Silence alone closes nothing, because a busy broker would only get more work.
+ */
+@ConfinedTo("the client's loop")
+final class OverdueRequests {
+  private static final Logger LOG = LoggerFactory.getLogger(OverdueRequests.class);
+  private static final long OVERDUE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  /** Asks the cluster whether another broker has taken over. Completes on the loop. */
+  interface Check extends Supplier<CompletableFuture<Boolean>> {}
+
+  private record Key(String host, int port, LinkUse use) {}
+
+  private record Request(CompletableFuture<?> answer, long waitNanos, Check check) {}
+
+  private final EventLoop loop;
+  private final Clock clock;
+  private final BrokerPool pool;
+  private final Map<Key, Line> lines = new HashMap<>();
+
+  OverdueRequests(EventLoop loop, Clock clock, BrokerPool pool) {
+    this.loop = loop;
+    this.clock = clock;
+    this.pool = pool;
+  }
+
+  /**
+   * @param waitNanos how long the request allows the broker to wait for data
+   * @param answer completes on the loop
+   */
+  void watch(
+      BrokerInfo broker, LinkUse use, long waitNanos, CompletableFuture<?> answer, Check check) {
+    if (!answer.isDone()) {
+      lines
+          .computeIfAbsent(new Key(broker.host(), broker.port(), use), key -> new Line(key, broker))
+          .add(new Request(answer, waitNanos, check));
+    }
+  }
+
+  /** Whether any connection to this broker should have answered by now. */
+  boolean isOverdue(BrokerInfo broker) {
+    for (LinkUse use : LinkUse.values()) {
+      Line line = lines.get(new Key(broker.host(), broker.port(), use));
+      if (line != null && line.overdueNanos() >= 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** A connection while it has unanswered requests. */
+  private final class Line {
+    private final Key key;
+    private final BrokerInfo broker;
+    private final Set<Request> requests = new LinkedHashSet<>();
+    private long silentSinceNanos = clock.monotonicNanos();
+    private EventLoop.@Nullable Timer timer;
+
+    Line(Key key, BrokerInfo broker) {
+      this.key = key;
+      this.broker = broker;
+    }
+
+    void add(Request request) {
+      requests.add(request);
+      if (timer == null) {
+        timer = loop.schedule(this::look, request.waitNanos() + OVERDUE_NANOS);
+      }
+      request.answer().whenComplete((response, failure) -> ended(request));
+    }
+
+    private void ended(Request request) {
+      requests.remove(request);
+      silentSinceNanos = clock.monotonicNanos();
+      if (requests.isEmpty() && timer != null) {
+        timer.cancel();
+        lines.remove(key);
+      }
+    }
+
+    /** Answers come in order, so only the oldest request can be late. Negative if it is not. */
+    long overdueNanos() {
+      return clock.monotonicNanos()
+          - silentSinceNanos
+          - requests.iterator().next().waitNanos()
+          - OVERDUE_NANOS;
+    }
+
+    private void look() {
+      long overdue = overdueNanos();
+      if (overdue < 0) {
+        timer = loop.schedule(this::look, -overdue);
+        return;
+      }
+      CompletableFuture.allOf(
+              List.copyOf(requests).stream().map(this::check).toArray(CompletableFuture<?>[]::new))
+          .whenComplete(
+              (checked, failure) -> {
+                if (!requests.isEmpty()) {
+                  // The pauses grow, so that many clients of a slow cluster add little to its load.
+                  timer = loop.schedule(this::look, Math.max(MIN_PAUSE_NANOS, overdue / 10));
+                }
+              });
+    }
+
+    private CompletableFuture<?> check(Request request) {
+      return request
+          .check()
+          .get()
+          .thenAccept(
+              isReplaced -> {
+                if (isReplaced && requests.contains(request) && overdueNanos() >= 0) {
+                  LOG.info(
+                      "closing the connection to a silent broker that was replaced broker={} use={}",
+                      broker,
+                      key.use());
+                  silentSinceNanos =
+                      clock.monotonicNanos(); // once is enough for all of its requests
+                  pool.disconnect(broker, key.use());
+                }
+              });
+    }
+  }
+}
