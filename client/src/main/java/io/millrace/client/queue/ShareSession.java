@@ -61,7 +61,9 @@ final class ShareSession {
   private static final byte RECORD_LIMIT_MODE = 1;
   private static final int MAX_WAIT_MS = 500;
   private static final int MAX_BYTES = 16 << 20;
-  private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /** While a partition rests. Kafka cannot end a wait early when the partition returns. */
+  private static final int SHORT_WAIT_MS = 50;
 
   /** A lock survives a renewal that is late or fails. */
   private static final int RENEWALS_PER_LOCK = 3;
@@ -87,8 +89,10 @@ final class ShareSession {
   private int failures;
   private long lockNanos;
   private boolean fetching;
-  private long fetchedAtNanos;
-  private boolean watching;
+
+  /** Whether an acknowledgement has followed the fetch, which ends its wait. */
+  private boolean waitEnded;
+
   private boolean paused;
   private boolean renewalScheduled;
   private boolean renewalDue;
@@ -102,18 +106,26 @@ final class ShareSession {
     this.listener = listener;
   }
 
-  /** Asks for messages, unless a fetch is in flight. */
+  /**
+   * Asks for messages. If a fetch is in flight and lacks some partitions, ends its wait instead.
+   */
   void fetch(Set<Partition> assigned, int maxRecords) {
-    if (fetching || paused || resting.containsAll(assigned)) {
+    if (paused || (fetching && waitEnded) || resting.containsAll(assigned)) {
       return;
     }
     Set<Partition> wanted = without(assigned, resting);
+    if (fetching) {
+      if (inFlight == null && !inSession.containsAll(wanted)) {
+        sendAcknowledgements(new Acknowledgements(), false);
+      }
+      return;
+    }
     ShareFetchRequest request =
         ShareFetchRequest.builder()
             .groupId(config.groupId())
             .memberId(memberId)
             .shareSessionEpoch(nextEpoch())
-            .maxWaitMs(MAX_WAIT_MS)
+            .maxWaitMs(resting.isEmpty() ? MAX_WAIT_MS : SHORT_WAIT_MS)
             .minBytes(1)
             .maxBytes(MAX_BYTES)
             .maxRecords(maxRecords)
@@ -128,25 +140,8 @@ final class ShareSession {
             .build();
     inSession = wanted;
     fetching = true;
+    waitEnded = false;
     exchange(request, response -> fetched((ShareFetchResponse) response));
-    fetchedAtNanos = now();
-    if (!watching) {
-      watchFetch();
-    }
-  }
-
-  /**
-   * Refreshes the metadata while a fetch is overdue, because a broker that loses power does not
-   * close its connections.
-   */
-  private void watchFetch() {
-    watching = fetching && !cluster.isClosed();
-    if (watching) {
-      if (now() - fetchedAtNanos >= OVERDUE_NANOS) {
-        cluster.refresh();
-      }
-      cluster.loop().schedule(this::watchFetch, OVERDUE_NANOS);
-    }
   }
 
   /** Whether the message is still locked for this receiver. If not, the session forgets it. */
@@ -272,6 +267,7 @@ final class ShareSession {
 
   private void sendAcknowledgements(Acknowledgements sent, boolean renews) {
     inFlight = sent;
+    waitEnded = true;
     long sentNanos = now();
     exchange(
         new ShareAcknowledgeRequest(

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -64,6 +65,11 @@ class ReceiverTest {
   private int leader = 1;
   private int silentBroker = -1;
   private long nextOffset;
+  private List<Integer> assigned = List.of(0);
+
+  /** If set, a fetch for a single partition waits until an acknowledgement follows it. */
+  private @Nullable CompletableFuture<ResponseMessage> longPoll;
+
   private ErrorCode acknowledgeError = ErrorCode.NONE;
   private ErrorCode nextHeartbeatError = ErrorCode.NONE;
 
@@ -153,6 +159,32 @@ class ReceiverTest {
   }
 
   @Test
+  void newPartition_doesNotWaitForTheLongPollOfAnother() {
+    finishHandlers();
+    longPoll = new CompletableFuture<>();
+    finishHandlers();
+    finishHandlers();
+    assertThat(runningHandlers).isEmpty();
+
+    assigned = List.of(0, 1);
+    loop.advanceMillis(1_100); // one heartbeat
+
+    assertThat(runningHandlers).isNotEmpty();
+  }
+
+  @Test
+  void stop_doesNotWaitForAFrozenLeaderThatWasReplaced() {
+    silentBroker = 1;
+    loop.run(receiver::stop);
+    finishHandlers();
+
+    leader = 2;
+    loop.advanceMillis(2_000);
+
+    assertThat(receiver.ended()).isCompleted();
+  }
+
+  @Test
   void removedMember_joinsAgain() {
     nextHeartbeatError = ErrorCode.UNKNOWN_MEMBER_ID;
     loop.advanceMillis(2_000);
@@ -181,6 +213,14 @@ class ReceiverTest {
     if (port == silentBroker) {
       return new CompletableFuture<>();
     }
+    if (longPoll != null && request instanceof ShareAcknowledgeRequest) {
+      longPoll.complete(ShareFetchResponse.builder().build());
+      longPoll = new CompletableFuture<>();
+    } else if (longPoll != null
+        && request instanceof ShareFetchRequest fetch
+        && fetch.topics().get(0).partitions().size() == 1) {
+      return longPoll;
+    }
     return CompletableFuture.completedFuture(
         switch (request.apiKey()) {
           case SHARE_FETCH -> fetch((ShareFetchRequest) request);
@@ -201,8 +241,7 @@ class ReceiverTest {
   }
 
   private ResponseMessage metadata() {
-    var partition =
-        MetadataResponsePartition.builder().leaderId(leader).leaderEpoch(leader).build();
+    var partition = MetadataResponsePartition.builder().leaderId(leader).leaderEpoch(leader);
     return MetadataResponse.builder()
         .brokers(
             Stream.of(1, 2)
@@ -213,7 +252,7 @@ class ReceiverTest {
                 MetadataResponseTopic.builder()
                     .name("jobs")
                     .topicId(TOPIC)
-                    .partitions(List.of(partition))
+                    .partitions(List.of(partition.build(), partition.partitionIndex(1).build()))
                     .build()))
         .build();
   }
@@ -224,7 +263,7 @@ class ReceiverTest {
     }
     short error = nextHeartbeatError.code();
     nextHeartbeatError = ErrorCode.NONE;
-    var partitions = new ShareGroupHeartbeatResponse.TopicPartitions(TOPIC, List.of(0));
+    var partitions = new ShareGroupHeartbeatResponse.TopicPartitions(TOPIC, assigned);
     return ShareGroupHeartbeatResponse.builder()
         .errorCode(error)
         .memberEpoch(1)
@@ -257,7 +296,7 @@ class ReceiverTest {
   private ResponseMessage acknowledge(ShareAcknowledgeRequest request) {
     if (request.shareSessionEpoch() == -1) {
       events.add("close");
-    } else if (acknowledgeError == ErrorCode.NONE) {
+    } else if (acknowledgeError == ErrorCode.NONE && !request.topics().isEmpty()) {
       for (var range : request.topics().get(0).partitions().get(0).acknowledgementBatches()) {
         List<Long> offsets =
             range.acknowledgeTypes().contains(Acknowledgements.ACCEPT) ? accepted : renewed;
