@@ -59,7 +59,11 @@ public final class ConsumerRecords<K, V> implements Iterable<ConsumerRecord<K, V
 
   @Override
   public Iterator<ConsumerRecord<K, V>> iterator() {
-    return stream().iterator();
+    // A stream's iterator is slow, and most polls of a backlog have one partition.
+    if (byPartition.size() == 1) {
+      return byPartition.values().iterator().next().iterator();
+    }
+    return stream().toList().iterator();
   }
 
   /** The number of records, and the first ten of them. */

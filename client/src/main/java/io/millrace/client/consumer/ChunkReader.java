@@ -9,8 +9,9 @@ import io.millrace.client.consumer.FetchEvent.Fetched;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.ControlRecords;
 import io.millrace.protocol.record.CorruptRecordsException;
-import io.millrace.protocol.record.Record;
+import io.millrace.protocol.record.Decompressor;
 import io.millrace.protocol.record.RecordBatch;
+import io.millrace.protocol.record.RecordIterator;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -28,10 +29,12 @@ final class ChunkReader {
   private final boolean checkCrcs;
   private final Iterator<RecordBatch> batches;
   private final Set<Long> abortedProducers = new HashSet<>();
+  private final Decompressor decompressor = new Decompressor();
   private int nextAborted;
   private @Nullable RecordBatch batch;
-  private List<Record> records = List.of();
-  private int at;
+  private @Nullable RecordIterator records;
+  private boolean isPeeked;
+  private int batchEpoch;
   private long position;
   private int leaderEpoch;
   private @Nullable MillraceException broken;
@@ -70,67 +73,25 @@ final class ChunkReader {
   }
 
   /**
-   * The next record, which does not change until {@link #take}; null at the end.
+   * An iterator at the next record, which does not move until {@link #take}; null at the end.
    *
    * @throws RecordReadException if the batch cannot be read; each call fails again
    */
-  @Nullable Record peek() {
+  @Nullable RecordIterator peek() {
     if (broken != null) {
       throw broken;
     }
-    while (true) {
-      while (at < records.size()) {
-        Record record = records.get(at);
-        if (record.offset() >= position) {
-          return record;
-        }
-        at++;
-      }
-      if (batch != null) {
-        advanceTo(batch.nextOffset());
-        batch = null;
-        records = List.of();
-        at = 0;
-      }
-      if (!openNextBatch()) {
-        return null;
-      }
-    }
-  }
-
-  /** Advances past the record from {@link #peek}. */
-  void take(Record record) {
-    advanceTo(record.offset() + 1);
-    at++;
-  }
-
-  private void advanceTo(long offset) {
-    if (offset > position) {
-      position = offset;
-      leaderEpoch = batch().partitionLeaderEpoch();
-    }
-  }
-
-  private boolean openNextBatch() {
     TopicPartition partition = chunk.partition();
     try {
-      if (!batches.hasNext()) {
-        return false;
+      while (!isPeeked) {
+        if (records != null && records.hasNext()) {
+          records.advance();
+          isPeeked = records.offset() >= position;
+        } else if (!openNextBatch()) {
+          return null;
+        }
       }
-      RecordBatch next = batches.next();
-      batch = next;
-      if (next.lastOffset() < position) {
-        return true;
-      }
-      if (checkCrcs && !next.isCrcValid()) {
-        throw new CorruptRecordsException(
-            "the batch's computed checksum is "
-                + Integer.toHexString(next.computeCrc())
-                + ", but the stored one is "
-                + Integer.toHexString(next.crc()));
-      }
-      records = isVisible(next) ? next.recordList() : List.of();
-      return true;
+      return records;
     } catch (CorruptRecordsException corrupt) {
       broken =
           new RecordReadException(
@@ -150,6 +111,45 @@ final class ChunkReader {
               failure);
       throw broken;
     }
+  }
+
+  /** Advances past the record from {@link #peek}. */
+  void take(RecordIterator record) {
+    advanceTo(record.offset() + 1);
+    isPeeked = false;
+  }
+
+  private void advanceTo(long offset) {
+    if (offset > position) {
+      position = offset;
+      leaderEpoch = batchEpoch;
+    }
+  }
+
+  private boolean openNextBatch() {
+    if (batch != null) {
+      advanceTo(batch.nextOffset());
+      batch = null;
+      records = null;
+    }
+    if (!batches.hasNext()) {
+      return false;
+    }
+    RecordBatch next = batches.next();
+    batch = next;
+    batchEpoch = next.partitionLeaderEpoch();
+    if (next.lastOffset() < position) {
+      return true;
+    }
+    if (checkCrcs && !next.isCrcValid()) {
+      throw new CorruptRecordsException(
+          "the batch's computed checksum is "
+              + Integer.toHexString(next.computeCrc())
+              + ", but the stored one is "
+              + Integer.toHexString(next.crc()));
+    }
+    records = isVisible(next) ? decompressor.open(next) : null;
+    return true;
   }
 
   /** Follows the transactions in the order of the log; must see every batch. */

@@ -84,13 +84,23 @@ final class Readers<K, V> {
     Map<TopicPartition, List<ConsumerRecord<K, V>>> found = new LinkedHashMap<>();
     int count = 0;
     try {
-      while (count < most && mayRead()) {
-        ConsumerRecord<K, V> record = reader.next();
-        if (record == null) {
+      for (PartitionCursor cursor : reader.cursors().values()) {
+        List<ConsumerRecord<K, V>> records = null;
+        while (count < most && cursor.isOpen() && mayRead()) {
+          ConsumerRecord<K, V> record = reader.next(cursor);
+          if (record == null) {
+            break;
+          }
+          if (records == null) {
+            records = found.isEmpty() ? new ArrayList<>(Math.min(most, 512)) : new ArrayList<>();
+            found.put(cursor.partition, records);
+          }
+          records.add(record);
+          count++;
+        }
+        if (count == most) {
           break;
         }
-        found.computeIfAbsent(record.topicPartition(), key -> new ArrayList<>()).add(record);
-        count++;
       }
     } catch (MillraceException failure) {
       if (count == 0) {

@@ -9,6 +9,7 @@ import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.Header;
 import io.millrace.protocol.record.Record;
 import io.millrace.protocol.record.RecordBatch;
+import io.millrace.protocol.record.RecordIterator;
 import io.millrace.protocol.record.TimestampType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -24,28 +25,50 @@ public record RecordDecoder<K, V>(Deserializer<K> keys, Deserializer<V> values) 
    * @throws RecordReadException if a deserializer fails
    */
   public ConsumerRecord<K, V> decode(TopicPartition partition, RecordBatch batch, Record record) {
-    byte[] key = bytes(record.key());
-    byte[] value = bytes(record.value());
-    List<RecordHeader> headers = List.of();
-    if (!record.headers().isEmpty()) {
-      headers = new ArrayList<>(record.headers().size());
-      for (Header header : record.headers()) {
-        headers.add(new RecordHeader(header.key(), bytes(header.value())));
-      }
-      headers = List.copyOf(headers);
-    }
+    return decode(
+        partition,
+        batch,
+        record.offset(),
+        record.timestamp(),
+        bytes(record.key()),
+        bytes(record.value()),
+        record.headers());
+  }
+
+  /** The same for the record that an iterator is at. */
+  ConsumerRecord<K, V> decode(TopicPartition partition, RecordBatch batch, RecordIterator at) {
+    return decode(
+        partition, batch, at.offset(), at.timestamp(), at.copyKey(), at.copyValue(), at.headers());
+  }
+
+  private ConsumerRecord<K, V> decode(
+      TopicPartition partition,
+      RecordBatch batch,
+      long offset,
+      long timestamp,
+      byte @Nullable [] key,
+      byte @Nullable [] value,
+      List<Header> headers) {
     return new ConsumerRecord<>(
         partition.topic(),
         partition.partition(),
-        record.offset(),
+        offset,
         batch.partitionLeaderEpoch(),
-        record.timestamp(),
+        timestamp,
         batch.timestampType() == TimestampType.LOG_APPEND_TIME,
         key == null ? -1 : key.length,
         value == null ? -1 : value.length,
-        deserialize(keys, partition, record.offset(), key, "key"),
-        deserialize(values, partition, record.offset(), value, "value"),
-        headers);
+        deserialize(keys, partition, offset, key, "key"),
+        deserialize(values, partition, offset, value, "value"),
+        headers.isEmpty() ? List.of() : copy(headers));
+  }
+
+  private static List<RecordHeader> copy(List<Header> headers) {
+    List<RecordHeader> copies = new ArrayList<>(headers.size());
+    for (Header header : headers) {
+      copies.add(new RecordHeader(header.key(), bytes(header.value())));
+    }
+    return List.copyOf(copies);
   }
 
   private static <T> @Nullable T deserialize(

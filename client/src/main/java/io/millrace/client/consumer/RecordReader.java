@@ -8,11 +8,11 @@ import io.millrace.client.TopicPartition;
 import io.millrace.client.consumer.FetchEvent.Failed;
 import io.millrace.client.consumer.FetchEvent.Fetched;
 import io.millrace.client.consumer.FetchEvent.Settled;
-import io.millrace.protocol.record.Record;
-import java.util.ArrayList;
+import io.millrace.protocol.record.RecordIterator;
 import java.util.LinkedHashMap;
-import java.util.List;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +26,7 @@ final class RecordReader<K, V> {
   private final EventQueue events;
   private final Backchannel loop;
   private final Map<TopicPartition, PartitionCursor> cursors = new LinkedHashMap<>();
-  private final List<TopicPartition> finished = new ArrayList<>();
+  private final Set<TopicPartition> finished = new LinkedHashSet<>();
 
   /** Calls from the reader to the fetching loop. */
   interface Backchannel {
@@ -104,7 +104,7 @@ final class RecordReader<K, V> {
                 chunk, cursor.position, cursor.leaderEpoch, config.isolation(), config.checkCrcs());
         cursor.reader = reader;
       }
-      Record record = reader.peek();
+      RecordIterator record = reader.peek();
       cursor.follow(reader);
       if (record != null) {
         ConsumerRecord<K, V> decoded = decoder.decode(cursor.partition, reader.batch(), record);
@@ -115,9 +115,7 @@ final class RecordReader<K, V> {
       }
       cursor.reader = null;
       loop.consumed(cursor.partition, cursor.generation, reader.chunk().bytes());
-      if (cursor.coming.isEmpty()) {
-        finished.add(cursor.partition);
-      }
+      finished.add(cursor.partition); // even if it has more, or its backlog would starve the others
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.Consumer;
 import io.millrace.client.ConsumerRecord;
+import io.millrace.client.TopicPartition;
 import io.millrace.client.consumer.GroupHarness.Member;
 import io.millrace.client.simulated.FakeBrokers;
 import io.millrace.protocol.ErrorCode;
@@ -14,7 +15,9 @@ import io.millrace.protocol.message.MetadataRequest;
 import io.millrace.protocol.message.OffsetCommitRequest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -47,6 +50,24 @@ class ClusterChangesTest {
       harness.loop.advanceNanos(GroupHarness.SECOND / 100);
     }
     return offsets;
+  }
+
+  @Test
+  void newPartition_isNotStarvedByTheBacklogOfAnother() {
+    GroupHarness two = new GroupHarness(2, 7);
+    two.brokers.produce(2_000);
+    var consumer = two.member(builder -> builder.maxPollRecords(3)).consumer();
+    consumer.assign(List.of(GroupHarness.partition(0)));
+    two.loop.advanceMillis(1_000);
+    consumer.assign(List.of(GroupHarness.partition(0), GroupHarness.partition(1)));
+    two.loop.advanceMillis(1_000);
+
+    Set<TopicPartition> read = new HashSet<>();
+    for (int i = 0; i < 4; i++) {
+      read.addAll(consumer.poll(Duration.ZERO).partitions());
+    }
+
+    assertThat(read).hasSize(2);
   }
 
   @Test

@@ -13,8 +13,6 @@ import io.millrace.protocol.message.ResponseHeader;
 import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.network.ConnectionException.Kind;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -38,7 +36,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
   private final String peer;
   private final FrameLimits limits;
-  private final boolean shareFrames;
+
   private final InFlightPlaces inFlight; // shared with the senders
   private final Deque<PendingRequest> pending = new ArrayDeque<>();
   private final CompletableFuture<ConnectionException> closed = new CompletableFuture<>();
@@ -54,7 +52,6 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
   ConnectionHandler(String peer, ConnectionConfig config, InFlightPlaces inFlight) {
     this.peer = peer;
     this.limits = config.limits();
-    this.shareFrames = config.shareFrames();
     this.inFlight = inFlight;
   }
 
@@ -225,9 +222,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
   }
 
   private ResponseMessage read(PendingRequest request, ByteBuf frame) {
-    boolean copy = !shareFrames && carriesRecords(request.key);
-    WireReader in =
-        new WireReader(copy ? Unpooled.wrappedBuffer(ByteBufUtil.getBytes(frame)) : frame, limits);
+    WireReader in = new WireReader(frame, limits);
     try {
       ResponseHeader.read(in, request.key.responseHeaderVersion(request.version));
       short version = request.version;
@@ -250,10 +245,6 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
   private static boolean startsWithUnsupportedVersion(ByteBuf frame) {
     return frame.readableBytes() >= 2
         && frame.getShort(frame.readerIndex()) == ErrorCode.UNSUPPORTED_VERSION.code();
-  }
-
-  private static boolean carriesRecords(ApiKey key) {
-    return key == ApiKey.FETCH || key == ApiKey.SHARE_FETCH || key == ApiKey.FETCH_SNAPSHOT;
   }
 
   private void timedOut(PendingRequest request, long timeoutNanos) {

@@ -11,6 +11,7 @@ import io.millrace.protocol.sasl.LoginFailure;
 import io.millrace.protocol.tls.NodeRule;
 import io.millrace.protocol.tls.TlsFailures;
 import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
@@ -34,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * versions. Used once.
  */
 final class Connector {
+  /** With Netty's limit of 64 KiB, a consumer spends much of its time in system calls. */
+  private static final AdaptiveRecvByteBufAllocator LARGE_READS =
+      new AdaptiveRecvByteBufAllocator(64, 2048, 512 << 10);
 
   /**
    * The newest ApiVersions version that deployed brokers support. An older broker replies with the
@@ -122,11 +126,16 @@ final class Connector {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
+                    if (!config.shareFrames()) {
+                      channel.config().setRecvByteBufAllocator(LARGE_READS);
+                    }
                     config.security().secure(channel, host, port);
                     channel
                         .pipeline()
                         .addLast(
-                            new FrameDecoder(config.limits()),
+                            config.shareFrames()
+                                ? new FrameDecoder(config.limits())
+                                : FrameDecoder.toHeap(config.limits()),
                             OutboundFrameWriter.INSTANCE,
                             handler);
                   }

@@ -3,10 +3,12 @@ package io.millrace.protocol.network;
 import io.millrace.protocol.codec.FrameLimits;
 import io.millrace.protocol.tls.WrongProtocol;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Splits the stream into frames, each with its length in the first four bytes. Passes on the
@@ -20,7 +22,15 @@ public final class FrameDecoder extends ByteToMessageDecoder {
 
   private static final int LENGTH_BYTES = 4;
 
+  /** Memory for a longer frame is allocated only as it arrives, since its length may be wrong. */
+  private static final int MAX_BYTES_IN_ADVANCE = 64 << 20;
+
   private final int maxFrameBytes;
+  private boolean copiesToHeap;
+
+  /** The heap frame that is being filled. */
+  private @Nullable ByteBuf partial;
+
   private int allowedBytes;
   private boolean failed;
   private boolean isFirst = true;
@@ -35,6 +45,17 @@ public final class FrameDecoder extends ByteToMessageDecoder {
 
   public FrameDecoder(FrameLimits limits) {
     this(limits.maxFrameBytes());
+  }
+
+  /**
+   * A decoder whose frames are arrays of their own, which the garbage collector frees. Bytes go
+   * there as they arrive; gathering a large frame in pooled memory first would copy it several
+   * times.
+   */
+  static FrameDecoder toHeap(FrameLimits limits) {
+    FrameDecoder decoder = new FrameDecoder(limits);
+    decoder.copiesToHeap = true;
+    return decoder;
   }
 
   /** Lowers the limit until {@link #liftRestriction}. */
@@ -65,13 +86,18 @@ public final class FrameDecoder extends ByteToMessageDecoder {
       in.skipBytes(in.readableBytes());
       return;
     }
+    if (partial != null) {
+      fill(partial, in, out);
+      return;
+    }
     if (in.readableBytes() < LENGTH_BYTES) {
       return;
     }
     int length = in.getInt(in.readerIndex());
     // The limit of a client is so high that a TLS alert would look like a valid length.
     boolean isTls = isFirst && WrongProtocol.isTls(in) && in.getByte(in.readerIndex() + 1) == 3;
-    isFirst = false;
+    boolean isWhole = in.readableBytes() - LENGTH_BYTES >= length;
+    isFirst &= !isWhole;
     if (isTls || length <= 0 || length > allowedBytes) {
       failed = true;
       String message =
@@ -83,11 +109,21 @@ public final class FrameDecoder extends ByteToMessageDecoder {
       in.skipBytes(in.readableBytes());
       throw new BadFrameException(message, isTls);
     }
-    if (in.readableBytes() - LENGTH_BYTES < length) {
-      return;
+    if (copiesToHeap && (isWhole || (!isFirst && length <= MAX_BYTES_IN_ADVANCE))) {
+      fill(Unpooled.wrappedBuffer(new byte[length]).clear(), in.skipBytes(LENGTH_BYTES), out);
+    } else if (isWhole) {
+      out.add(in.skipBytes(LENGTH_BYTES).readRetainedSlice(length));
     }
-    in.skipBytes(LENGTH_BYTES);
-    out.add(in.readRetainedSlice(length));
+  }
+
+  private void fill(ByteBuf frame, ByteBuf in, List<Object> out) {
+    frame.writeBytes(in, Math.min(in.readableBytes(), frame.writableBytes()));
+    if (frame.isWritable()) {
+      partial = frame;
+    } else {
+      partial = null;
+      out.add(frame);
+    }
   }
 
   /** Names other protocols that are sent to this port by mistake, for the log. */

@@ -58,6 +58,11 @@ public enum Compression {
     InputStream decompressing(ByteBuffer in) throws IOException {
       return Lz4Frames.input(in);
     }
+
+    @Override
+    void decompressInPlace(GrowingBytes out, ByteBuffer in, int maxBytes) throws IOException {
+      Lz4Frames.decompressTo(out, in, maxBytes);
+    }
   },
   ZSTD(4, -131072, 22, 3) {
     @Override
@@ -68,6 +73,18 @@ public enum Compression {
     @Override
     InputStream decompressing(ByteBuffer in) throws IOException {
       return ZstdFrames.input(new ByteBufferInput(in));
+    }
+
+    @Override
+    void decompressInPlace(GrowingBytes out, ByteBuffer in, int maxBytes) throws IOException {
+      if (!ZstdFrames.tryDecompressTo(out, in)) {
+        decompressAsStream(out, in, maxBytes);
+      }
+    }
+
+    @Override
+    void compressTo(GrowingBytes out, byte[] in, int offset, int length, int level) {
+      ZstdFrames.compressTo(out, in, offset, length, level);
     }
   };
 
@@ -153,6 +170,30 @@ public enum Compression {
    */
   abstract InputStream decompressing(ByteBuffer in) throws IOException;
 
+  /** Appends these bytes as one frame. */
+  void compressTo(GrowingBytes out, byte[] in, int offset, int length, int level)
+      throws IOException {
+    try (OutputStream codec = compressing(out, level)) {
+      codec.write(in, offset, length);
+    }
+  }
+
+  /**
+   * Like {@link #decompressAsStream} without a copy, for a buffer that is probably large enough.
+   */
+  void decompressInPlace(GrowingBytes out, ByteBuffer in, int maxBytes) throws IOException {
+    decompressAsStream(out, in, maxBytes);
+  }
+
+  /** Fills an empty buffer. Stops once it has more than {@code maxBytes}. */
+  final void decompressAsStream(GrowingBytes out, ByteBuffer in, int maxBytes) throws IOException {
+    try (InputStream source = decompressing(in)) {
+      while (out.transferFrom(source, maxBytes)) {
+        // until the end of the stream, or a byte beyond the limit
+      }
+    }
+  }
+
   /**
    * Decompresses all bytes at once. Memory use depends on the actual output, never on declared
    * sizes.
@@ -164,14 +205,22 @@ public enum Compression {
    * @throws IllegalStateException when the codec's library cannot be loaded
    */
   public ByteBuffer decompress(ByteBuffer in, int maxBytes) {
+    return this == NONE ? in.slice() : decompress(in, maxBytes, new GrowingBytes(0));
+  }
+
+  /** The same, and overwrites this memory. */
+  ByteBuffer decompress(ByteBuffer in, int maxBytes, GrowingBytes out) {
     if (this == NONE) {
       return in.slice();
     }
-    try (InputStream source = decompressing(in.slice())) {
-      GrowingBytes out =
-          new GrowingBytes((int) Math.min(maxBytes, Math.max(512L, 3L * in.remaining())));
-      while (out.transferFrom(source, maxBytes)) {
-        // until the end of the stream, or a byte beyond the limit
+    try {
+      boolean isReused = out.size() > 0;
+      out.truncate(0);
+      out.ensure((int) Math.min(maxBytes, Math.max(512L, 3L * in.remaining())));
+      if (isReused) {
+        decompressInPlace(out, in.slice(), maxBytes);
+      } else {
+        decompressAsStream(out, in.slice(), maxBytes);
       }
       if (out.size() > maxBytes) {
         throw new CorruptRecordsException(

@@ -97,7 +97,8 @@ final class GrowingBytes extends OutputStream {
     return size <= maxSize;
   }
 
-  private void ensure(int count) {
+  /** Makes room for this many more bytes. */
+  void ensure(int count) {
     if (count > bytes.length - size) {
       long needed = (long) size + count;
       if (needed > Integer.MAX_VALUE - 8) {

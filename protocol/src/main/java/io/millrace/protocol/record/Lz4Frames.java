@@ -63,6 +63,16 @@ final class Lz4Frames {
     return new FrameInput(in.slice().order(ByteOrder.LITTLE_ENDIAN), false);
   }
 
+  /** Appends block after block, and stops once there are more than {@code maxBytes}. */
+  static void decompressTo(GrowingBytes out, ByteBuffer in, int maxBytes) throws IOException {
+    FrameInput frames = new FrameInput(in.slice().order(ByteOrder.LITTLE_ENDIAN), false);
+    frames.target = out;
+    while (out.size() <= maxBytes && frames.nextBlock()) {
+      out.skip(frames.limit);
+      frames.limit = 0;
+    }
+  }
+
   /** Fails at a second frame. */
   static InputStream singleFrameInput(ByteBuffer in) {
     return new FrameInput(in.slice().order(ByteOrder.LITTLE_ENDIAN), true);
@@ -75,6 +85,9 @@ final class Lz4Frames {
         LZ4Factory.fastestInstance().safeDecompressor();
     private final XXHashFactory hashes = XXHashFactory.fastestInstance();
     private byte[] compressed = new byte[0];
+
+    /** If set, each block goes behind its bytes. */
+    private @Nullable GrowingBytes target;
 
     private boolean inFrame;
     private int maxBlockBytes;
@@ -160,27 +173,45 @@ final class Lz4Frames {
             "LZ4 block claims " + size + " bytes, its frame allows " + maxBlockBytes);
       }
       require(size);
-      if (stored) {
-        block = atLeast(block, size);
-        in.get(block, 0, size);
-        checkBlock(block, size);
-        limit = size;
+      byte[] source;
+      int from = 0;
+      if (in.hasArray()) {
+        source = in.array();
+        from = in.arrayOffset() + in.position();
+        in.position(in.position() + size);
       } else {
         compressed = atLeast(compressed, size);
-        in.get(compressed, 0, size);
-        checkBlock(compressed, size);
-        int most = (int) Math.min(maxBlockBytes, MAX_RATIO * size);
-        block = atLeast(block, most);
-        limit = decompressor.decompress(compressed, 0, size, block, 0, most);
+        source = compressed;
+        in.get(source, 0, size);
+      }
+      checkBlock(source, from, size);
+      int most = stored ? size : (int) Math.min(maxBlockBytes, MAX_RATIO * size);
+      int at = makeRoom(most);
+      if (stored) {
+        System.arraycopy(source, from, block, at, size);
+        limit = size;
+      } else {
+        limit = decompressor.decompress(source, from, size, block, at, most);
       }
       contentBytes += limit;
       if (contentHash != null) {
-        contentHash.update(block, 0, limit);
+        contentHash.update(block, at, limit);
       }
     }
 
-    private void checkBlock(byte[] bytes, int size) throws IOException {
-      if (blockChecksums && readInt() != hashes.hash32().hash(bytes, 0, size, 0)) {
+    /** Returns the position in {@link #block} for the next block. */
+    private int makeRoom(int bytes) {
+      if (target == null) {
+        block = atLeast(block, bytes);
+        return 0;
+      }
+      target.ensure(bytes);
+      block = target.array();
+      return target.size();
+    }
+
+    private void checkBlock(byte[] bytes, int from, int size) throws IOException {
+      if (blockChecksums && readInt() != hashes.hash32().hash(bytes, from, size, 0)) {
         throw new IOException("LZ4 block has a wrong checksum");
       }
     }

@@ -1,7 +1,6 @@
 package io.millrace.protocol.record;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -65,6 +64,11 @@ public final class RecordBatchBuilder {
     this.bytes =
         new GrowingBytes(Math.min(FIRST_CAPACITY, Math.max(RecordBatch.HEADER_SIZE, sizeLimit)));
     bytes.skip(RecordBatch.HEADER_SIZE);
+  }
+
+  /** Allocates memory for a batch of this uncompressed size, which saves growing step by step. */
+  public void reserve(int capacity) {
+    bytes.ensure(capacity - bytes.size());
   }
 
   /** The offset of the first record; 0 unless set, as producers send it. */
@@ -206,8 +210,13 @@ public final class RecordBatchBuilder {
   private GrowingBytes compressed() {
     GrowingBytes out = new GrowingBytes((int) Math.max(FIRST_CAPACITY, estimate(bytes.size())));
     out.skip(RecordBatch.HEADER_SIZE);
-    try (OutputStream codec = compression.compressing(out, level)) {
-      codec.write(bytes.array(), RecordBatch.HEADER_SIZE, bytes.size() - RecordBatch.HEADER_SIZE);
+    try {
+      compression.compressTo(
+          out,
+          bytes.array(),
+          RecordBatch.HEADER_SIZE,
+          bytes.size() - RecordBatch.HEADER_SIZE,
+          level);
     } catch (IOException e) {
       throw new UncheckedIOException("writing to memory failed", e);
     }

@@ -20,7 +20,23 @@ abstract class RecordBytes {
   /** Describes the problem and its position. */
   abstract CorruptRecordsException corrupt(String what);
 
+  // hot: nearly all numbers have one or two bytes, and this part is small enough to be inlined
   final int varint() {
+    int at = position;
+    if (at + 1 < bytes.limit()) {
+      int value = bytes.get(at++);
+      if (value < 0) {
+        value = (value & 0x7f) | (bytes.get(at++) << 7);
+      }
+      if (value >= 0) {
+        position = at;
+        return (value >>> 1) ^ -(value & 1);
+      }
+    }
+    return anyVarint();
+  }
+
+  private int anyVarint() {
     int value = 0;
     for (int shift = 0; shift < 7 * Varints.MAX_INT_BYTES; shift += 7) {
       int b = nextByte();
@@ -33,6 +49,10 @@ abstract class RecordBytes {
   }
 
   final long varlong() {
+    return position < bytes.limit() && bytes.get(position) >= 0 ? varint() : anyVarlong();
+  }
+
+  private long anyVarlong() {
     long value = 0;
     for (int shift = 0; shift < 7 * Varints.MAX_LONG_BYTES; shift += 7) {
       int b = nextByte();

@@ -3,14 +3,16 @@ package io.millrace.protocol.record;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over a batch's records in memory and creates a {@link Record} for each. Every length is
- * checked against the bytes that are left before anything is allocated for it.
+ * Iterates over a batch's records in memory and creates a {@link Record} for each, or with {@link
+ * #advance} creates nothing. Every length is checked against the bytes that are left before
+ * anything is allocated for it.
  *
  * <pre>
  *   varint length | int8 attributes | varlong timestamp delta | varint offset delta
@@ -18,16 +20,25 @@ import org.jspecify.annotations.Nullable;
  *   varint header count | { varint key length, key | varint value length, value } ...
  * </pre>
  */
-final class RecordIterator extends RecordBytes implements Iterator<Record> {
+public final class RecordIterator extends RecordBytes implements Iterator<Record> {
 
+  private final ByteBuffer readOnly;
   private final long baseOffset;
   private final long baseTimestamp;
   private final long appendTime; // NO_TIMESTAMP: the records have their own
   private final int count;
   private int done;
+  private long offset;
+  private long timestamp;
+  private int keyPosition;
+  private int keyLength;
+  private int valuePosition;
+  private int valueLength;
+  private List<Header> headers = List.of();
 
-  private RecordIterator(RecordBatch batch, ByteBuffer bytes) {
+  RecordIterator(RecordBatch batch, ByteBuffer bytes) {
     super(bytes);
+    this.readOnly = bytes.asReadOnlyBuffer();
     this.baseOffset = batch.baseOffset();
     this.baseTimestamp = batch.baseTimestamp();
     this.appendTime =
@@ -42,8 +53,7 @@ final class RecordIterator extends RecordBytes implements Iterator<Record> {
   }
 
   static RecordIterator over(RecordBatch batch, ByteBuffer payload, int maxDecompressedBytes) {
-    return new RecordIterator(
-        batch, batch.compression().decompress(payload, maxDecompressedBytes).asReadOnlyBuffer());
+    return new RecordIterator(batch, batch.compression().decompress(payload, maxDecompressedBytes));
   }
 
   static List<Record> list(RecordBatch batch, ByteBuffer payload, int maxDecompressedBytes) {
@@ -65,6 +75,13 @@ final class RecordIterator extends RecordBytes implements Iterator<Record> {
 
   @Override
   public Record next() {
+    advance();
+    return new Record(
+        offset, timestamp, view(keyPosition, keyLength), view(valuePosition, valueLength), headers);
+  }
+
+  /** Moves to the next record, which the methods below describe. hot: once per record consumed. */
+  public void advance() {
     if (done >= count) {
       throw new NoSuchElementException("batch has " + count + " records");
     }
@@ -77,24 +94,58 @@ final class RecordIterator extends RecordBytes implements Iterator<Record> {
       throw corrupt("record is empty");
     }
     position++; // attributes: none defined
-    long timestamp = baseTimestamp + varlong();
-    long offset = baseOffset + varint();
-    ByteBuffer key = nullableBytes(end);
-    ByteBuffer value = nullableBytes(end);
-    List<Header> headers = headers(end);
+    long ownTimestamp = baseTimestamp + varlong();
+    timestamp = appendTime == RecordBatch.NO_TIMESTAMP ? ownTimestamp : appendTime;
+    offset = baseOffset + varint();
+    keyLength = skipField(end);
+    keyPosition = position - keyLength;
+    valueLength = skipField(end);
+    valuePosition = position - valueLength;
+    headers = readHeaders(end);
     if (position != end) {
       throw corrupt("record claims " + length + " bytes and has " + (length - end + position));
     }
     done++;
-    return new Record(
-        offset,
-        appendTime == RecordBatch.NO_TIMESTAMP ? timestamp : appendTime,
-        key,
-        value,
-        headers);
   }
 
-  private List<Header> headers(int end) {
+  public long offset() {
+    return offset;
+  }
+
+  public long timestamp() {
+    return timestamp;
+  }
+
+  public byte @Nullable [] copyKey() {
+    return copy(keyPosition, keyLength);
+  }
+
+  public byte @Nullable [] copyValue() {
+    return copy(valuePosition, valueLength);
+  }
+
+  public List<Header> headers() {
+    return headers;
+  }
+
+  private byte @Nullable [] copy(int from, int length) {
+    if (length < 0) {
+      return null;
+    }
+    if (bytes.hasArray()) {
+      int start = bytes.arrayOffset() + from;
+      return Arrays.copyOfRange(bytes.array(), start, start + length); // needs no zeroing
+    }
+    byte[] copy = new byte[length];
+    bytes.get(from, copy);
+    return copy;
+  }
+
+  private @Nullable ByteBuffer view(int from, int length) {
+    return length < 0 ? null : readOnly.slice(from, length);
+  }
+
+  private List<Header> readHeaders(int end) {
     int headerCount = varint();
     if (headerCount == 0) {
       return List.of();
@@ -114,16 +165,21 @@ final class RecordIterator extends RecordBytes implements Iterator<Record> {
   }
 
   private @Nullable ByteBuffer nullableBytes(int end) {
+    int length = skipField(end);
+    return view(position - length, length);
+  }
+
+  /** Returns the length of the field, or -1 if it is null. */
+  private int skipField(int end) {
     int length = varint();
     if (length == -1) {
-      return null;
+      return length;
     }
     if (length < 0 || length > end - position) {
       throw corrupt("field claims " + length + " bytes, its record has " + (end - position));
     }
-    ByteBuffer slice = bytes.slice(position, length);
     position += length;
-    return slice;
+    return length;
   }
 
   @Override

@@ -1,11 +1,14 @@
 package io.millrace.protocol.record;
 
 import com.github.luben.zstd.RecyclingBufferPool;
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdException;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 
 /** zstd frames, one after another. Loads the native library when first used. */
 final class ZstdFrames {
@@ -21,6 +24,34 @@ final class ZstdFrames {
   static OutputStream output(OutputStream out, int level) throws IOException {
     return new ZstdOutputStreamNoFinalizer(
         Codecs.uncloseable(out), RecyclingBufferPool.INSTANCE, level);
+  }
+
+  /** Faster than a stream, because zstd sizes its tables for the input and copies nothing. */
+  static void compressTo(GrowingBytes out, byte[] in, int offset, int length, int level) {
+    byte[] frame = new byte[Math.toIntExact(Zstd.compressBound(length))];
+    out.write(
+        frame, 0, (int) Zstd.compressByteArray(frame, 0, frame.length, in, offset, length, level));
+  }
+
+  /** Fills an empty buffer in one call. False if that is not possible; a stream finds out why. */
+  static boolean tryDecompressTo(GrowingBytes out, ByteBuffer in) {
+    if (!in.hasArray()) {
+      return false;
+    }
+    try {
+      out.skip(
+          (int)
+              Zstd.decompressByteArray(
+                  out.array(),
+                  0,
+                  out.array().length,
+                  in.array(),
+                  in.arrayOffset() + in.position(),
+                  in.remaining()));
+      return true;
+    } catch (ZstdException tooLargeOrCorrupt) {
+      return false;
+    }
   }
 
   static InputStream input(InputStream in) throws IOException {

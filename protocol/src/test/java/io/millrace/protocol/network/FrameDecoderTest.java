@@ -3,6 +3,7 @@ package io.millrace.protocol.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.protocol.codec.FrameLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -32,7 +33,9 @@ class FrameDecoderTest {
     }
 
     // when
-    EmbeddedChannel channel = new EmbeddedChannel(new FrameDecoder(300));
+    EmbeddedChannel channel =
+        new EmbeddedChannel(
+            seed % 2 == 0 ? new FrameDecoder(300) : FrameDecoder.toHeap(FrameLimits.DEFAULT));
     while (stream.isReadable()) {
       channel.writeInbound(
           stream.readBytes(Math.min(stream.readableBytes(), 1 + random.nextInt(50))));

@@ -1,0 +1,22 @@
+package io.millrace.protocol.record;
+
+/**
+ * Opens one batch after another, and decompresses them all into the same memory. For readers that
+ * copy what they keep. Not thread-safe.
+ */
+public final class Decompressor {
+  private final GrowingBytes memory = new GrowingBytes(0);
+
+  /**
+   * The records of a batch, valid until the next call. The caller must verify the checksum.
+   *
+   * @throws CorruptRecordsException as {@link Compression#decompress} does
+   */
+  public RecordIterator open(RecordBatch batch) {
+    return new RecordIterator(
+        batch,
+        batch
+            .compression()
+            .decompress(batch.payload(), Compression.DEFAULT_MAX_DECOMPRESSED_BYTES, memory));
+  }
+}
