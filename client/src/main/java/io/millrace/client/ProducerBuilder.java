@@ -14,6 +14,7 @@ public final class ProducerBuilder<K, V> extends ClientBuilder<ProducerBuilder<K
   private @Nullable Boolean idempotence;
   private Duration linger = Duration.ofMillis(5);
   private int batchSize = 16 << 10;
+  private int maxBatchSize = 128 << 10;
   private CompressionType compression = CompressionType.NONE;
   private long bufferMemory = 32L << 20;
   private Duration maxBlock = Duration.ofSeconds(60);
@@ -50,9 +51,13 @@ public final class ProducerBuilder<K, V> extends ClientBuilder<ProducerBuilder<K
     return this;
   }
 
-  /** The size at which a batch is sent without further waiting. Default: 16 KiB. */
+  /**
+   * The size at which a batch is full, and is sent without further waiting. By default, a batch is
+   * ready at 16 KiB, and grows up to 128 KiB if records come faster than they can be sent.
+   */
   public ProducerBuilder<K, V> batchSize(int bytes) {
     batchSize = bytes;
+    maxBatchSize = bytes;
     return this;
   }
 
@@ -130,7 +135,7 @@ public final class ProducerBuilder<K, V> extends ClientBuilder<ProducerBuilder<K
       case "acks" -> acks = Acks.parse(value.text());
       case "enable.idempotence" -> idempotence = value.flag();
       case "linger.ms" -> linger = value.millis();
-      case "batch.size" -> batchSize = value.integer();
+      case "batch.size" -> batchSize(value.integer());
       case "compression.type" -> compression = CompressionType.parse(value.text());
       case "buffer.memory" -> bufferMemory = value.number();
       case "max.block.ms" -> maxBlock = value.millis();
@@ -163,7 +168,8 @@ public final class ProducerBuilder<K, V> extends ClientBuilder<ProducerBuilder<K
         maxInFlight,
         partitioner,
         transactionalId,
-        transactionTimeout);
+        transactionTimeout,
+        Math.max(batchSize, Math.min(maxBatchSize, maxRequestSize)));
   }
 
   /**

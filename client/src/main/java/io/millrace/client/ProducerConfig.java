@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param transactionalId {@code transactional.id}; needs idempotence; null without transactions
  * @param transactionTimeout {@code transaction.timeout.ms}: the time after which brokers abort an
  *     open transaction
+ * @param maxBatchSize the size before compression up to which a batch grows beyond {@code
+ *     batchSize} until it is sent
  */
 public record ProducerConfig(
     ClientConfig client,
@@ -37,7 +39,42 @@ public record ProducerConfig(
     int maxInFlight,
     Partitioner partitioner,
     @Nullable String transactionalId,
-    Duration transactionTimeout) {
+    Duration transactionTimeout,
+    int maxBatchSize) {
+
+  /** Settings with batches that do not grow beyond {@code batchSize}. */
+  public ProducerConfig(
+      ClientConfig client,
+      Acks acks,
+      boolean idempotence,
+      Duration linger,
+      int batchSize,
+      CompressionType compression,
+      long bufferMemory,
+      Duration maxBlock,
+      Duration deliveryTimeout,
+      int maxRequestSize,
+      int maxInFlight,
+      Partitioner partitioner,
+      @Nullable String transactionalId,
+      Duration transactionTimeout) {
+    this(
+        client,
+        acks,
+        idempotence,
+        linger,
+        batchSize,
+        compression,
+        bufferMemory,
+        maxBlock,
+        deliveryTimeout,
+        maxRequestSize,
+        maxInFlight,
+        partitioner,
+        transactionalId,
+        transactionTimeout,
+        batchSize);
+  }
 
   /** Settings without transactions. */
   public ProducerConfig(
@@ -75,6 +112,7 @@ public record ProducerConfig(
     linger = Checks.notNegative("linger.ms", linger);
     maxBlock = Checks.notNegative("max.block.ms", maxBlock);
     Checks.range("batch.size", batchSize, 0, 64 << 20);
+    Checks.range("maxBatchSize", maxBatchSize, batchSize, 64 << 20);
     Checks.range("max.request.size", maxRequestSize, 1024, 1 << 30);
     Checks.range("buffer.memory", bufferMemory, maxRequestSize, Long.MAX_VALUE / 2);
     Checks.range("max.in.flight.requests.per.connection", maxInFlight, 1, 1024);

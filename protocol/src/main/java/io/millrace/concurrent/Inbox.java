@@ -43,6 +43,7 @@ public final class Inbox<T> {
   private final MpscUnboundedArrayQueue<T> queue = new MpscUnboundedArrayQueue<>(CHUNK);
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private volatile boolean ended;
+  private long gatherNanos; // confined to the loop
 
   /** The queue allows one consumer at a time: the loop, or after the end any thread. */
   private final Object consumerLock = new Object();
@@ -69,6 +70,14 @@ public final class Inbox<T> {
     this.receiver = receiver;
     this.afterTurn = afterTurn;
     this.drop = drop;
+  }
+
+  /**
+   * After a turn with several items, lets the next ones gather for this long. A busy sender would
+   * otherwise wake the loop for every few items. On the loop.
+   */
+  public void gatherFor(long nanos) {
+    gatherNanos = nanos;
   }
 
   /**
@@ -131,18 +140,22 @@ public final class Inbox<T> {
   }
 
   /**
-   * The flag is cleared before the queue is emptied, so an item that is added after the last poll
+   * The flag is cleared before the last look at the queue, so an item that is added after that
    * schedules another turn.
    */
   private void turn() {
-    scheduled.set(false);
     IndependentTasks tasks = new IndependentTasks();
     int taken = take(itemsPerTurn, tasks);
     if (!ended) {
       tasks.run(afterTurn);
     }
-    if (taken == itemsPerTurn && !queue.isEmpty() && scheduled.compareAndSet(false, true)) {
-      schedule();
+    if (gatherNanos > 0 && taken > 1 && taken < itemsPerTurn) {
+      loop.schedule(this::turn, gatherNanos);
+    } else {
+      scheduled.set(false);
+      if (!queue.isEmpty() && scheduled.compareAndSet(false, true)) {
+        schedule();
+      }
     }
     tasks.throwLastFailure();
   }

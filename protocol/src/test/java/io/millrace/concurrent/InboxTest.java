@@ -37,6 +37,23 @@ class InboxTest {
   }
 
   @Test
+  void itemsGatherOnlyAfterABusyTurn() {
+    Inbox<Runnable> inbox = inbox(10, WhenRejected.RETRY);
+    inbox.gatherFor(1_000);
+    List.of("a", "b").forEach(name -> inbox.offer(event(name)));
+    manual.run();
+
+    inbox.offer(event("c"));
+    manual.run();
+    assertThat(events).doesNotContain("c");
+    manual.advanceNanos(1_000);
+    inbox.offer(event("d"));
+    manual.run();
+
+    assertThat(events).endsWith("c", "turn ended", "d", "turn ended");
+  }
+
+  @Test
   void turnThatReachesItsLimit_letsOtherTasksRunFirst() {
     Inbox<Runnable> inbox = inbox(2, WhenRejected.RETRY);
     List.of("a", "b", "c").forEach(name -> inbox.offer(event(name)));

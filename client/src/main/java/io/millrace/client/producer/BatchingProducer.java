@@ -37,6 +37,9 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
   /** After this many new records, the loop handles responses and timers first. */
   private static final int RECORDS_PER_TURN = 4096;
 
+  /** How long records may wait before the loop takes them. It counts towards linger.ms. */
+  private static final long GATHER_NANOS = 500_000;
+
   private final ProducerConfig config;
   private final Serializer<K> keys;
   private final Serializer<V> values;
@@ -53,11 +56,8 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
     this.keys = keys;
     this.values = values;
     this.runtime = runtime;
-    RecordSender[] later = new RecordSender[1];
-    this.budget =
-        new MemoryBudget(config.bufferMemory(), () -> runtime.tryRun(() -> later[0].pump()));
+    this.budget = new MemoryBudget(config.bufferMemory(), () -> runtime.tryRun(this::hurry));
     this.sender = new RecordSender(config, runtime.cluster(), budget, runtime.random().split());
-    later[0] = sender;
     this.inbox =
         new Inbox<>(
             runtime.loop(),
@@ -78,8 +78,19 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
   public static <K, V> BatchingProducer<K, V> start(
       ProducerConfig config, Serializer<K> keys, Serializer<V> values, ClientRuntime runtime) {
     BatchingProducer<K, V> producer = new BatchingProducer<>(config, keys, values, runtime);
-    runtime.loop().execute(producer.sender::start);
+    runtime.loop().execute(producer::begin);
     return producer;
+  }
+
+  private void begin() {
+    inbox.gatherFor(Math.min(GATHER_NANOS, config.linger().toNanos()));
+    sender.start();
+  }
+
+  /** A caller waits for memory. */
+  private void hurry() {
+    inbox.takeAll();
+    sender.pump();
   }
 
   @Override

@@ -49,6 +49,11 @@ final class PartitionLane {
   private boolean recovering;
   private double ratio = 1.0;
 
+  /** Whether batches may exceed the batch size. Ends when the broker rejects one as too large. */
+  private boolean mayGrow = true;
+
+  private int lastUncompressedBytes;
+
   /**
    * The settings for all lanes of a producer.
    *
@@ -60,6 +65,7 @@ final class PartitionLane {
       boolean transactional,
       Compression compression,
       int batchSize,
+      int maxBatchSize,
       long lingerNanos,
       long deliveryNanos,
       int maxInFlight) {}
@@ -82,33 +88,50 @@ final class PartitionLane {
   /**
    * Appends a record.
    *
-   * @return whether a batch is now full
+   * @return whether the partition has received another batch size of records
    */
   boolean append(PendingRecord record) {
     ProducerBatch last = waiting.peekLast();
-    if (last != null && last.tryAppend(record)) {
-      return last.isFull();
-    }
     if (last != null) {
+      int before = last.sizeInBytes();
+      if (last.tryAppend(record)) {
+        int step = Math.max(1, rules.batchSize());
+        return last.sizeInBytes() / step > before / step;
+      }
       seal(last);
     }
+    int limit = Math.max(rules.batchSize(), mayGrow ? (int) (rules.maxBatchSize() * ratio) : 0);
     ProducerBatch fresh =
         new ProducerBatch(
             partition,
             rules.compression(),
             ratio,
-            rules.batchSize(),
+            limit,
             rules.transactional(),
             record.handedOverNanos);
+    if (!isIdle()) { // under load, a batch is about as large as the last one
+      fresh.reserve(
+          Math.min(lastUncompressedBytes + lastUncompressedBytes / 8, rules.maxBatchSize()));
+    }
     fresh.tryAppend(record);
     waiting.add(fresh);
-    return last != null || fresh.isFull();
+    return last != null || isFull(fresh);
+  }
+
+  private boolean isFull(ProducerBatch batch) {
+    return batch.isFull() || batch.sizeInBytes() >= rules.batchSize();
+  }
+
+  /** The size of the batch that {@link #take} would return; an estimate before compression. */
+  int nextBatchBytes() {
+    return waiting.isEmpty() ? 0 : waiting.getFirst().sizeInBytes();
   }
 
   /** Adapts the compression ratio slowly, so that one unusual batch does not overfill the next. */
   private void seal(ProducerBatch batch) {
     double measured = batch.seal();
     if (measured > 0) {
+      lastUncompressedBytes = (int) (batch.sizeInBytes() / measured);
       ratio = Math.min(1.0, Math.max(measured * 1.05, ratio * 0.9));
     }
   }
@@ -127,7 +150,7 @@ final class PartitionLane {
     if (head.attempts() > 0 || head.isNumbered()) {
       return head.notBeforeNanos();
     }
-    boolean isComplete = waiting.size() > 1 || head.isFull() || hurry;
+    boolean isComplete = waiting.size() > 1 || isFull(head) || hurry;
     return isComplete ? head.createdNanos() : head.createdNanos() + rules.lingerNanos();
   }
 
@@ -211,6 +234,7 @@ final class PartitionLane {
         }
       }
       case SPLIT -> {
+        mayGrow = false;
         if (isOver) {
           endBadly(batch, error, reason);
         } else {

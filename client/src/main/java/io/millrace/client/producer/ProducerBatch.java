@@ -45,6 +45,7 @@ final class ProducerBatch {
   private long producerId = RecordBatch.NO_PRODUCER_ID;
   private short producerEpoch = RecordBatch.NO_PRODUCER_EPOCH;
   private int baseSequence = RecordBatch.NO_SEQUENCE;
+  private long reservedBytes;
   private int attempts;
   private long notBeforeNanos;
 
@@ -84,7 +85,7 @@ final class ProducerBatch {
                 wireHeaders(record.headers));
     if (taken) {
       record.letGoOfBytes();
-      records.add(record);
+      add(record);
     }
     return taken;
   }
@@ -99,6 +100,18 @@ final class ProducerBatch {
       wire.add(new Header(header.key(), value == null ? null : ByteBuffer.wrap(value)));
     }
     return wire;
+  }
+
+  /** Allocates memory for this many uncompressed bytes at once. */
+  void reserve(int capacity) {
+    if (builder != null) {
+      builder.reserve(capacity);
+    }
+  }
+
+  /** The size on the wire; an estimate until it is sealed. */
+  int sizeInBytes() {
+    return builder == null ? bytes().sizeInBytes() : builder.estimatedSize();
   }
 
   /** Whether another record would be refused. */
@@ -223,11 +236,11 @@ final class ProducerBatch {
       return;
     }
     ended = true;
+    budget.release(reservedBytes); // all at once, so that a waiting sender is woken only once
     for (int i = 0; i < records.size(); i++) {
       PendingRecord record = records.get(i);
       long offset = baseOffset < 0 ? -1 : baseOffset + i;
       long timestamp = appendTime >= 0 ? appendTime : record.timestamp;
-      budget.release(record.reservedBytes);
       Ends.succeed(
           record, new RecordMetadata(record.topic, partition.partition(), offset, timestamp));
     }
@@ -239,11 +252,16 @@ final class ProducerBatch {
       return;
     }
     ended = true;
+    budget.release(reservedBytes);
     for (PendingRecord record : records) {
-      budget.release(record.reservedBytes);
       Ends.fail(record, failure);
     }
     done.complete(null);
+  }
+
+  private void add(PendingRecord record) {
+    records.add(record);
+    reservedBytes += record.reservedBytes;
   }
 
   /**
@@ -287,7 +305,7 @@ final class ProducerBatch {
         || !open.tryAppend(record.timestamp(), record.key(), record.value(), record.headers())) {
       return false;
     }
-    records.add(origin);
+    add(origin);
     return true;
   }
 

@@ -52,7 +52,7 @@ final class RecordSender {
   private final @Nullable TransactionSession transactions;
   private final IdentitySource identities;
   private final Map<String, TopicRouter> routers = new HashMap<>();
-  private final Map<TopicPartition, PartitionLane> lanes = new HashMap<>();
+  private final Map<String, Map<Integer, PartitionLane>> lanes = new HashMap<>();
   private final Set<PartitionLane> busy = new LinkedHashSet<>();
   private final Map<Integer, Integer> requestsInFlight = new HashMap<>();
   private final RoutedRecords routed = new RoutedRecords();
@@ -78,6 +78,7 @@ final class RecordSender {
             config.transactionalId() != null,
             Compression.valueOf(config.compression().name()),
             config.batchSize(),
+            config.maxBatchSize(),
             config.linger().toNanos(),
             config.deliveryTimeout().toNanos(),
             config.maxInFlight());
@@ -112,7 +113,7 @@ final class RecordSender {
       cluster.track(record.topic);
     }
     boolean wasWaiting = router.hasWaiting();
-    router.route(record, cluster.view(), routed, cluster.clock().monotonicNanos());
+    router.route(record, cluster.view(), routed, record.handedOverNanos);
     if (!wasWaiting && router.hasWaiting() && cluster.view().topic(record.topic) != null) {
       cluster.refresh(); // the topic or the partition may be new
     }
@@ -162,7 +163,7 @@ final class RecordSender {
     for (PartitionLane lane : List.copyOf(busy)) {
       lane.failAll(reason);
     }
-    busy.clear();
+    busy.removeIf(PartitionLane::isIdle);
   }
 
   /** Null if the producer has no transactional id. */
@@ -267,7 +268,7 @@ final class RecordSender {
     Map<TopicPartition, ProducerBatch> batches = new LinkedHashMap<>();
     long bytes = 0;
     for (PartitionLane lane : ready) {
-      if (bytes >= config.maxRequestSize()) {
+      if (bytes > 0 && bytes + lane.nextBatchBytes() > config.maxRequestSize()) {
         break;
       }
       ProducerBatch batch = lane.take();
@@ -365,7 +366,18 @@ final class RecordSender {
   }
 
   private PartitionLane lane(TopicPartition partition) {
-    return lanes.computeIfAbsent(partition, key -> new PartitionLane(key, rules, budget));
+    return lane(partition.topic(), partition.partition());
+  }
+
+  // hot: every record passes here
+  private PartitionLane lane(String topic, int partition) {
+    Map<Integer, PartitionLane> ofTopic = lanes.computeIfAbsent(topic, name -> new HashMap<>());
+    PartitionLane lane = ofTopic.get(partition);
+    if (lane == null) {
+      lane = new PartitionLane(new TopicPartition(topic, partition), rules, budget);
+      ofTopic.put(partition, lane);
+    }
+    return lane;
   }
 
   private void viewChanged() {
@@ -443,8 +455,10 @@ final class RecordSender {
   private final class RoutedRecords implements TopicRouter.Target {
     @Override
     public boolean accept(PendingRecord record, int partition) {
-      PartitionLane lane = lane(new TopicPartition(record.topic, partition));
-      busy.add(lane);
+      PartitionLane lane = lane(record.topic, partition);
+      if (lane.isIdle()) {
+        busy.add(lane);
+      }
       return lane.append(record);
     }
 

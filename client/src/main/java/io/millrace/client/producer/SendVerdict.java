@@ -28,7 +28,7 @@ enum SendVerdict {
       case DUPLICATE_SEQUENCE_NUMBER -> SUCCEED_WITHOUT_OFFSET;
       case OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_PRODUCER_ID -> idempotent ? OUT_OF_SEQUENCE : FAIL;
       case INVALID_PRODUCER_EPOCH, PRODUCER_FENCED -> idempotent ? FAIL_AND_RENEW_ID : FAIL;
-      case MESSAGE_TOO_LARGE -> records > 1 ? SPLIT : FAIL;
+      case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE -> records > 1 ? SPLIT : FAIL;
       default -> error.isRetriable() ? RETRY : FAIL;
     };
   }

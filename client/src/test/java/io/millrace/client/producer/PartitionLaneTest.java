@@ -19,13 +19,13 @@ class PartitionLaneTest {
   private final PartitionLane lane =
       new PartitionLane(
           new TopicPartition("orders", 0),
-          new BatchRules(false, false, Compression.NONE, 1_000, 0, DELIVERY_NANOS, 5),
+          new BatchRules(false, false, Compression.NONE, 1_000, 1_000, 0, DELIVERY_NANOS, 5),
           new MemoryBudget(1 << 20, () -> {}));
 
   private final PartitionLane idempotent =
       new PartitionLane(
           new TopicPartition("orders", 0),
-          new BatchRules(true, false, Compression.NONE, 1_000, 0, DELIVERY_NANOS, 5),
+          new BatchRules(true, false, Compression.NONE, 1_000, 1_000, 0, DELIVERY_NANOS, 5),
           new MemoryBudget(1 << 20, () -> {}));
 
   private static PendingRecord record(long nanos) {
@@ -83,6 +83,35 @@ class PartitionLaneTest {
 
     lane.failed(expired, ErrorCode.REQUEST_TIMED_OUT, "no response", DELIVERY_NANOS, 0);
     assertThat(lane.readyAtNanos(true)).isEqualTo(DELIVERY_NANOS);
+  }
+
+  @Test
+  void waitingBatch_isReadyAtTheBatchSize_andGrowsUntilTheBrokerRejectsOne() {
+    var growing =
+        new PartitionLane(
+            new TopicPartition("orders", 0),
+            new BatchRules(false, false, Compression.NONE, 1_000, 8_000, 500, DELIVERY_NANOS, 5),
+            new MemoryBudget(1 << 20, () -> {}));
+    while (!growing.append(record(0))) {
+      assertThat(growing.readyAtNanos(false)).isEqualTo(500);
+    }
+    assertThat(growing.nextBatchBytes()).isBetween(1_000, 1_010);
+    assertThat(growing.readyAtNanos(false)).isZero();
+
+    for (int i = 0; i < 500; i++) {
+      growing.append(record(0));
+    }
+    ProducerBatch large = requireNonNull(growing.take());
+    assertThat(large.sizeInBytes()).isGreaterThan(5_000);
+
+    growing.failed(large, ErrorCode.MESSAGE_TOO_LARGE, "", 0, 0);
+    int parts = growing.unfinished().size();
+    for (int i = 0; i < 500; i++) {
+      growing.append(record(0));
+    }
+    assertThat(growing.unfinished().stream().skip(parts))
+        .isNotEmpty()
+        .allMatch(batch -> batch.sizeInBytes() <= 1_000);
   }
 
   @Test
