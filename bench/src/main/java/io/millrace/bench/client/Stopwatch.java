@@ -1,24 +1,32 @@
 package io.millrace.bench.client;
 
 import io.millrace.bench.report.Figure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
- * Adds up periods of time, and the CPU that this process used in them, garbage collection included.
+ * Adds up periods of time, and the CPU that this process used in them. Garbage collection counts.
+ * The JIT compiler does not, because it also compiles one library during the other's turn.
  */
 final class Stopwatch {
+  private Map<Path, Long> atStart = Map.of();
   private long nanos;
   private long cpuNanos;
   private long bytes;
 
-  void start() {
-    cpuNanos -= processCpuNanos();
+  void start() throws IOException {
     nanos -= System.nanoTime();
+    atStart = cpuNanosByThread();
   }
 
-  void stop(long bytesSinceStart) {
+  void stop(long bytesSinceStart) throws IOException {
     nanos += System.nanoTime();
-    cpuNanos += processCpuNanos();
+    cpuNanosByThread()
+        .forEach((thread, used) -> cpuNanos += used - atStart.getOrDefault(thread, 0L));
     bytes += bytesSinceStart;
   }
 
@@ -28,7 +36,22 @@ final class Stopwatch {
         Figure.cost("client CPU-s/GB", (double) cpuNanos / bytes));
   }
 
-  private static long processCpuNanos() {
-    return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos();
+  private static Map<Path, Long> cpuNanosByThread() throws IOException {
+    Map<Path, Long> used = new HashMap<>();
+    try (var threads = Files.newDirectoryStream(Path.of("/proc/self/task"))) {
+      for (Path thread : threads) {
+        try {
+          if (!Files.readString(thread.resolve("comm")).contains(" Compiler")) {
+            String times = Files.readString(thread.resolve("schedstat"));
+            used.put(thread, Long.parseLong(times.substring(0, times.indexOf(' '))));
+          }
+        } catch (IOException unreadable) {
+          if (Files.exists(thread)) { // otherwise the thread has just ended
+            throw unreadable;
+          }
+        }
+      }
+    }
+    return used;
   }
 }
