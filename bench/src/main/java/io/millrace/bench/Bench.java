@@ -9,7 +9,13 @@ import picocli.CommandLine.Option;
 @Command(
     name = "bench/run",
     description = "Measures Millrace. Needs Linux and an otherwise idle machine.",
-    subcommands = {CompareCommand.class, ClientsCommand.class, ConsoleCommand.class, PartitionsCommand.class},
+    subcommands = {
+      CompareCommand.class,
+      ClientsCommand.class,
+      MetadataCommand.class,
+      ConsoleCommand.class,
+      PartitionsCommand.class
+    },
     footer = {"", "Example:", "  bench/run compare    all workloads, beside Apache Kafka"})
 public final class Bench {
   @Option(

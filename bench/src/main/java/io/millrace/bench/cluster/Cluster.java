@@ -55,6 +55,10 @@ public final class Cluster implements AutoCloseable {
     return clientPorts.size();
   }
 
+  public int controllerPort(int id) {
+    return controllerPorts.get(id - 1);
+  }
+
   public Clients clients() {
     return clients;
   }

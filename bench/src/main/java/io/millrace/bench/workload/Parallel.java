@@ -7,15 +7,16 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
 /** Runs clients on threads of their own. */
-final class Parallel {
-  interface Client {
+public final class Parallel {
+  public interface Client {
     /** Returns how much it has done. */
     long run(int index) throws Exception;
   }
 
   private Parallel() {}
 
-  static long sum(int clients, Client client) throws InterruptedException, ExecutionException {
+  public static long sum(int clients, Client client)
+      throws InterruptedException, ExecutionException {
     ExecutorService threads = Executors.newFixedThreadPool(clients);
     try {
       long sum = 0;
