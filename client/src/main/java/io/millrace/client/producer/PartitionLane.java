@@ -175,6 +175,9 @@ final class PartitionLane {
    */
   @Nullable ProducerBatch take() {
     restartChain();
+    if (!mayGrow) {
+      splitGrownHead();
+    }
     ProducerBatch head = waiting.pollFirst();
     if (head == null) {
       return null;
@@ -193,6 +196,21 @@ final class PartitionLane {
     head.countAttempt();
     inFlight.add(head);
     return head;
+  }
+
+  /** A batch that grew before the broker rejected an earlier one would be rejected too. */
+  private void splitGrownHead() {
+    ProducerBatch head = waiting.peekFirst();
+    if (head != null
+        && head.attempts() == 0
+        && head.recordCount() > 1
+        && head.sizeInBytes() > rules.batchSize()) {
+      seal(waiting.removeFirst());
+      List<ProducerBatch> parts = head.split(rules.batchSize());
+      for (int i = parts.size() - 1; i >= 0; i--) {
+        waiting.addFirst(parts.get(i));
+      }
+    }
   }
 
   /** Completes a batch that the broker has acknowledged. */
@@ -239,7 +257,7 @@ final class PartitionLane {
           endBadly(batch, error, reason);
         } else {
           LOG.debug("batch split partition={} records={}", partition, batch.recordCount());
-          putBack(batch.split());
+          putBack(batch.split(rules.batchSize()));
         }
       }
       case FAIL -> {

@@ -269,8 +269,8 @@ final class ProducerBatch {
    * order. They cover the same sequence range, so there is no gap. Ends this batch; its {@link
    * #done} completes after theirs.
    */
-  List<ProducerBatch> split() {
-    int limit = Math.max(1, Math.min(sizeLimit, bytes().sizeInBytes()) / 2);
+  List<ProducerBatch> split(int maxBytes) {
+    int limit = Math.max(1, Math.min(maxBytes, Math.min(sizeLimit, bytes().sizeInBytes()) / 2));
     List<ProducerBatch> parts = new ArrayList<>();
     List<Record> content = new RecordBatch(bytes().nioBuffer(), 0).recordList();
     ProducerBatch part = null;

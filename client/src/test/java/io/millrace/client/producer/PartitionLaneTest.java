@@ -104,14 +104,16 @@ class PartitionLaneTest {
     ProducerBatch large = requireNonNull(growing.take());
     assertThat(large.sizeInBytes()).isGreaterThan(5_000);
 
-    growing.failed(large, ErrorCode.MESSAGE_TOO_LARGE, "", 0, 0);
-    int parts = growing.unfinished().size();
     for (int i = 0; i < 500; i++) {
       growing.append(record(0));
     }
-    assertThat(growing.unfinished().stream().skip(parts))
-        .isNotEmpty()
-        .allMatch(batch -> batch.sizeInBytes() <= 1_000);
+    growing.failed(large, ErrorCode.MESSAGE_TOO_LARGE, "", 0, 0);
+    int sent = 0;
+    for (ProducerBatch batch = growing.take(); batch != null; batch = growing.take()) {
+      assertThat(batch.sizeInBytes()).isLessThanOrEqualTo(1_000);
+      sent += batch.recordCount();
+    }
+    assertThat(sent).isEqualTo(large.recordCount() + 500);
   }
 
   @Test

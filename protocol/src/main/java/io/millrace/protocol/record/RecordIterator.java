@@ -128,6 +128,7 @@ public final class RecordIterator extends RecordBytes implements Iterator<Record
     return headers;
   }
 
+  @SuppressWarnings("ByteBufferBackingArray") // the offset is added
   private byte @Nullable [] copy(int from, int length) {
     if (length < 0) {
       return null;
