@@ -110,6 +110,9 @@ final class FetchAttempt {
   /** Counted apart, so that a slow store does not keep records on disk from being loaded. */
   private long downloadingBytes;
 
+  /** Keeps one fetch from filling the queue of a directory's readers. */
+  private static final int MIN_LOAD_BYTES = 128 << 10;
+
   /** How long the throttled partitions of the last read must wait; the shortest of them. */
   private long throttleNanos;
 
@@ -400,7 +403,9 @@ final class FetchAttempt {
     if (remote) {
       downloadingBytes += bytes;
     } else {
-      loadingBytes += bytes;
+      // Small logs count for less, or reading thousands of them would take hundreds of fetches.
+      loadingBytes +=
+          (int) Math.min(bytes, Math.max(MIN_LOAD_BYTES, partition.log().sizeInBytes()));
     }
     if (loading.isEmpty()) {
       loading = new HashMap<>();
