@@ -49,7 +49,8 @@ final class PartitionsCommand implements Callable<Integer> {
     var results = new Comparison(count + " partitions", count / 10 + " partitions");
     for (int i = 1; i <= runs; i++) {
       System.err.printf("run %d of %d%n", i, runs);
-      results.add("one node", measure(count), measure(count / 10));
+      List<Figure> few = measure(count / 10);
+      results.add("one node", measure(count), few);
     }
     System.out.print(results.table());
     return 0;
@@ -60,7 +61,12 @@ final class PartitionsCommand implements Callable<Integer> {
     try (var cluster = new Cluster(millrace, 1, out)) {
       cluster.format();
       cluster.start();
-      return new ManyPartitions(partitions, perTopic).run(cluster, Duration.ZERO);
+      List<Figure> figures = new ManyPartitions(partitions, perTopic).run(cluster, Duration.ZERO);
+      // Shown at once, because deleting the data can take minutes.
+      figures.forEach(
+          one ->
+              System.err.printf("%d partitions: %s: %.2f%n", partitions, one.title(), one.value()));
+      return figures;
     }
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.bench.workload;
 
 import io.millrace.bench.cluster.Clients;
 import io.millrace.bench.cluster.Cluster;
+import io.millrace.bench.cluster.Wait;
 import io.millrace.bench.report.Figure;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
@@ -49,8 +52,16 @@ public record ManyPartitions(int count, int perTopic) implements Workload {
     cluster.launch(1);
     meter = new Meter(cluster);
     cluster.awaitNodes();
+    var ends =
+        partitions.stream().collect(Collectors.toMap(one -> one, one -> OffsetSpec.latest()));
+    Wait.until(
+        "all leaders",
+        () -> cluster.clients().admin().listOffsets(ends).all().get().size() == count);
+    figures.add(Figure.cost("restart after kill -9, s", meter.seconds()));
+
+    meter = new Meter(cluster);
     readEach(cluster, partitions);
-    figures.add(Figure.cost("from kill -9 until all are read, s", meter.seconds()));
+    figures.add(Figure.cost("a record from each, s", meter.seconds()));
     return figures;
   }
 
