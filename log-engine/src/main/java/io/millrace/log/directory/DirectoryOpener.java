@@ -14,14 +14,15 @@ import io.millrace.log.segment.DamagedSegmentException;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.DiskFullException;
 import io.millrace.log.storage.LogStorage;
+import io.millrace.log.storage.ParallelWork;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,8 +57,8 @@ final class DirectoryOpener {
   private final LogStorage storage;
   private final LogManagerConfig config;
   private final Clock clock;
-  private final Map<TopicPartitionId, Unopened> unopened = new HashMap<>();
-  private final Set<String> unreadable = new HashSet<>();
+  private final Map<TopicPartitionId, Unopened> unopened = new ConcurrentHashMap<>();
+  private final Set<String> unreadable = ConcurrentHashMap.newKeySet();
   private Journal.Replayed journal = new Journal.Replayed(Map.of(), Map.of());
 
   /** Whether the checkpoint is missing or damaged. Any record may then have been flushed. */
@@ -122,7 +123,7 @@ final class DirectoryOpener {
     if (checkpointLost) {
       checkpointCopy = new OffsetsCheckpoint(storage).readCopy();
     }
-    journal = runtime.journal().open(clean, this::createAgain);
+    journal = runtime.journal().open(clean, this::createAgain, runtime.parallel());
     if (!clean && !isNew && runtime.journal().wasDamaged()) {
       LOG.warn(
           "the journal is missing or damaged after an unclean stop. The"
@@ -135,16 +136,19 @@ final class DirectoryOpener {
       storage.syncDirectory("");
     }
 
-    int count = 0;
+    AtomicInteger count = new AtomicInteger();
     List<String> names = storage.list("");
-    for (String name : names) {
-      boolean isKnownLog = clean && checkpoint.containsKey(name);
-      if (isLeftover(name) || (!isKnownLog && isUnfinishedCopy(name))) {
-        storage.delete(name);
-      } else if (looksLikePartition(name) && open(runtime, name, clean, checkpoint)) {
-        count++;
-      }
-    }
+    ParallelWork parallel = runtime.parallel();
+    parallel.forEach(
+        names,
+        name -> {
+          boolean isKnownLog = clean && checkpoint.containsKey(name);
+          if (isLeftover(name) || (!isKnownLog && isUnfinishedCopy(name))) {
+            storage.delete(name);
+          } else if (looksLikePartition(name) && open(runtime, name, clean, checkpoint)) {
+            count.incrementAndGet();
+          }
+        });
     // Their records must stay in the journal, so no new log may take these names.
     journal.failures().keySet().stream()
         .filter(name -> !names.contains(name))
@@ -213,7 +217,7 @@ final class DirectoryOpener {
         || name.equals(CLEAN_FILE + AtomicFile.TEMPORARY_SUFFIX);
   }
 
-  /** Opens a log; whether it is in service now. */
+  /** Opens a log; whether it is in service now. Runs for several logs at once. */
   private boolean open(
       DirectoryRuntime runtime,
       String name,

@@ -18,6 +18,7 @@ import io.millrace.log.segment.Segment;
 import io.millrace.log.storage.DiskFullException;
 import io.millrace.log.storage.DiskWork;
 import io.millrace.log.storage.LogStorage;
+import io.millrace.log.storage.ParallelWork;
 import io.millrace.log.tail.TailCache;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -48,6 +49,7 @@ final class DirectoryRuntime implements LogHost {
   private final EventLoop appendLoop;
   private final EventLoop flushLoop;
   private final Executor readers;
+  private final ParallelWork parallel;
   private final FlushLoopWork disk;
 
   /**
@@ -89,6 +91,7 @@ final class DirectoryRuntime implements LogHost {
     this.appendLoop = directory.appendLoop();
     this.flushLoop = directory.flushLoops().get(0);
     this.readers = directory.readers();
+    this.parallel = new ParallelWork(directory.flushLoops());
     this.config = config;
     this.clock = clock;
     this.offlineListener = offlineListener;
@@ -137,6 +140,11 @@ final class DirectoryRuntime implements LogHost {
 
   DiskDelay sampleDelay() {
     return isOnline() ? flush.sampleDelay() : DiskDelay.NONE;
+  }
+
+  /** For opening the logs, while the flush loops have nothing else to do. */
+  ParallelWork parallel() {
+    return parallel;
   }
 
   boolean isOnline() {

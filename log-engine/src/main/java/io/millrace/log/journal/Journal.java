@@ -3,6 +3,7 @@ package io.millrace.log.journal;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.storage.DiskWork;
 import io.millrace.log.storage.LogStorage;
+import io.millrace.log.storage.ParallelWork;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -61,7 +62,7 @@ public final class Journal implements Closeable {
     void flush() throws IOException;
   }
 
-  /** Replays the creation of a log. */
+  /** Replays the creation of a log, on any thread. The replay flushes its records and the root. */
   public interface Creator {
     void create(TopicPartitionId id) throws IOException;
   }
@@ -112,8 +113,8 @@ public final class Journal implements Closeable {
    *
    * @param clean whether the last stop was clean, so that no entry counts
    */
-  public Replayed open(boolean clean, Creator creator) throws IOException {
-    try (JournalReplay replay = new JournalReplay(storage, creator)) {
+  public Replayed open(boolean clean, Creator creator, ParallelWork parallel) throws IOException {
+    try (JournalReplay replay = new JournalReplay(storage, creator, parallel)) {
       change(
           () -> {
             for (String name : List.of("journal.0", "journal.1")) {

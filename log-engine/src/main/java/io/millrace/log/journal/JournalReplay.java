@@ -5,8 +5,10 @@ import io.millrace.log.segment.DamagedSegmentException;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.DiskFullException;
+import io.millrace.log.storage.DiskWork;
 import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
+import io.millrace.log.storage.ParallelWork;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.record.CorruptRecordsException;
 import io.millrace.protocol.record.MemoryRecords;
@@ -20,13 +22,15 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Writes the entries of a journal to their segments again, before the logs are recovered. It can be
- * interrupted and repeated. Confined to the thread that opens the logs.
+ * interrupted and repeated. Confined to the thread that opens the logs, except for creations and
+ * flushes.
  */
 final class JournalReplay implements Closeable {
 
@@ -40,18 +44,20 @@ final class JournalReplay implements Closeable {
 
   private final LogStorage storage;
   private final Journal.Creator creator;
+  private final ParallelWork parallel;
 
   /** By log. Only the entries after its last release count. */
   private final Map<String, Integer> releasesAhead = new HashMap<>();
 
   private final Map<String, LogFile> segments = new LinkedHashMap<>();
-  private final Set<String> restored = new LinkedHashSet<>();
-  private final Map<String, IOException> failures = new HashMap<>();
+  private final Set<String> restored = ConcurrentHashMap.newKeySet();
+  private final Map<String, IOException> failures = new ConcurrentHashMap<>();
   private final Map<String, Long> durableEnds = new HashMap<>();
   private int restoredSegments;
   private long restoredBytes;
 
-  JournalReplay(LogStorage storage, Journal.Creator creator) {
+  JournalReplay(LogStorage storage, Journal.Creator creator, ParallelWork parallel) {
+    this.parallel = parallel;
     this.storage = storage;
     this.creator = creator;
   }
@@ -59,6 +65,7 @@ final class JournalReplay implements Closeable {
   /** When this returns, the segments of the {@link #restored} logs are flushed. */
   void run(List<JournalFile> oldestFirst) throws IOException {
     Set<String> logs = new LinkedHashSet<>();
+    Map<String, DiskWork> creations = new LinkedHashMap<>();
     forEachEntry(
         oldestFirst,
         (entry, bytes) -> {
@@ -66,8 +73,16 @@ final class JournalReplay implements Closeable {
           if (entry.isRelease()) {
             releasesAhead.merge(entry.directory(), 1, Integer::sum);
             restored.add(entry.directory()); // the release itself may be in memory only
+            creations.remove(entry.directory());
+          } else if (entry.segment() == JournalEntry.CREATION) {
+            Uuid topicId = new Uuid(bytes.getLong(), bytes.getLong());
+            creations.put(entry.directory(), () -> create(entry, topicId));
           }
         });
+    if (!creations.isEmpty()) {
+      parallel.forEach(creations.values(), DiskWork::run);
+      storage.syncDirectory("");
+    }
     // With more logs than can stay open, a single pass would need a flush for each entry.
     while (!logs.isEmpty()) {
       int count = Math.max(MIN_LOGS_PER_PASS, storage.unflushedFilesLeft());
@@ -93,13 +108,12 @@ final class JournalReplay implements Closeable {
           }
           if (entry.isRelease()) {
             releasesAhead.merge(entry.directory(), -1, Integer::sum);
-          } else if (releasesAhead.getOrDefault(entry.directory(), 0) == 0) {
-            tryRestore(entry, bytes);
+          } else if (releasesAhead.getOrDefault(entry.directory(), 0) == 0
+              && entry.segment() != JournalEntry.CREATION) {
+            tryRestore(entry, () -> restore(entry, bytes));
           }
         });
-    for (LogFile segment : segments.values()) {
-      segment.force();
-    }
+    parallel.forEach(segments.values(), LogFile::force);
     restoredSegments += segments.size();
     close();
     segments.clear();
@@ -122,17 +136,17 @@ final class JournalReplay implements Closeable {
     return durableEnds;
   }
 
-  private void tryRestore(JournalEntry entry, ByteBuffer bytes) throws DiskFullException {
+  private void create(JournalEntry entry, Uuid topicId) throws DiskFullException {
+    tryRestore(
+        entry, () -> creator.create(TopicPartitionId.ofDirectory(topicId, entry.directory())));
+  }
+
+  private void tryRestore(JournalEntry entry, DiskWork restore) throws DiskFullException {
     if (failures.containsKey(entry.directory())) {
       return;
     }
     try {
-      if (entry.segment() == JournalEntry.CREATION) {
-        Uuid topicId = new Uuid(bytes.getLong(), bytes.getLong());
-        creator.create(TopicPartitionId.ofDirectory(topicId, entry.directory()));
-      } else {
-        restore(entry, bytes);
-      }
+      restore.run();
       restored.add(entry.directory());
     } catch (DiskFullException e) {
       LOG.error(

@@ -5,7 +5,6 @@ import io.millrace.log.journal.Journal;
 import io.millrace.log.journal.JournalEntry;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.storage.AtomicFile;
-import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.log.storage.TooManyOpenFilesException;
 import io.millrace.protocol.Uuid;
@@ -81,17 +80,16 @@ public final class LogCreation implements Journal.Write {
     state.storage.syncDirectory("");
   }
 
-  /** Creates the files of a new log that a crash lost, and returns when they are durable. */
+  /**
+   * Creates the files of a new log that a crash lost. The caller flushes the segment and the root.
+   */
   public static void restore(LogStorage storage, TopicPartitionId id) throws IOException {
     String directory = id.directoryName();
     storage.createDirectory(directory);
     PartitionMetadata.write(storage, id);
     String first = AtomicFile.join(directory, SegmentFiles.name(0, SegmentFiles.LOG));
-    try (LogFile segment = storage.open(first, true)) {
-      segment.force();
-    }
+    storage.open(first, true).close();
     forceFiles(storage, directory);
-    storage.syncDirectory("");
   }
 
   private static void forceFiles(LogStorage storage, String directory) throws IOException {

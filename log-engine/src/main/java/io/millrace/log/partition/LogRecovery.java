@@ -15,6 +15,7 @@ import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogStorage;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -201,7 +202,7 @@ public final class LogRecovery {
     } else if (damage != null) {
       damage.remember(storage, directory);
     }
-    segments.get(segments.size() - 1).file(); // an append must not need a file descriptor
+    segments.get(segments.size() - 1).file(); // in the cache, it can take another file's descriptor
     long highWatermark = Math.max(logStart, Math.min(checkpoint.highWatermark(), logEnd));
     long cleanedTo = Math.min(checkpoint.cleanedTo(), logEnd);
     return new RecoveredLog(
@@ -310,8 +311,11 @@ public final class LogRecovery {
    */
   private void makeDurable() throws IOException {
     PartitionMetadata.force(storage, directory);
-    AtomicFile.writeUnsynced(
-        storage, AtomicFile.join(directory, FlushUnit.EPOCHS_FILE), epochs.encode());
+    String path = AtomicFile.join(directory, FlushUnit.EPOCHS_FILE);
+    // The file was flushed before it got its name, so the same content need not be written again.
+    if (!Arrays.equals(AtomicFile.read(storage, path), epochs.encode())) {
+      AtomicFile.writeUnsynced(storage, path, epochs.encode());
+    }
     storage.syncDirectory(directory);
     storeRebuiltIndexes();
   }

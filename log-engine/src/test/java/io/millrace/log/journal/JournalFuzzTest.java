@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.log.storage.LogFile;
+import io.millrace.log.storage.ParallelWork;
 import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.testing.FuzzTarget;
 import java.io.IOException;
@@ -66,7 +67,7 @@ final class JournalFuzzTest implements FuzzTarget {
 
   private static void recover(SimulatedStorage disk) {
     try (JournalFile file = new JournalFile(disk, FILE);
-        JournalReplay replay = new JournalReplay(disk, id -> {})) {
+        JournalReplay replay = new JournalReplay(disk, id -> {}, new ParallelWork(List.of()))) {
       file.open();
       replay.run(List.of(file));
     } catch (IOException refused) {
