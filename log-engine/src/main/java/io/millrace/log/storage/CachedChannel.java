@@ -3,7 +3,6 @@ package io.millrace.log.storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
-import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.ReadableByteChannel;
@@ -32,8 +31,8 @@ final class CachedChannel extends FileChannel {
   /** How many writes the last flush included; -1 before the first. Written under the flush lock. */
   private volatile long flushedWrites = -1;
 
-  /** Guarded by the flush lock. */
-  private @Nullable IOException failedFlush;
+  /** Written under the flush lock. */
+  private volatile @Nullable IOException failedFlush;
 
   // Guarded by this, which is never held during I/O.
   private @Nullable FileChannel descriptor;
@@ -139,29 +138,32 @@ final class CachedChannel extends FileChannel {
   /** A failure is final, so the file's owner also learns of a flush that failed in the cache. */
   @Override
   public void force(boolean metaData) throws IOException {
-    synchronized (flushLock) {
-      if (failedFlush != null) {
-        throw failedFlush;
-      }
-      if (!isOpen()) {
-        throw new ClosedChannelException();
-      }
-      if (isFlushed() && isDetached()) {
-        return;
-      }
-      long included = writes.get();
-      FileChannel open = acquire();
-      try {
-        open.force(metaData);
-        flushedWrites = included;
-      } catch (IOException e) {
-        failedFlush = e;
-        throw e;
-      } finally {
-        release();
-      }
-      cache.flushed(this);
+    if (failedFlush == null && isOpen() && isFlushed() && isDetached()) {
+      return;
     }
+    FileChannel open = acquire(); // first, because it may take the lock of the path
+    try {
+      synchronized (flushLock) {
+        flush(open, metaData);
+      }
+    } finally {
+      release();
+    }
+    cache.flushed(this);
+  }
+
+  private void flush(FileChannel open, boolean metaData) throws IOException {
+    if (failedFlush != null) {
+      throw failedFlush;
+    }
+    long included = writes.get();
+    try {
+      open.force(metaData);
+    } catch (IOException e) {
+      failedFlush = e;
+      throw e;
+    }
+    flushedWrites = included;
   }
 
   @Override

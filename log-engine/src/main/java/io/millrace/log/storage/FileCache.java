@@ -19,10 +19,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Invariant: a written file keeps its descriptor until it is flushed, because the kernel may
  * forget a failed write of a closed file. Such files fill at most three quarters of the cache, so a
- * reader can always make room without waiting for a flush.
+ * reader waits for a flush only if the process has no descriptor left.
  *
- * <p>Thread-safe. Locks are taken in this order: a path's, this object's, a channel's. Only the
- * first is held during I/O.
+ * <p>Thread-safe. Locks are taken in this order: a path's, a channel's flush lock, this object's, a
+ * channel's. Only the first two are held during I/O.
  */
 final class FileCache {
   private static final Logger LOG = LoggerFactory.getLogger(FileCache.class);
