@@ -7,11 +7,13 @@ import io.millrace.log.EpochEnd;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.simulated.Batches;
 import io.millrace.log.simulated.SimulatedStorage;
+import io.millrace.log.storage.LogFile;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.store.MemoryStore.Fault;
 import io.millrace.store.Operation;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -228,20 +230,23 @@ class TieredPartitionTest {
   }
 
   @Test
-  void diskThatFills_dropsUploadedSegments() {
+  void diskThatFills_dropsUploadedSegmentsOnly() throws IOException {
     cluster.configure("local.retention.bytes=-1", "file.delete.delay.ms=60000");
     cluster.produce("a", 401);
     cluster.pass(5);
     cluster.fault(Fault.FAIL, Operation.PUT, "");
     cluster.produce("a", 4);
     SimulatedStorage disk = cluster.broker(1).disk;
+    try (LogFile other = disk.open("other-data", true)) {
+      other.write(ByteBuffer.allocate(2_500_000), 0);
+    }
     long used = disk.usedBytes();
     assertThat(cluster.status().localStartOffset()).isZero();
 
     disk.limitBytes(used + used / 20);
     cluster.pass(5);
 
-    assertThat(cluster.status().localStartOffset()).isBetween(2L, 400L);
+    assertThat(cluster.status().localStartOffset()).isEqualTo(400);
     assertThat(disk.usableBytes()).isGreaterThan(disk.totalBytes() / 10);
     assertThat(cluster.consumeAll()).isEqualTo(names("a", 0, 405));
   }

@@ -11,6 +11,7 @@ import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.CredentialsImage;
 import io.millrace.metadata.image.DelegationToken;
 import io.millrace.metadata.image.Endpoint;
+import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.Slowness;
 import io.millrace.metadata.kv.QuorumStatus;
 import io.millrace.metadata.kv.VoterChange;
@@ -64,6 +65,8 @@ class OperationsTest {
             new RegisterBroker.Response(ERROR, -1)),
         new Example<>(new Heartbeat(0, -1, 1L << 40, true), new Heartbeat.Response(ERROR, true)),
         new Example<>(new ControlledShutdown(1, 2), new ControlledShutdown.Response(Result.OK, 3)),
+        new Example<>(
+            new CommitRemoteLog(1, ID, 2, 3, new RemoteLog(4, "name", -1, 1L << 40, -1, 5)), ERROR),
         new Example<>(new ReportSizes(1, 2, Map.of(ID, Map.of(0, 5L, 7, 1L << 40)), -7L), ERROR),
         new Example<>(
             new ReportStorage(1, 2, new BrokerStorage(true, 1, Map.of(ID, List.of(0, 7)))), ERROR),
