@@ -3,13 +3,14 @@
 export MILLRACE_NO_BUILD=1 MILLRACE_BOOTSTRAP_SERVER=localhost:${PORT:-19492} PATH=$PWD:$PATH
 touch tools/target/dist/built
 scratch=$(mktemp -d)
-trap 'jobs -p | xargs -r kill; wait; rm -r "$scratch"' EXIT
+trap 'jobs -p | xargs -r kill || true; wait; rm -r "$scratch"' EXIT
 cd "$scratch" || exit
 
-millrace quickstart --nodes 1 --port "${MILLRACE_BOOTSTRAP_SERVER#*:}" &
+millrace quickstart --port "${MILLRACE_BOOTSTRAP_SERVER#*:}" &
 millrace streams new counter --package com.acme.counter -b "$MILLRACE_BOOTSTRAP_SERVER"
 cd counter || exit
 mvn -B -ntp -q -DfailIfNoTests package
+[ -z "$(find target/lib -name 'millrace-*')" ]
 
 # Runs the application until its output has this many records, and expects that the last one is a first count.
 count_once() {

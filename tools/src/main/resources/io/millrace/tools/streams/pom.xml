@@ -7,6 +7,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <testkit.jar>${project.basedir}/lib/millrace-testkit.jar</testkit.jar>
   </properties>
 
   <dependencies>
@@ -30,33 +31,15 @@
       <groupId>io.millrace</groupId>
       <artifactId>millrace-testkit</artifactId>
       <version>bundled</version>
-      <scope>test</scope>
+      <!-- It is not on Maven Central. This scope also keeps it out of the packaged application. -->
+      <scope>system</scope>
+      <systemPath>${testkit.jar}</systemPath>
     </dependency>
   </dependencies>
 
   <build>
     <finalName>${project.artifactId}</finalName>
     <plugins>
-      <!-- The test kit is not on Maven Central, so each build installs the copy in lib. -->
-      <plugin>
-        <artifactId>maven-install-plugin</artifactId>
-        <version>3.1.4</version>
-        <executions>
-          <execution>
-            <phase>validate</phase>
-            <goals>
-              <goal>install-file</goal>
-            </goals>
-            <configuration>
-              <file>lib/millrace-testkit.jar</file>
-              <groupId>io.millrace</groupId>
-              <artifactId>millrace-testkit</artifactId>
-              <version>bundled</version>
-              <packaging>jar</packaging>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
