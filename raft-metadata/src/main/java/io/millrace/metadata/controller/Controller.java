@@ -74,6 +74,7 @@ public final class Controller implements AutoCloseable {
   private final ControllerConfig config;
   private final SplittableRandom random;
   private final PortProbe probe;
+  private final FrozenController frozen;
   private final BatchWriter writer;
   private final BrokerSessions sessions;
   private final BrokerRevisions revisions = new BrokerRevisions();
@@ -111,6 +112,7 @@ public final class Controller implements AutoCloseable {
     this.clock = clock;
     this.config = config;
     this.probe = probe;
+    this.frozen = new FrozenController(log);
     this.random = random.split();
     this.writer =
         new BatchWriter(
@@ -245,6 +247,9 @@ public final class Controller implements AutoCloseable {
     // The controller becomes inactive only shortly after leadership is lost. It must not answer
     // heartbeats in between, because a new controller may have fenced the broker.
     if (!active || !log.isLeader()) {
+      if (request instanceof ReportPeers report) {
+        frozen.take(report, image, clock.monotonicNanos());
+      }
       answer.completeExceptionally(unavailable("this node is not the active controller"));
       return;
     }

@@ -65,6 +65,9 @@ public interface MetadataLog {
     return CompletableFuture.completedFuture(null);
   }
 
+  /** Starts an election, if this node still follows that leader. At most once in a term. */
+  default void replaceFrozenLeader(int leader) {}
+
   /** Whether this node leads and has applied everything that earlier terms committed. */
   default boolean isLeader() {
     QuorumStatus status = status();

@@ -11,6 +11,7 @@ import io.millrace.metadata.request.ControllerRequest;
 import io.millrace.metadata.request.ControllerResponse;
 import io.millrace.metadata.request.Heartbeat;
 import io.millrace.metadata.request.Operations;
+import io.millrace.metadata.request.ReportPeers;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -109,7 +110,9 @@ final class ControllerCalls {
     Call<R> call = new Call<>(request, actor, waiting, clock.monotonicNanos() + timeoutNanos);
     attempt(call);
     if (request instanceof Heartbeat) {
-      searchLater(call);
+      searchLater(call, SEARCH_NANOS);
+    } else if (request instanceof ReportPeers report && !report.slow().isEmpty()) {
+      searchLater(call, RETRY_NANOS); // the slow node may be the controller's
     }
     return call.answer;
   }
@@ -118,7 +121,7 @@ final class ControllerCalls {
    * Until a heartbeat is answered, the other voters get copies of it. The controller may be frozen
    * or cut off, and its successor would fence this broker before the heartbeat times out.
    */
-  private void searchLater(Call<?> call) {
+  private void searchLater(Call<?> call, long intervalNanos) {
     EventLoop.Timer timer =
         loop.schedule(
             () -> {
@@ -126,10 +129,10 @@ final class ControllerCalls {
                 voters.ids().stream()
                     .filter(voter -> voter != call.target)
                     .forEach(voter -> send(call, Call.COPY, voter, SILENCE_NANOS));
-                searchLater(call);
+                searchLater(call, intervalNanos);
               }
             },
-            SEARCH_NANOS);
+            intervalNanos);
     call.answer.whenComplete((answer, failure) -> timer.cancel());
   }
 

@@ -35,6 +35,7 @@ final class LeaderWatch implements AutoCloseable {
   private final Maintenance maintenance;
   private @Nullable Raft raft;
   private @Nullable Watched watched;
+  private long frozenTerm = -1;
   private VoterDirectory.@Nullable Line line;
   private volatile Death lastDeath = new Death(QuorumStatus.NO_LEADER, -1);
 
@@ -112,6 +113,20 @@ final class LeaderWatch implements AutoCloseable {
     }
   }
 
+  /** Other nodes agree that this leader does not answer. Its process may still be alive. */
+  void frozen(int leader) {
+    Raft running = raft;
+    if (running != null
+        && leader != nodeId
+        && running.leaderId() == leader
+        && running.term() != frozenTerm) {
+      long term = running.term();
+      frozenTerm = term;
+      maintenance.run(
+          () -> stand(running, leader, term), running.membersBefore(leader) * STAGGER_MILLIS);
+    }
+  }
+
   private void forgetDeath(long term) {
     if (lastDeath.term == term) {
       lastDeath = new Death(QuorumStatus.NO_LEADER, term);
@@ -122,7 +137,8 @@ final class LeaderWatch implements AutoCloseable {
     if (running.leaderId() == leader && running.term() == term) {
       boolean started = running.stand(leader);
       LOG.info(
-          "The leader of the metadata quorum is dead, leader={} term={} candidate={}",
+          "The leader of the metadata quorum is {}, leader={} term={} candidate={}",
+          lastDeath.term == term ? "dead" : "frozen",
           leader,
           term,
           started);

@@ -344,6 +344,11 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
         : new HandOver(config.nodeId(), running, this::schedule).beginAvoiding(slowNodes);
   }
 
+  @Override
+  public void replaceFrozenLeader(int leader) {
+    untilClosed(() -> leaderWatch.frozen(leader));
+  }
+
   private CompletableFuture<Void> handOver(RaftNode running) {
     return new HandOver(config.nodeId(), running, this::schedule).begin();
   }

@@ -75,6 +75,18 @@ class SlowBrokersTest {
   }
 
   @Test
+  void frozenController_isReplacedWhenTwoBrokersTellAnotherVoter() {
+    FrozenController voter = new FrozenController(cluster.quorum.node(2));
+    var silent = Map.of(1, new Slowness(Slowness.Cause.NO_ANSWER, 1_260, 1, ""));
+
+    voter.take(new ReportPeers(2, 0, silent, List.of()), cluster.image(), 0);
+    assertThat(cluster.quorum.leader()).isEqualTo(1);
+
+    voter.take(new ReportPeers(3, 0, silent, List.of()), cluster.image(), 0);
+    assertThat(cluster.quorum.leader()).isEqualTo(2);
+  }
+
+  @Test
   void newController_keepsTheMarkWithoutAGap() {
     accuse(3, 1, 2);
     int marked = cluster.history.size();

@@ -277,6 +277,13 @@ public final class SimulatedQuorum {
     }
 
     @Override
+    public void replaceFrozenLeader(int frozen) {
+      if (leader == frozen && id != frozen) {
+        elect(id);
+      }
+    }
+
+    @Override
     public int deadLeaderOf(long ofTerm) {
       return deadLeader;
     }
