@@ -86,6 +86,7 @@ final class ClientsCommand implements Callable<Integer> {
               results);
         }
         if (work.contains(Work.CONSUME)) {
+          traffic.writeBacklog();
           series.alternate(
               "consume " + shape.name(),
               warming,

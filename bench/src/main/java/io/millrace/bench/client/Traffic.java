@@ -45,16 +45,22 @@ public final class Traffic {
     return figures;
   }
 
-  /** Reads a backlog that kafka-clients wrote, again and again, each time with a new consumer. */
+  /** Writes the backlog with kafka-clients, as most producers would. */
+  public void writeBacklog() throws Exception {
+    clients.createOnce(backlog(), PARTITIONS, 1);
+    send(new KafkaLibrary(), backlog(), sent -> sent < BACKLOG_BYTES / shape.valueBytes());
+  }
+
+  private String backlog() {
+    return "consume-" + shape.name();
+  }
+
+  /** Reads the backlog again and again, each time with a new consumer. */
   public List<Figure> consume(Library library, Duration length) throws Exception {
-    String topic = "consume-" + shape.name();
-    if (clients.createOnce(topic, PARTITIONS, 1)) {
-      send(new KafkaLibrary(), topic, sent -> sent < BACKLOG_BYTES / shape.valueBytes());
-    }
     var watch = new Stopwatch();
     long end = System.nanoTime() + length.toNanos();
     do {
-      try (var reader = library.reader(connection, topic, PARTITIONS)) {
+      try (var reader = library.reader(connection, backlog(), PARTITIONS)) {
         long first = read(reader, 1);
         watch.start();
         watch.stop(read(reader, BACKLOG_BYTES - first));
