@@ -56,6 +56,7 @@ final class MemoryPartition {
   long end;
   boolean headers;
   boolean onDisk;
+  boolean justUploaded;
   boolean broken;
   boolean lacksCodec;
   Compression compression = Compression.NONE;
@@ -223,6 +224,13 @@ final class MemoryPartition {
       }
       return new LogRead.Data(
           MemoryRecords.wrap(out.done()), next, committed ? aborted : List.of());
+    }
+
+    @Override
+    public LogRead readLocal(long offset, int maxBytes, boolean committed) {
+      return justUploaded
+          ? new LogRead.Failed(ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE, "it has left the disk")
+          : read(offset, maxBytes, committed);
     }
 
     @Override

@@ -249,6 +249,22 @@ class QueueDeliveryTest extends QueueFixture {
   }
 
   @Test
+  void recordsThatLeaveTheDiskJustBeforeTheirRead_areNotAwaitedOnTheLoop() {
+    List<Runnable> reads = new ArrayList<>();
+    world.disk = reads::add;
+    ann.fetch(1); // loads the partition
+    log.justUploaded = true;
+    log.send(1);
+
+    var fetch = ann.startFetch(1, 500);
+    world.loop.advanceMillis(10);
+    assertThat(reads).hasSize(1);
+    reads.get(0).run();
+
+    assertThat(acquired(world.await(fetch), KEY)).containsOnlyKeys(0L);
+  }
+
+  @Test
   void fetchWithAShortWait_waitsForTheScan() {
     log.headers = true;
     log.onDisk = true;

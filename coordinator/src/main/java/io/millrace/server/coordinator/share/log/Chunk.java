@@ -9,12 +9,17 @@ import io.millrace.server.coordinator.CoordinatorException;
 
 /** Batches that were read from a log, valid until it is closed. */
 record Chunk(MemoryRecords records, AbortedRecords aborted) implements AutoCloseable {
+  /** One of the ways to read a {@link SourceLog}. */
+  interface Source {
+    LogRead read(long offset, int maxBytes, boolean committed);
+  }
+
   /**
    * Reads at least one batch.
    *
    * @throws CoordinatorException if the offset is not readable, or the disk fails
    */
-  static Chunk read(SourceLog log, long offset, int maxBytes, boolean committed) {
+  static Chunk read(Source log, long offset, int maxBytes, boolean committed) {
     LogRead read = log.read(offset, maxBytes, committed);
     if (read instanceof LogRead.Failed failed) {
       throw new CoordinatorException(failed.code(), failed.reason());

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -72,11 +73,11 @@ public final class RecordReader {
         selector.isDone()
             || (offsets.size() <= MAX_RANGES_TO_SELECT_AT_ONCE
                 && log.isInMemory(selector.next(), committed)),
-        () -> {
+        source -> {
           while (!selector.isDone()) {
             try (Chunk chunk =
                 Chunk.read(
-                    log, selector.next(), estimate(selector.runLength(), maxBytes), committed)) {
+                    source, selector.next(), estimate(selector.runLength(), maxBytes), committed)) {
               selectFrom(chunk, selector);
             }
           }
@@ -113,8 +114,8 @@ public final class RecordReader {
     return run(
         from,
         small && log.isInMemory(from, committed),
-        () -> {
-          try (Chunk chunk = Chunk.read(log, from, SCAN_BYTES, committed)) {
+        source -> {
+          try (Chunk chunk = Chunk.read(source, from, SCAN_BYTES, committed)) {
             return scan(chunk, from);
           }
         });
@@ -160,15 +161,23 @@ public final class RecordReader {
     return hash == Scan.NO_KEY ? HASH_START : hash;
   }
 
-  private <T> CompletableFuture<T> run(long offset, boolean atOnce, Supplier<T> read) {
+  private <T> CompletableFuture<T> run(
+      long offset, boolean atOnce, Function<Chunk.Source, T> read) {
     CompletableFuture<T> done = new CompletableFuture<>();
     if (atOnce) {
-      attempt(read, done).run();
-      return done;
+      attempt(() -> read.apply(log::readLocal), done).run();
+      // Local retention can remove the records after they were found in memory.
+      return done.exceptionallyCompose(
+          failure ->
+              failure instanceof CoordinatorException refused
+                      && refused.error() == ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE
+                  ? run(offset, false, read)
+                  : done);
     }
     try {
       // Through a future, which swallows the rejection by a loop that has stopped.
-      CompletableFuture.runAsync(() -> loop.execute(attempt(read, done)), log.readers(offset));
+      CompletableFuture.runAsync(
+          () -> loop.execute(attempt(() -> read.apply(log::read), done)), log.readers(offset));
     } catch (RejectedExecutionException overloaded) {
       done.completeExceptionally(overloaded);
     }

@@ -87,6 +87,17 @@ public record ReplicatedSourceLog(
   }
 
   @Override
+  public LogRead readLocal(long offset, int maxBytes, boolean committed) {
+    LogRead local = partition.log().readAtRandom(offset, maxBytes, committed);
+    if (!partition.records().isRemote(offset)) {
+      return local;
+    }
+    local.asRecords().release();
+    return new LogRead.Failed(
+        ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE, "offset " + offset + " has left the disk");
+  }
+
+  @Override
   public void awaitData(DelayedFetch wait, boolean committed, long seenEnd) {
     partition.awaitData(wait, isolation(committed), seenEnd);
   }

@@ -51,6 +51,14 @@ public interface SourceLog {
   /** Reads whole batches: at least one, if the offset is readable. */
   LogRead read(long offset, int maxBytes, boolean committed);
 
+  /**
+   * The same, but fails with {@code OFFSET_MOVED_TO_TIERED_STORAGE} instead of waiting for remote
+   * storage.
+   */
+  default LogRead readLocal(long offset, int maxBytes, boolean committed) {
+    return read(offset, maxBytes, committed);
+  }
+
   /** Completes the wait when the readable end has passed the one seen, or the epoch ends. */
   void awaitData(DelayedFetch wait, boolean committed, long seenEnd);
 }
