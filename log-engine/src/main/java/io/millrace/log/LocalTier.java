@@ -37,6 +37,12 @@ public interface LocalTier {
    */
   void restartAt(long offset, byte[] producers);
 
+  /**
+   * The snapshot of the producers where a segment begins; empty if there is none. Any thread; reads
+   * the disk.
+   */
+  byte[] producersAt(long offset);
+
   /** The leader epoch that wrote an offset, or -1. Any thread. */
   int epochAt(long offset);
 

@@ -281,10 +281,16 @@ final class DirectoryMoves {
   /** Empties the copy and begins at the start of the log. */
   private void restart(Move move) {
     long start = move.from.logStartOffset();
+    // The last batch of a producer may be only in remote storage, and it may still be sent again.
+    CompletableFuture<byte[]> producers =
+        move.from.config().tier().enabled()
+            ? CompletableFuture.supplyAsync(
+                () -> move.from.localTier().producersAt(start), move.from.readers())
+            : CompletableFuture.completedFuture(new byte[0]);
     then(
         move,
-        CompletableFuture.runAsync(
-            () -> move.to.truncateFullyAndStartAt(start), move.to.appendLoop()),
+        producers.thenAcceptAsync(
+            snapshot -> move.to.localTier().restartAt(start, snapshot), move.to.appendLoop()),
         () -> copy(move));
   }
 

@@ -53,6 +53,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Three replicas of one tiered partition, with real logs, a store in memory and the controller's
@@ -272,6 +273,7 @@ final class TieredCluster implements AutoCloseable {
   /** It fetches only during {@link #catchUp}. */
   final class Broker implements FetcherSource, LeaderEndpoint {
     final SimulatedStorage disk = new SimulatedStorage("disk");
+    final SimulatedStorage spareDisk = new SimulatedStorage("spare");
 
     /** Whether new metadata no longer reach it. */
     boolean isCutOff;
@@ -291,7 +293,9 @@ final class TieredCluster implements AutoCloseable {
                   1000,
                   60_000,
                   new CleanerConfig(1, 4096, 1e16, 1000)),
-              List.of(new LogDirectory(disk, loop, List.of(loop), List.of(loop))),
+              Stream.of(disk, spareDisk)
+                  .map(one -> new LogDirectory(one, loop, List.of(loop), List.of(loop)))
+                  .toList(),
               clock);
       TierContext tier =
           new TierContext(
@@ -318,6 +322,13 @@ final class TieredCluster implements AutoCloseable {
 
     ReplicatedPartition replica() {
       return Objects.requireNonNull(registry.partition(ID.topicId(), 0));
+    }
+
+    void moveToSpareDisk() {
+      PartitionLog before = replica().log();
+      await(registry.moveTo(ID.topic(), 0, spareDisk.describe()));
+      pass(5);
+      assertThat(replica().log()).isNotSameAs(before);
     }
 
     void catchUp() {

@@ -251,6 +251,21 @@ class TieredPartitionTest {
     assertThat(cluster.consumeAll()).isEqualTo(names("a", 0, 405));
   }
 
+  @Test
+  void moveToAnotherDisk_keepsProducersWhoseBatchesAreOnlyRemote() {
+    cluster.produce(new RecordBatchBuilder(1024).producerState(7, (short) 0, 0), "key", "a0");
+    cluster.produce("a", 4);
+    cluster.pass(5);
+
+    cluster.broker(1).moveToSpareDisk();
+    cluster.produce(new RecordBatchBuilder(1024).producerState(7, (short) 0, 0), "key", "a0");
+    cluster.produce("a", 2);
+    cluster.pass(5);
+
+    assertThat(cluster.consumeAll()).isEqualTo(names("a", 0, 7));
+    assertThat(cluster.status().localStartOffset()).isEqualTo(6);
+  }
+
   private List<Long> borders() {
     return Stream.of(-2L, -4L, -5L, -6L).map(cluster::offsetAt).toList();
   }

@@ -3,10 +3,14 @@ package io.millrace.log.partition;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.LocalSegment;
 import io.millrace.log.LocalTier;
+import io.millrace.log.LogStorageException;
 import io.millrace.log.segment.Segment;
+import io.millrace.log.segment.SegmentFiles;
+import io.millrace.log.storage.AtomicFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** The {@link LocalTier} of a log in segment files. */
 record SegmentedTier(SegmentedLog log, LogState state, LogTrimmer trimmer, LogHost host)
@@ -91,12 +95,27 @@ record SegmentedTier(SegmentedLog log, LogState state, LogTrimmer trimmer, LogHo
   @Override
   public void restartAt(long offset, byte[] producers) {
     log.onDisk(
-        "restart after the uploaded records",
+        "truncation",
         () -> {
           log.writeStaged();
           trimmer.truncateFullyAndStartAt(offset, producers.length == 0 ? null : producers);
           host.flushSoon(log);
         });
+  }
+
+  @Override
+  public byte[] producersAt(long offset) {
+    try {
+      return Objects.requireNonNullElse(
+          AtomicFile.read(
+              state.storage,
+              AtomicFile.join(
+                  state.directory(), SegmentFiles.name(offset, SegmentFiles.PRODUCERS))),
+          new byte[0]);
+    } catch (IOException e) {
+      throw new LogStorageException(
+          "cannot read the producers of " + state.path() + ": " + e.getMessage(), e);
+    }
   }
 
   @Override
