@@ -7,11 +7,13 @@ import io.millrace.store.ObjectContent;
 import io.millrace.store.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.exception.RetryableException;
-import software.amazon.awssdk.http.AbortableInputStream;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
@@ -29,6 +31,9 @@ final class S3Bucket implements Bucket {
   private final S3Calls calls;
   private final String bucket;
   private final String root;
+
+  /** By upload id, for stores such as SeaweedFS that do not say when an upload began. */
+  private final Map<String, Instant> firstSeen = new HashMap<>();
 
   S3Bucket(BucketAddress address) {
     String path = address.url().getPath();
@@ -94,23 +99,10 @@ final class S3Bucket implements Bucket {
                     return new Download(headers, null);
                   }
                   return new Download(
-                      headers, readFully(body, Math.toIntExact(headers.contentLength())));
+                      headers,
+                      ByteBuffer.wrap(
+                          WholeBodies.read(body, Math.toIntExact(headers.contentLength()))));
                 }));
-  }
-
-  /** The JDK's client can end a body that was cut off without an exception. */
-  private static ByteBuffer readFully(AbortableInputStream body, int length) {
-    byte[] bytes = new byte[length];
-    try {
-      int received = body.readNBytes(bytes, 0, length);
-      if (received < length) {
-        throw RetryableException.create(
-            "the answer ended after " + received + " of " + length + " bytes");
-      }
-    } catch (IOException e) {
-      throw RetryableException.create("the answer broke off: " + e.getMessage(), e);
-    }
-    return ByteBuffer.wrap(bytes);
   }
 
   @Override
@@ -128,7 +120,7 @@ final class S3Bucket implements Bucket {
                           .maxKeys(KEYS_PER_REQUEST)
                           .startAfter(after.isEmpty() ? null : root + after))) {
             if (page.isTruncated() == null) {
-              // The SDK takes a body that was cut before its first byte for an empty listing.
+              // Without a Content-Length, nothing else shows that the body was lost.
               throw RetryableException.create("the answer is not a complete listing");
             }
             List<ListedObject> found =
@@ -182,8 +174,8 @@ final class S3Bucket implements Bucket {
   }
 
   @Override
-  public int abortUploads(long beforeMillis) throws IOException {
-    List<MultipartUpload> abandoned =
+  public synchronized int abortUploads(long beforeMillis) throws IOException {
+    List<MultipartUpload> unfinished =
         calls.call(
             "s3:ListBucketMultipartUploads",
             "",
@@ -192,17 +184,22 @@ final class S3Bucket implements Bucket {
                     .listMultipartUploadsPaginator(list -> list.bucket(bucket).prefix(root))
                     .uploads()
                     .stream()
-                    .filter(
-                        upload ->
-                            isOurs(upload.key())
-                                && upload.initiated() != null
-                                && upload.initiated().toEpochMilli() < beforeMillis)
+                    .filter(upload -> isOurs(upload.key()))
                     .limit(KEYS_PER_REQUEST)
                     .toList());
-    for (MultipartUpload upload : abandoned) {
-      upload(upload.key().substring(root.length())).abort(upload.uploadId());
+    firstSeen.keySet().retainAll(unfinished.stream().map(MultipartUpload::uploadId).toList());
+    int aborted = 0;
+    for (MultipartUpload upload : unfinished) {
+      Instant began =
+          upload.initiated() != null
+              ? upload.initiated()
+              : firstSeen.computeIfAbsent(upload.uploadId(), id -> Instant.now());
+      if (began.toEpochMilli() < beforeMillis) {
+        upload(upload.key().substring(root.length())).abort(upload.uploadId());
+        aborted++;
+      }
     }
-    return abandoned.size();
+    return aborted;
   }
 
   /** Other programs may upload to the same bucket, above all if the prefix is empty. */

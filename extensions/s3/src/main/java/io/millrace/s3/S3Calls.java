@@ -132,6 +132,7 @@ final class S3Calls implements AutoCloseable {
                 calls ->
                     calls
                         .apiCallTimeout(CALL_TIMEOUT)
+                        .addExecutionInterceptor(new WholeBodies())
                         .retryStrategy(
                             AwsRetryStrategy.standardRetryStrategy().toBuilder()
                                 .maxAttempts(ATTEMPTS)

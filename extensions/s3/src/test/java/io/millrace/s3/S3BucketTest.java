@@ -43,7 +43,7 @@ class S3BucketTest extends BucketContract {
   }
 
   @AfterAll
-  static void stopServer() {
+  static void stopServer() throws IOException {
     server.close();
   }
 

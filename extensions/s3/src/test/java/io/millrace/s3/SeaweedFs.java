@@ -13,12 +13,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A SeaweedFS process with one bucket. It listens only on loopback, and sends no telemetry. */
 public final class SeaweedFs implements AutoCloseable {
@@ -42,6 +44,7 @@ public final class SeaweedFs implements AutoCloseable {
 
   private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
 
+  private final Path directory;
   private final Process process;
   private final int port;
 
@@ -53,7 +56,9 @@ public final class SeaweedFs implements AutoCloseable {
   /**
    * Returns when the server stores objects. Gives this JVM the settings of {@link #ENVIRONMENT}.
    */
-  public SeaweedFs(Path program, Path directory) throws IOException, InterruptedException {
+  public SeaweedFs(Path program, Path scratch) throws IOException, InterruptedException {
+    directory =
+        Files.createTempDirectory(Files.createDirectories(scratch), "seaweedfs-").toAbsolutePath();
     System.setProperty("aws.accessKeyId", "testkey");
     System.setProperty("aws.secretAccessKey", "testsecret");
     System.setProperty("aws.region", "us-east-1");
@@ -65,7 +70,7 @@ public final class SeaweedFs implements AutoCloseable {
             List.of(
                 program.toString(),
                 "server",
-                "-dir=" + Files.createDirectories(directory).toAbsolutePath(),
+                "-dir=" + directory,
                 "-ip=127.0.0.1",
                 "-ip.bind=127.0.0.1",
                 "-master.telemetry=false",
@@ -118,7 +123,7 @@ public final class SeaweedFs implements AutoCloseable {
           return;
         } catch (StoreException e) {
           if (process.waitFor(100, TimeUnit.MILLISECONDS) || System.nanoTime() - deadline > 0) {
-            close();
+            process.destroyForcibly();
             throw new IOException("SeaweedFS did not start:\n" + Files.readString(log), e);
           }
         }
@@ -140,7 +145,12 @@ public final class SeaweedFs implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public void close() throws IOException {
     process.destroyForcibly().onExit().join();
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
   }
 }
