@@ -19,7 +19,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,7 @@ final class ListenerService implements NodeService {
   private final DelayedProcessor processor = new DelayedProcessor();
   private List<Endpoint> bound = List.of();
   private @Nullable NettyServer netty;
+  private Function<RequestProcessor, RequestProcessor> interceptors = Function.identity();
   private @Nullable Logins logins;
 
   ListenerService(NodeContext context, NodeSecurity security, Supplier<MetadataImage> image) {
@@ -96,9 +99,15 @@ final class ListenerService implements NodeService {
     return Objects.requireNonNull(netty, "the ports are not bound");
   }
 
+  /** Puts something in front of the handlers. Must be called before {@link #dispatchTo}. */
+  void intercept(UnaryOperator<RequestProcessor> interceptor) {
+    interceptors = interceptors.andThen(interceptor);
+  }
+
   void dispatchTo(RequestProcessor handlers) {
     RequestProcessor outermost =
-        new PeerRequests(handlers, context.config().acls().authorizer(), context.reports());
+        new PeerRequests(
+            interceptors.apply(handlers), context.config().acls().authorizer(), context.reports());
     for (NodeExtension extension : context.environment().extensions()) {
       outermost = extension.intercept(outermost);
     }

@@ -50,10 +50,11 @@ final class NodeStart {
       DataDirectories logs = directories.ofLogs();
       MetadataClient metadata = quorum.metadata().client();
       services.start(new RestoreCheck(context.nodeId(), logs, quorum));
-      services.start(new ObjectStoreService(context, metadata));
+      var objects = services.start(new ObjectStoreService(context, metadata));
       // The logs are recovered while the quorum elects its leader.
       var broker = services.start(new BrokerService(context, security, listeners, logs, metadata));
       String clusterId = quorum.join();
+      services.start(new BackupService(context, objects.store(), broker.runtime(), listeners));
       services.start(new RegistrationService(context, listeners, logs, quorum, broker, clusterId));
     } else {
       quorum.join();

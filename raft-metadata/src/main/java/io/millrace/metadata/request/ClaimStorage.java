@@ -18,10 +18,21 @@ import org.jspecify.annotations.Nullable;
  *
  * @param marker the key of the object that proves ownership of the prefix; empty if there is none
  *     yet
+ * @param outdated whether the store has turned out to be newer than this metadata. That is
+ *     permanent
  */
-public record ClaimStorage(String marker) implements ControllerRequest<Result> {
+public record ClaimStorage(String marker, boolean outdated) implements ControllerRequest<Result> {
+  private static final String OUTDATED = "remote.storage.owner.outdated";
   private static final String ID = "remote.storage.owner.id";
   private static final String MARKER = "remote.storage.owner.marker";
+
+  public ClaimStorage(String marker) {
+    this(marker, false);
+  }
+
+  public static boolean isOutdated(MetadataImage image) {
+    return image.configs().get(ConfigResource.BROKER_DEFAULT, OUTDATED) != null;
+  }
 
   public static @Nullable String idIn(MetadataImage image) {
     return image.configs().get(ConfigResource.BROKER_DEFAULT, ID);
@@ -38,6 +49,9 @@ public record ClaimStorage(String marker) implements ControllerRequest<Result> {
     changes.add(set(ID, id != null ? id : Uuid.random(context.random()).toString()));
     if (!marker.isEmpty() && markerIn(image) == null) {
       changes.add(set(MARKER, marker));
+    }
+    if (outdated) {
+      changes.add(set(OUTDATED, "true"));
     }
     return new ControlDecision<>(changes, Result.OK);
   }

@@ -36,6 +36,7 @@ public final class Operations {
           new Operation<>(22, ChangeVoters.class, Result.class),
           new Operation<>(26, ReportPeers.class, Result.class),
           new Operation<>(27, ClaimStorage.class, Result.class),
+          new Operation<>(28, RestoreTopic.class, Result.class),
           new Operation<>(30, CreateAcls.class, Result.class),
           new Operation<>(31, DeleteAcls.class, DeleteAcls.Response.class),
           new Operation<>(29, CommitRemoteLog.class, Result.class));

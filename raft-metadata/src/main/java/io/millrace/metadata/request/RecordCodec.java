@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Immutable; any thread.
  */
-final class RecordCodec {
+public final class RecordCodec {
 
   private static final Map<Class<?>, Value> SCALARS = scalars();
 
@@ -47,7 +47,7 @@ final class RecordCodec {
 
   private RecordCodec() {}
 
-  static ByteString encode(Object record) {
+  public static ByteString encode(Object record) {
     ByteString.Output bytes = ByteString.newOutput();
     CodedOutputStream out = CodedOutputStream.newInstance(bytes);
     try {
@@ -63,7 +63,7 @@ final class RecordCodec {
    * @throws IllegalArgumentException when the bytes are not such a record, or its constructor
    *     rejects them
    */
-  static <T> T decode(Class<T> type, ByteString bytes) {
+  public static <T> T decode(Class<T> type, ByteString bytes) {
     try {
       return type.cast(BY_TYPE.get(type).readContent(bytes.newCodedInput()));
     } catch (IOException | RuntimeException e) {

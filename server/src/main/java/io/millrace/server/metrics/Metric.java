@@ -68,6 +68,21 @@ public enum Metric {
   SCRUB_LAST_ROUND_AGE_SECONDS(
       Type.GAUGE, Unit.MILLIS, "Time since the background check ended a round."),
 
+  // ---- tiered storage
+  REMOTE_SIZE_BYTES(Type.GAUGE, "Uploaded bytes of the partitions that this broker leads."),
+  REMOTE_LOCAL_SIZE_BYTES(
+      Type.GAUGE, "Bytes on disk of the tiered partitions that this broker leads."),
+  REMOTE_LAG_BYTES(Type.GAUGE, "Bytes of tiered partitions that are not yet uploaded."),
+  REMOTE_LAG_SECONDS(Type.GAUGE, Unit.MILLIS, "Age of the oldest record that is not yet uploaded."),
+  REMOTE_FAILING_PARTITIONS(Type.GAUGE, "Tiered partitions whose uploads or reads fail."),
+  REMOTE_JOB_FAILING(Type.GAUGE, "1 if the last run of a backup or sweep has failed.", "task"),
+  REMOTE_CALLS(
+      Type.COUNTER, "Calls to the object store. One can take several requests.", "operation"),
+  REMOTE_ERRORS(Type.COUNTER, "Calls to the object store that have failed.", "operation"),
+  REMOTE_UPLOADED_BYTES(Type.COUNTER, "Bytes written to the object store."),
+  REMOTE_DOWNLOADED_BYTES(Type.COUNTER, "Bytes read from the object store."),
+  REMOTE_CACHE_BYTES(Type.GAUGE, "Heap for records read from the object store."),
+
   // ---- groups and transactions
   GROUP_LAG_RECORDS(
       Type.GAUGE, "Offsets between a group's commits and the ends of a topic.", "group", "topic"),

@@ -3,7 +3,7 @@ package io.millrace.server.storage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.metadata.request.ControllerRequest;
-import io.millrace.metadata.request.Result;
+import io.millrace.metadata.request.ControllerResponse;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
@@ -12,8 +12,8 @@ public interface ClusterMetadata {
 
   MetadataImage image();
 
-  /** Returns when {@link #image} has the change. Throws the controller's reason for a refusal. */
-  void change(ControllerRequest<Result> request) throws IOException;
+  /** Returns when {@link #image} has the change. */
+  <R extends ControllerResponse> R send(ControllerRequest<R> request) throws IOException;
 
   static ClusterMetadata of(MetadataClient client) {
     return new ClusterMetadata() {
@@ -23,11 +23,9 @@ public interface ClusterMetadata {
       }
 
       @Override
-      public void change(ControllerRequest<Result> request) throws IOException {
-        Result result = Blocking.await(client.send(request, TimeUnit.SECONDS.toNanos(30)));
-        if (!result.isOk()) {
-          throw new IOException(result.message());
-        }
+      public <R extends ControllerResponse> R send(ControllerRequest<R> request)
+          throws IOException {
+        return Blocking.await(client.send(request, TimeUnit.SECONDS.toNanos(30)));
       }
     };
   }

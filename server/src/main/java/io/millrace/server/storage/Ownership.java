@@ -46,6 +46,7 @@ public final class Ownership implements PooledStore.WriteGuard {
   private final ClusterMetadata metadata;
   private final Clock clock;
   private final long leaseNanos;
+  private boolean comparedRevisions;
   private long leaseEndNanos;
 
   /** Kept for a short time, so that waiting writes do not each ask a store that is down. */
@@ -110,7 +111,7 @@ public final class Ownership implements PooledStore.WriteGuard {
                 () ->
                     denied(
                         "another cluster is being restored from remote.storage.url; stop one of the two, and restore again"));
-    metadata.change(new ClaimStorage(ours.key()));
+    metadata.send(new ClaimStorage(ours.key()));
     leaseEndNanos = clock.monotonicNanos();
   }
 
@@ -129,6 +130,25 @@ public final class Ownership implements PooledStore.WriteGuard {
     if (markers.stream().anyMatch(other -> other.generation() > ours.generation())) {
       throw denied(
           "another cluster was restored from remote.storage.url and owns it; move the clients there and stop this cluster");
+    }
+    if (!comparedRevisions) {
+      compareRevisions(ours.generation());
+      comparedRevisions = true;
+    }
+    if (ClaimStorage.isOutdated(metadata.image())) {
+      throw denied(
+          "this cluster's disks are from a backup that is older than remote.storage.url; restore both from the same moment, or run 'millrace storage restore' on a new cluster");
+    }
+  }
+
+  /** A cluster whose disks were set back would take all newer objects for orphans. */
+  private void compareRevisions(int generation) throws IOException {
+    long stored = StoreHeartbeat.revision(bucket, generation);
+    if (stored > metadata.image().revision()) {
+      metadata.send(new ClaimStorage("")); // it may be only this broker's image that is old
+      if (stored > metadata.image().revision()) {
+        metadata.send(new ClaimStorage("", true));
+      }
     }
   }
 
@@ -152,7 +172,7 @@ public final class Ownership implements PooledStore.WriteGuard {
       throw denied(
           "the restore has not finished; if it has stopped, run 'millrace storage restore' again");
     }
-    metadata.change(new ClaimStorage(ours.key()));
+    metadata.send(new ClaimStorage(ours.key()));
   }
 
   /** The random part exposes brokers of one cluster that were given different stores. */
@@ -177,7 +197,7 @@ public final class Ownership implements PooledStore.WriteGuard {
 
   private String id() throws IOException {
     if (ClaimStorage.idIn(metadata.image()) == null) {
-      metadata.change(new ClaimStorage(""));
+      metadata.send(new ClaimStorage(""));
     }
     return requireNonNull(ClaimStorage.idIn(metadata.image()));
   }

@@ -381,6 +381,14 @@ public final class GroupCoordinator {
     return runtime.active();
   }
 
+  /** Whether the groups of a partition of the internal topic are ready on this broker. */
+  public CompletableFuture<Boolean> isLoaded(int partition) {
+    return CoordinatorRuntime.orElse(
+        runtime.<Boolean>submit(
+            partition, (shard, turn, answer) -> turn.answerAtOnce(answer, true)),
+        error -> false);
+  }
+
   /** The number of these partitions that are still being loaded. */
   public int loadingShards() {
     return runtime.loading();

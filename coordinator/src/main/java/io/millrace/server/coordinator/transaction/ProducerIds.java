@@ -2,6 +2,7 @@ package io.millrace.server.coordinator.transaction;
 
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.metadata.request.AllocateProducerIds;
+import io.millrace.metadata.request.RestoreTopic;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,7 @@ public final class ProducerIds {
   public CompletableFuture<Long> next() {
     CompletableFuture<Long> mine;
     synchronized (this) {
-      if (next < end) {
+      if (hasUsableId()) {
         return CompletableFuture.completedFuture(next++);
       }
       mine = new CompletableFuture<>();
@@ -56,7 +57,7 @@ public final class ProducerIds {
   /** A new producer id if one is available, otherwise -1. Then more are requested. */
   public long poll() {
     synchronized (this) {
-      if (next < end) {
+      if (hasUsableId()) {
         return next++;
       }
     }
@@ -68,7 +69,7 @@ public final class ProducerIds {
   public CompletableFuture<Void> prefetch() {
     CompletableFuture<Void> mine = new CompletableFuture<>();
     synchronized (this) {
-      if (next < end) {
+      if (hasUsableId()) {
         return CompletableFuture.completedFuture(null);
       }
       watchers.add(mine);
@@ -79,6 +80,10 @@ public final class ProducerIds {
     }
     ask();
     return mine;
+  }
+
+  private boolean hasUsableId() {
+    return next < end && next >= RestoreTopic.firstProducerId(metadata.image());
   }
 
   private void ask() {

@@ -27,6 +27,7 @@ final class RecordWriter {
     comment();
     open();
     constructor();
+    constructorWithoutOwnFields();
     builderMethods();
     if (top && schema.isResponse()) {
       throttled();
@@ -105,6 +106,23 @@ final class RecordWriter {
       }
     }
     out.line("}");
+  }
+
+  /** Programs that call a constructor keep working when the struct gets fields of our own. */
+  private void constructorWithoutOwnFields() {
+    List<Field> kafkas = struct.fields().stream().filter(field -> !field.isOwn()).toList();
+    if (kafkas.size() == struct.fields().size()) {
+      return;
+    }
+    List<String> parameters =
+        kafkas.stream().map(field -> Names.declaredType(field) + " " + field.name()).toList();
+    List<String> arguments =
+        struct.fields().stream()
+            .map(field -> field.isOwn() ? field.defaultValue() : field.name())
+            .toList();
+    out.line("");
+    out.line("public " + struct.name() + "(" + String.join(", ", parameters) + ") {");
+    out.line("this(" + String.join(", ", arguments) + ");").line("}");
   }
 
   private static boolean isBytes(Field field) {

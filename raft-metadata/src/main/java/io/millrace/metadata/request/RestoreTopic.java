@@ -1,0 +1,96 @@
+package io.millrace.metadata.request;
+
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.RemoteLog;
+import io.millrace.metadata.record.MetadataChange;
+import io.millrace.metadata.record.MetadataRecord.ConfigRecord;
+import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
+import io.millrace.metadata.record.MetadataRecord.ProducerIdsRecord;
+import io.millrace.metadata.record.MetadataRecord.TopicRecord;
+import io.millrace.protocol.Uuid;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Creates a topic of a lost cluster again, with its id and its uploaded records. Can be repeated.
+ *
+ * @param uploads by partition; the other partitions start empty
+ * @param nextProducerId above the ids in the records, so that no new producer is mistaken for an
+ *     old one
+ */
+public record RestoreTopic(
+    Uuid id, CreateTopics.NewTopic topic, Map<Integer, Uploaded> uploads, long nextProducerId)
+    implements ControllerRequest<Result> {
+
+  /**
+   * @param leaderEpoch that of the last leader that uploaded
+   */
+  public record Uploaded(RemoteLog log, int leaderEpoch) {}
+
+  private static final String FIRST_PRODUCER_ID = "remote.storage.first.producer.id";
+
+  /** Lower ids may be in restored records, even if a broker was given them before the restore. */
+  public static long firstProducerId(MetadataImage image) {
+    String first = image.configs().get(ConfigResource.BROKER_DEFAULT, FIRST_PRODUCER_ID);
+    return first == null ? 0 : Long.parseLong(first);
+  }
+
+  public RestoreTopic {
+    uploads = Map.copyOf(uploads);
+  }
+
+  @Override
+  public boolean waitsForBrokers() {
+    return true;
+  }
+
+  @Override
+  public ControlDecision<Result> decide(MetadataImage image, DecisionContext context) {
+    if (image.topics().topic(id) != null) {
+      return ControlDecision.answer(Result.OK);
+    }
+    var creation = new CreateTopics(List.of(topic), false).decide(image, context);
+    Result result = creation.response().topics().get(0).result();
+    List<MetadataChange> changes = new ArrayList<>();
+    creation.changes().forEach(change -> changes.add(restored(change)));
+    if (result.isOk() && nextProducerId > firstProducerId(image)) {
+      changes.add(
+          MetadataChange.put(
+              new ProducerIdsRecord(Math.max(nextProducerId, image.nextProducerId()))));
+      changes.add(
+          MetadataChange.put(
+              new ConfigRecord(
+                  ConfigResource.BROKER_DEFAULT,
+                  FIRST_PRODUCER_ID,
+                  Long.toString(nextProducerId))));
+    }
+    return new ControlDecision<>(changes, result);
+  }
+
+  private MetadataChange restored(MetadataChange change) {
+    if (change.record() instanceof TopicRecord) {
+      return MetadataChange.put(new TopicRecord(id, topic.name()));
+    }
+    if (change.record() instanceof PartitionRecord created) {
+      return MetadataChange.put(new PartitionRecord(id, restored(created.state())));
+    }
+    return change;
+  }
+
+  private PartitionImage restored(PartitionImage empty) {
+    Uploaded uploaded = uploads.get(empty.partition());
+    return uploaded == null
+        ? empty
+        : new PartitionImage(
+                empty.partition(),
+                empty.replicas(),
+                empty.isr(),
+                empty.leader(),
+                uploaded.leaderEpoch() + 1,
+                0)
+            .withRemote(uploaded.log());
+  }
+}

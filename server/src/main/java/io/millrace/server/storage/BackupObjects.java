@@ -1,0 +1,92 @@
+package io.millrace.server.storage;
+
+import com.google.protobuf.ByteString;
+import io.millrace.metadata.request.RecordCodec;
+import io.millrace.store.ObjectStore;
+import io.millrace.store.StoreException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+
+/**
+ * The names and the format of the backup.
+ *
+ * <pre>
+ * cluster/topics/GENERATION.REVISION                  a {@link SavedCluster}
+ * cluster/groups/GENERATION/PARTITION.LEADER_EPOCH    a {@link SavedGroups}
+ * </pre>
+ *
+ * A newer writer's name sorts later, so a late write of a former one never replaces its backup. The
+ * records are compressed with gzip, whose checksum reveals damage.
+ */
+final class BackupObjects {
+  static final String TOPICS = "cluster/topics/";
+  static final String GROUPS = "cluster/groups/";
+
+  private static final int MAX_BYTES =
+      (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 16);
+
+  private BackupObjects() {}
+
+  static String topicsKey(int generation, long revision) {
+    return String.format(Locale.ROOT, "%s%06d.%019d", TOPICS, generation, revision);
+  }
+
+  static String groupsOf(int generation) {
+    return String.format(Locale.ROOT, "%s%06d/", GROUPS, generation);
+  }
+
+  static String groupsKey(int generation, int partition, int leaderEpoch) {
+    return String.format(Locale.ROOT, "%s%06d.%010d", groupsOf(generation), partition, leaderEpoch);
+  }
+
+  /** The backups under {@link #TOPICS} or {@link #GROUPS}, in order, without stray files. */
+  static List<String> keys(ObjectStore store, String prefix) throws IOException {
+    return Blocking.keys(store, prefix).stream()
+        .filter(key -> key.matches(prefix + "[\\d/]+\\.\\d+"))
+        .toList();
+  }
+
+  /** Keeps the last leader's key for each generation and partition. */
+  static List<String> latestOfGroups(List<String> sortedKeys) {
+    Map<String, String> latest = new TreeMap<>();
+    sortedKeys.forEach(key -> latest.put(key.substring(0, key.lastIndexOf('.')), key));
+    return List.copyOf(latest.values());
+  }
+
+  static byte[] encode(Object saved) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (OutputStream out = new GZIPOutputStream(bytes)) {
+      RecordCodec.encode(saved).writeTo(out);
+    }
+    return bytes.toByteArray();
+  }
+
+  static <T> T read(ObjectStore store, String key, Class<T> type) throws IOException {
+    ByteString stored = ByteString.copyFrom(Blocking.await(store.getAll(key, MAX_BYTES)));
+    try (InputStream in = new GZIPInputStream(stored.newInput())) {
+      byte[] plain = in.readNBytes(MAX_BYTES);
+      if (in.read() < 0) {
+        return RecordCodec.decode(type, ByteString.copyFrom(plain));
+      }
+    } catch (IOException | IllegalArgumentException e) {
+      throw new StoreException(
+          StoreException.Kind.DAMAGED,
+          "the backup "
+              + key
+              + " is damaged ("
+              + e
+              + "); remove it from the store to restore without it",
+          e);
+    }
+    throw new IOException(
+        "the backup " + key + " has more than " + MAX_BYTES + " bytes; raise MILLRACE_HEAP");
+  }
+}

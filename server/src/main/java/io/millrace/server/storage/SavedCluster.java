@@ -1,0 +1,87 @@
+package io.millrace.server.storage;
+
+import io.millrace.config.ConfigKey;
+import io.millrace.config.DynamicBrokerConfigs;
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.protocol.Uuid;
+import io.millrace.replication.TopicSettings;
+import io.millrace.server.handler.InternalTopics;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The topics and configs of a cluster, as its backup has them. Components may only be appended.
+ *
+ * @param configs those that do not belong to a topic or to one broker
+ * @param fileDefaults the topic defaults in the file of the broker that wrote the backup
+ * @param hadAccessRules whether there were users or ACLs, which stay out of the bucket
+ * @param leaseMs see {@link ClusterStore#leaseMs}
+ */
+public record SavedCluster(
+    String clusterId,
+    List<Topic> topics,
+    List<Configs> configs,
+    Map<String, String> fileDefaults,
+    long nextProducerId,
+    boolean hadAccessRules,
+    long leaseMs) {
+
+  public record Topic(
+      String name, Uuid id, int partitions, int replicationFactor, Map<String, String> configs) {
+    boolean isTiered() {
+      return Boolean.parseBoolean(configs.getOrDefault("remote.storage.enable", "").trim());
+    }
+  }
+
+  public record Configs(ConfigResource resource, Map<String, String> values) {}
+
+  static SavedCluster of(MetadataImage image, Map<String, String> fileDefaults, long leaseMs) {
+    List<Topic> topics = new ArrayList<>();
+    for (TopicImage topic : image.topics().byName()) {
+      if (!InternalTopics.isInternal(topic.name())) {
+        topics.add(
+            new Topic(
+                topic.name(),
+                topic.id(),
+                topic.partitions().size(),
+                TopicSettings.replicationFactor(topic),
+                values(image, ConfigResource.topic(topic.name()))));
+      }
+    }
+    Map<String, String> defaults = values(image, ConfigResource.BROKER_DEFAULT);
+    defaults.keySet().removeIf(SavedCluster::isStateOfTheCluster);
+    List<Configs> configs =
+        new ArrayList<>(List.of(new Configs(ConfigResource.BROKER_DEFAULT, defaults)));
+    for (var entry : image.configs().byResource()) {
+      ConfigResource resource = entry.getKey();
+      if (resource.type() != ConfigResource.Type.TOPIC
+          && resource.type() != ConfigResource.Type.BROKER) {
+        configs.add(new Configs(resource, values(image, resource)));
+      }
+    }
+    return new SavedCluster(
+        String.valueOf(image.cluster().clusterId()),
+        topics,
+        configs,
+        fileDefaults,
+        image.nextProducerId(),
+        image.acls().size() > 0 || !image.credentials().users().isEmpty(),
+        leaseMs);
+  }
+
+  /** Such as feature levels and throttles of moves, which do not apply to a new cluster. */
+  private static boolean isStateOfTheCluster(String name) {
+    ConfigKey<?> key = DynamicBrokerConfigs.find(name);
+    return key == null || DynamicBrokerConfigs.ONLY_DYNAMIC.contains(key);
+  }
+
+  private static Map<String, String> values(MetadataImage image, ConfigResource resource) {
+    Map<String, String> values = new TreeMap<>();
+    image.configs().of(resource).forEach(entry -> values.put(entry.getKey(), entry.getValue()));
+    return values;
+  }
+}

@@ -1,0 +1,17 @@
+package io.millrace.server.storage;
+
+import io.millrace.protocol.Uuid;
+import java.util.List;
+
+/**
+ * The groups of one partition of the offsets topic, as the backup has them. Components may only be
+ * appended.
+ *
+ * @param shareGroups only their names, so that a restore can say whose progress is lost
+ */
+public record SavedGroups(List<Group> groups, List<String> shareGroups) {
+
+  public record Group(String name, List<Offset> offsets) {}
+
+  public record Offset(Uuid topicId, int partition, long offset, String metadata) {}
+}

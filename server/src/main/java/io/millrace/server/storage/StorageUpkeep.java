@@ -1,0 +1,150 @@
+package io.millrace.server.storage;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.metadata.image.BrokerImage;
+import io.millrace.metadata.image.Feature;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.image.TopicsImage;
+import io.millrace.protocol.Uuid;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.config.RemoteStorageConfig;
+import io.millrace.server.coordinator.group.GroupCoordinator;
+import io.millrace.server.metrics.Metric;
+import io.millrace.server.metrics.ServerMetrics;
+import io.millrace.store.StoreException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.StreamSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the backups and the sweep, from the first tiered topic on. Each broker saves its own groups,
+ * and the active broker with the lowest id does the rest. It does no harm if two believe that they
+ * are that broker.
+ */
+public final class StorageUpkeep implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(StorageUpkeep.class);
+  private static final int BACKUPS_PER_SWEEP = 10;
+
+  /** One for each job, so that a long sweep cannot delay the heartbeat. */
+  private static final int THREADS = 4;
+
+  private interface Job {
+    void run() throws IOException;
+  }
+
+  private final int nodeId;
+  private final ClusterStore store;
+  private final Clock clock;
+  private final ScheduledExecutorService threads;
+  private final Set<String> failing = ConcurrentHashMap.newKeySet();
+
+  // Only the sweep uses these.
+  private List<Uuid> topicsAtLastLook = List.of();
+  private long nextSweepNanos;
+
+  public StorageUpkeep(int nodeId, ClusterStore store, Clock clock) {
+    this.nodeId = nodeId;
+    this.store = store;
+    this.clock = clock;
+    this.nextSweepNanos = clock.monotonicNanos();
+    this.threads =
+        Executors.newScheduledThreadPool(
+            THREADS,
+            task -> {
+              Thread thread = new Thread(task, "store-upkeep@" + nodeId);
+              thread.setDaemon(true);
+              return thread;
+            });
+  }
+
+  public void start(NodeConfig config, GroupCoordinator groups, ServerMetrics metrics) {
+    long intervalMs = RemoteStorageConfig.of(config).backupIntervalMs();
+    schedule("group-backup", intervalMs, new GroupBackup(nodeId, store, groups)::run, metrics);
+    schedule(
+        "topic-backup",
+        store.leaseMs(),
+        onOneBroker(new TopicBackup(store, config.topicConfigDefaults())::run),
+        metrics);
+    schedule(
+        "heartbeat",
+        store.leaseMs(),
+        onOneBroker(() -> StoreHeartbeat.write(store, clock)),
+        metrics);
+    schedule("sweep", store.leaseMs(), onOneBroker(() -> sweepIfDue(intervalMs)), metrics);
+  }
+
+  private void schedule(String name, long intervalMs, Job job, ServerMetrics metrics) {
+    metrics.add(
+        Metric.REMOTE_JOB_FAILING.with(name),
+        "remote-" + name + "-failing",
+        () -> failing.contains(name) ? 1 : 0);
+    threads.scheduleWithFixedDelay(
+        () -> run(name, job), store.leaseMs(), intervalMs, TimeUnit.MILLISECONDS);
+  }
+
+  private void run(String name, Job job) {
+    try {
+      if (Feature.TIERED_STORAGE.level(store.metadata().image()) > 0) {
+        job.run();
+      }
+      if (failing.remove(name)) {
+        LOG.info("a job on the object store has stopped failing, job={}", name);
+      }
+    } catch (IOException | RuntimeException e) {
+      if (!threads.isShutdown() && failing.add(name)) {
+        LOG.warn(
+            "a job on the object store failed and will be repeated, job={} reason={}",
+            name,
+            StoreException.of(e).getMessage());
+      }
+    }
+  }
+
+  private Job onOneBroker(Job job) {
+    return () -> {
+      if (firstActiveBroker() == nodeId) {
+        job.run();
+      }
+    };
+  }
+
+  private int firstActiveBroker() {
+    for (BrokerImage broker : store.metadata().image().cluster().brokers().values()) {
+      if (broker.isActive()) {
+        return broker.id();
+      }
+    }
+    return -1;
+  }
+
+  private void sweepIfDue(long backupIntervalMs) throws IOException {
+    TopicsImage topics = store.metadata().image().topics();
+    boolean oneWasDeleted = topicsAtLastLook.stream().anyMatch(id -> topics.topic(id) == null);
+    if (oneWasDeleted || clock.monotonicNanos() - nextSweepNanos >= 0) {
+      new Sweep(store, clock).run();
+      nextSweepNanos =
+          clock.monotonicNanos()
+              + TimeUnit.MILLISECONDS.toNanos(BACKUPS_PER_SWEEP * backupIntervalMs);
+    }
+    topicsAtLastLook =
+        StreamSupport.stream(topics.byId().values().spliterator(), false)
+            .filter(
+                topic ->
+                    topic.partitions().stream()
+                        .anyMatch(partition -> partition.remote().isActive()))
+            .map(TopicImage::id)
+            .toList();
+  }
+
+  @Override
+  public void close() {
+    threads.shutdownNow();
+  }
+}

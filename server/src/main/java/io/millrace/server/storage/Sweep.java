@@ -1,0 +1,106 @@
+package io.millrace.server.storage;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.request.ClaimStorage;
+import io.millrace.protocol.Uuid;
+import io.millrace.server.coordinator.group.GroupCoordinator;
+import io.millrace.store.ListedObject;
+import io.millrace.store.ObjectStore;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Removes what no partition's leader is responsible for: deleted topics, abandoned uploads and
+ * replaced backups. It keeps no state, so it also finds what a crash or a late write left behind.
+ */
+record Sweep(ClusterStore store, Clock clock) {
+  private static final Logger LOG = LoggerFactory.getLogger(Sweep.class);
+  private static final String TOPICS = "topics/";
+  private static final Pattern TOPIC = Pattern.compile(TOPICS + "([\\w-]{21}[AQgw])/");
+  private static final long ABANDONED_AFTER_MS = TimeUnit.HOURS.toMillis(6);
+
+  void run() throws IOException {
+    int generation = store.ownership().generation();
+    removeDeletedTopics();
+    removeReplacedOffsets(generation);
+    int aborted =
+        Blocking.await(store.objects().abortUploads(clock.wallMillis() - ABANDONED_AFTER_MS));
+    if (aborted > 0) {
+      LOG.info("aborted abandoned uploads, count={}", aborted);
+    }
+  }
+
+  /** The ids of all topics with objects. Needs at most one request per topic, however large. */
+  static Set<Uuid> storedTopics(ObjectStore objects) throws IOException {
+    Set<Uuid> ids = new TreeSet<>();
+    String after = "";
+    List<ListedObject> page;
+    while (!(page = Blocking.await(objects.list(TOPICS, after))).isEmpty()) {
+      for (ListedObject object : page) {
+        Matcher topic = TOPIC.matcher(object.key());
+        after = object.key();
+        if (topic.lookingAt()) {
+          ids.add(Uuid.parse(topic.group(1)));
+          after = TOPICS + topic.group(1) + "0"; // the character after the slash
+        }
+      }
+    }
+    return ids;
+  }
+
+  private void removeDeletedTopics() throws IOException {
+    Set<Uuid> deleted = storedTopics(store.objects());
+    deleted.removeIf(this::exists);
+    if (deleted.isEmpty()) {
+      return;
+    }
+    // An old image lacks new topics too. After a write, it has all that existed at the listing.
+    store.metadata().send(new ClaimStorage(""));
+    deleted.removeIf(this::exists);
+    for (Uuid id : deleted) {
+      LOG.info(
+          "removed a deleted topic from the object store, id={} objects={}",
+          id,
+          removeAll(TOPICS + id + "/"));
+    }
+  }
+
+  private boolean exists(Uuid topicId) {
+    return store.metadata().image().topics().topic(topicId) != null;
+  }
+
+  private long removeAll(String prefix) throws IOException {
+    long removed = 0;
+    List<ListedObject> page = Blocking.await(store.objects().list(prefix, ""));
+    while (!page.isEmpty()) {
+      Blocking.await(store.objects().delete(page.stream().map(ListedObject::key).toList()));
+      removed += page.size();
+      page = Blocking.await(store.objects().list(prefix, page.get(page.size() - 1).key()));
+    }
+    return removed;
+  }
+
+  /** The offsets from before a restore stay until this cluster has saved all of its own. */
+  private void removeReplacedOffsets(int generation) throws IOException {
+    List<String> all = BackupObjects.keys(store.objects(), BackupObjects.GROUPS);
+    Set<String> kept = new HashSet<>(BackupObjects.latestOfGroups(all));
+    String ours = BackupObjects.groupsOf(generation);
+    TopicImage offsets = store.metadata().image().topics().topic(GroupCoordinator.TOPIC);
+    if (offsets != null
+        && kept.stream().filter(key -> key.startsWith(ours)).count()
+            >= offsets.partitions().size()) {
+      kept.removeIf(key -> key.compareTo(ours) < 0);
+    }
+    Blocking.await(
+        store.objects().delete(all.stream().filter(key -> !kept.contains(key)).toList()));
+  }
+}

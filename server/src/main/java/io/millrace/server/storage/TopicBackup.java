@@ -1,0 +1,45 @@
+package io.millrace.server.storage;
+
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.store.ObjectContent;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Saves the topics and configs when they have changed. One thread at a time. */
+final class TopicBackup {
+  /** The one before the latest remains in case the latest is damaged. */
+  private static final int KEPT = 2;
+
+  private final ClusterStore store;
+  private final Map<String, String> fileDefaults;
+  private long checkedRevision = -1;
+  private @Nullable SavedCluster saved;
+  private String savedKey = "";
+
+  TopicBackup(ClusterStore store, Map<String, String> fileDefaults) {
+    this.store = store;
+    this.fileDefaults = fileDefaults;
+  }
+
+  void run() throws IOException {
+    int generation = store.ownership().generation();
+    MetadataImage image = store.metadata().image();
+    if (image.revision() == checkedRevision) {
+      return;
+    }
+    SavedCluster current = SavedCluster.of(image, fileDefaults, store.leaseMs());
+    List<String> keys = BackupObjects.keys(store.objects(), BackupObjects.TOPICS);
+    // Another broker may have had this job in between.
+    boolean oursIsLatest = !keys.isEmpty() && keys.get(keys.size() - 1).equals(savedKey);
+    if (!oursIsLatest || !current.equals(saved)) {
+      String key = BackupObjects.topicsKey(generation, image.revision());
+      Blocking.await(store.objects().put(key, ObjectContent.of(BackupObjects.encode(current))));
+      saved = current;
+      savedKey = key;
+      Blocking.await(store.objects().delete(keys.subList(0, Math.max(0, keys.size() + 1 - KEPT))));
+    }
+    checkedRevision = image.revision();
+  }
+}

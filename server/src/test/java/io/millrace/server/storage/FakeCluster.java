@@ -1,0 +1,69 @@
+package io.millrace.server.storage;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.image.TopicsImage;
+import io.millrace.metadata.record.MetadataChange;
+import io.millrace.metadata.record.MetadataRecord.ConfigRecord;
+import io.millrace.metadata.request.ControlDecision;
+import io.millrace.metadata.request.ControllerRequest;
+import io.millrace.metadata.request.ControllerResponse;
+import io.millrace.metadata.request.DecisionContext;
+import io.millrace.protocol.Uuid;
+import io.millrace.server.config.RemoteStorageConfig;
+import io.millrace.store.Bucket;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/** The metadata of a cluster, whose broker sees the controller's topics only after a write. */
+final class FakeCluster implements ClusterMetadata {
+  static final long LEASE_MS = 5_000;
+
+  private final DecisionContext context;
+  private TopicsImage topics = TopicsImage.EMPTY;
+  private volatile MetadataImage image = MetadataImage.EMPTY;
+
+  FakeCluster(long seed) {
+    context =
+        new DecisionContext(
+            null, null, new SplittableRandom(seed), null, null, null, null, null, null);
+  }
+
+  ClusterStore broker(Bucket bucket, Clock clock) {
+    return ClusterStore.open(
+        bucket, new RemoteStorageConfig(null, 0, 1, 1, 0, 0, LEASE_MS), this, clock);
+  }
+
+  void createTopic(Uuid id) {
+    topics =
+        topics.with(
+            new TopicImage(
+                id,
+                id.toString(),
+                List.of(new PartitionImage(0, List.of(1), List.of(1), 1, 0, 0))));
+  }
+
+  @Override
+  public MetadataImage image() {
+    return image;
+  }
+
+  @Override
+  public <R extends ControllerResponse> R send(ControllerRequest<R> request) {
+    ControlDecision<R> decision = request.decide(image, context);
+    for (MetadataChange change : decision.changes()) {
+      ConfigRecord config = (ConfigRecord) change.record();
+      image =
+          new MetadataImage(
+              image.revision() + 1,
+              1,
+              image.cluster(),
+              topics,
+              image.configs().with(config.resource(), config.config(), config.setTo()),
+              0);
+    }
+    return decision.response();
+  }
+}

@@ -1,0 +1,133 @@
+package io.millrace.server.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.concurrent.ManualClock;
+import io.millrace.metadata.request.ClaimStorage;
+import io.millrace.protocol.Uuid;
+import io.millrace.store.Bucket;
+import io.millrace.store.DirectoryBucket;
+import io.millrace.store.ObjectContent;
+import io.millrace.store.Operation;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class UpkeepTest {
+  private static final Uuid TOPIC = new Uuid(1, 2);
+  private static final String SEGMENT = "topics/" + TOPIC + "/0/a.log";
+
+  private final ManualClock clock = new ManualClock(0);
+  private final FakeCluster cluster = new FakeCluster(1);
+  private Bucket bucket;
+  private ClusterStore store;
+
+  @BeforeEach
+  void claim(@TempDir Path directory) throws IOException {
+    bucket = new DirectoryBucket(directory);
+    store = cluster.broker(bucket, clock);
+    store.ownership().check();
+  }
+
+  private void put(String... keys) throws IOException {
+    for (String key : keys) {
+      bucket.put(key, ObjectContent.of(new byte[1]));
+    }
+  }
+
+  private List<String> keys(String prefix) throws IOException {
+    return Blocking.keys(store.objects(), prefix);
+  }
+
+  @Test
+  void sweep_removesDeletedTopics_butNeitherNewOnesNorForeignObjects() throws IOException {
+    cluster.createTopic(TOPIC);
+    put(
+        SEGMENT,
+        "topics/" + new Uuid(3, 4) + "/0/a.log",
+        "topics/" + new Uuid(0, 4) + "/7/committed/a",
+        "topics/notes/a");
+    assertThat(cluster.image().topics().topic(TOPIC)).isNull();
+
+    new Sweep(store, clock).run();
+
+    assertThat(keys("topics/")).containsExactly(SEGMENT, "topics/notes/a");
+  }
+
+  @Test
+  void sweepOfANewCluster_removesNothing() throws IOException {
+    put(SEGMENT);
+
+    assertThatThrownBy(new Sweep(new FakeCluster(2).broker(bucket, clock), clock)::run)
+        .hasMessageContaining("belongs to another cluster");
+
+    assertThat(keys("topics/")).containsExactly(SEGMENT);
+  }
+
+  @Test
+  void clusterFromAnOldCopyOfItsDisks_removesNothing_evenAfterItsRevisionHasCaughtUp()
+      throws IOException {
+    FakeCluster copy = new FakeCluster(1);
+    copy.send(new ClaimStorage(ClaimStorage.markerIn(cluster.image())));
+    IntStream.range(0, 10).forEach(change -> cluster.send(new ClaimStorage("")));
+    put(SEGMENT);
+    StoreHeartbeat.write(store, clock);
+
+    assertThatThrownBy(new Sweep(copy.broker(bucket, clock), clock)::run)
+        .hasMessageContaining("from a backup");
+    IntStream.range(0, 20).forEach(change -> copy.send(new ClaimStorage("")));
+    assertThatThrownBy(new Sweep(copy.broker(bucket, clock), clock)::run)
+        .hasMessageContaining("from a backup");
+
+    assertThat(keys("topics/")).containsExactly(SEGMENT);
+  }
+
+  @Test
+  void sweep_keepsTheOffsetsOfTheLatestLeaders() throws IOException {
+    put(
+        BackupObjects.groupsKey(0, 1, 10),
+        BackupObjects.groupsKey(0, 1, 9),
+        BackupObjects.groupsKey(0, 2, 0));
+
+    new Sweep(store, clock).run();
+
+    assertThat(keys(BackupObjects.GROUPS))
+        .containsExactly(BackupObjects.groupsKey(0, 1, 10), BackupObjects.groupsKey(0, 2, 0));
+  }
+
+  @Test
+  void topicBackup_isWrittenAfterChanges_andKeepsTwoVersions() throws IOException {
+    TopicBackup backup = new TopicBackup(store, Map.of());
+    for (int round = 0; round < 8; round++) {
+      cluster.createTopic(new Uuid(1, round / 2));
+      cluster.send(new ClaimStorage(""));
+      backup.run();
+    }
+
+    List<String> keys = keys(BackupObjects.TOPICS);
+    assertThat(keys).hasSize(2);
+    assertThat(BackupObjects.read(store.objects(), keys.get(1), SavedCluster.class).topics())
+        .hasSize(4);
+    assertThat(store.objects().counts(Operation.PUT).calls().sum()).isEqualTo(4);
+  }
+
+  @Test
+  void cutOrChangedBackup_isReportedAsDamaged() throws IOException {
+    byte[] whole = BackupObjects.encode(new SavedGroups(List.of(), List.of("workers")));
+    byte[] changed = whole.clone();
+    changed[whole.length / 2] ^= 1;
+
+    for (byte[] bytes : List.of(new byte[0], Arrays.copyOf(whole, whole.length - 1), changed)) {
+      bucket.put("backup", ObjectContent.of(bytes));
+      assertThatThrownBy(() -> BackupObjects.read(store.objects(), "backup", SavedGroups.class))
+          .hasMessageContaining("is damaged");
+    }
+  }
+}
