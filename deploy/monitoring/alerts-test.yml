@@ -104,6 +104,15 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'millrace_remote_lag_seconds{job="millrace"}', values: 600x60 600+60x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceTieredStorageFailing"}', value: 1}]
+
+  - interval: 1m
+    input_series:
       - {series: 'millrace_disk_size_bytes{job="millrace"}', values: 1000x60 1000x60}
       - {series: 'millrace_disk_free_bytes{job="millrace"}', values: 500x60 500-6x60}
     promql_expr_test:

@@ -112,6 +112,16 @@ groups:
             The node's log names the files. Make sure that the other replicas of these partitions are up, so that they can
             be copied, and check the disk for errors.
 
+      - alert: MillraceTieredStorageFailing
+        expr: millrace_remote_lag_seconds > 1800 or millrace_remote_failing_partitions > 0 or millrace_remote_job_failing > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is behind with uploads or cannot use its object store"
+          description: >-
+            Records stay on the local disks, and a restore would lose them. 'millrace topics describe' and the node's log
+            show the error, and 'millrace storage check' tries the bucket. An open transaction also holds up uploads.
+
       - alert: MillraceDiskFilling
         expr: >-
           millrace_disk_free_bytes / millrace_disk_size_bytes < 0.1

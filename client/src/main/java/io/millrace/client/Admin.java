@@ -183,6 +183,22 @@ public interface Admin extends AutoCloseable {
       Collection<Integer> brokers);
 
   /**
+   * The tiered partitions of a topic that each of these brokers leads. Only Millrace reports any.
+   */
+  default Map<Integer, CompletableFuture<List<PartitionTiers>>> describeTiers(
+      String topic, Collection<Integer> brokers) {
+    throw new UnsupportedOperationException("describeTiers");
+  }
+
+  /**
+   * Restores a lost Millrace cluster into this one, from the object store of its nodes. This can
+   * take longer than the client's timeout. After a failure, call it again.
+   */
+  default CompletableFuture<RestoreReport> restoreCluster(RestoreOptions options) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("restoreCluster"));
+  }
+
+  /**
    * Lists the ACLs that a filter selects (KIP-140). Needs Describe on the cluster. Fails with
    * {@code SECURITY_DISABLED} if the broker does not enforce ACLs.
    */

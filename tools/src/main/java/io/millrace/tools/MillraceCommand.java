@@ -23,6 +23,7 @@ import io.millrace.tools.reassign.ReassignCommand;
 import io.millrace.tools.records.ConsumeCommand;
 import io.millrace.tools.records.ProduceCommand;
 import io.millrace.tools.secure.SecureCommand;
+import io.millrace.tools.storage.StorageCommand;
 import io.millrace.tools.streams.StreamsCommand;
 import io.millrace.tools.topics.TopicsCommand;
 import io.millrace.tools.transactions.TransactionsCommand;
@@ -78,6 +79,7 @@ final class MillraceCommand implements Callable<Integer> {
           BrokerCommand.class,
           QuorumCommand.class,
           ReassignCommand.class,
+          StorageCommand.class,
           ConfigsCommand.class,
           QuotasCommand.class,
           UsersCommand.class,

@@ -24,10 +24,13 @@ import io.millrace.client.OffsetAndTimestamp;
 import io.millrace.client.OffsetSpec;
 import io.millrace.client.PartitionProducer;
 import io.millrace.client.PartitionReassignment;
+import io.millrace.client.PartitionTiers;
 import io.millrace.client.PeekedMessage;
 import io.millrace.client.QueuePartition;
 import io.millrace.client.QuorumDescription;
 import io.millrace.client.RedriveResult;
+import io.millrace.client.RestoreOptions;
+import io.millrace.client.RestoreReport;
 import io.millrace.client.StreamsDescription;
 import io.millrace.client.TokenDescription;
 import io.millrace.client.TopicDescription;
@@ -279,6 +282,17 @@ public final class ClusterAdmin implements Admin {
   public Map<Integer, CompletableFuture<List<LogDirectory>>> describeLogDirectories(
       Collection<Integer> brokers) {
     return counted(LogDirectoryLookup.describe(cluster, brokers, timeoutNanos));
+  }
+
+  @Override
+  public Map<Integer, CompletableFuture<List<PartitionTiers>>> describeTiers(
+      String topic, Collection<Integer> brokers) {
+    return counted(TierLookup.describe(cluster, topic, brokers, timeoutNanos));
+  }
+
+  @Override
+  public CompletableFuture<RestoreReport> restoreCluster(RestoreOptions options) {
+    return counted(new ClusterRestore(cluster, this, options).run());
   }
 
   @Override

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The configuration of the node that a command works on. */
-final class ConfigOption {
+public final class ConfigOption {
 
   @Parameters(
       index = "0",
@@ -69,7 +69,7 @@ final class ConfigOption {
     return Optional.ofNullable(environment);
   }
 
-  NodeConfig load() {
+  public NodeConfig load() {
     try {
       if (fromEnvironment) {
         Path root = Path.of("/");

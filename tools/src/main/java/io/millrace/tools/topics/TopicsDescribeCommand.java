@@ -179,10 +179,11 @@ final class TopicsDescribeCommand implements Callable<Integer> {
     if (partitions.isEmpty() && (underReplicated || unavailable)) {
       return;
     }
+    CompletableFuture<TopicTiers> tiers = TopicTiers.read(admin, topic.name(), partitions);
     Map<Integer, Range> ranges = offsets(admin, topic);
     Map<TopicPartition, HeldPartition> held = held(admin, topic);
     if (console.json()) {
-      console.printJson(json(topic, partitions, configs, ranges, held));
+      console.printJson(cluster.await(tiers).addTo(json(topic, partitions, configs, ranges, held)));
       return;
     }
     console.say("Topic " + topic.name() + "  id " + topic.topicId() + "  " + TopicHealth.of(topic));
@@ -209,6 +210,7 @@ final class TopicsDescribeCommand implements Callable<Integer> {
           range == null ? "-" : range.end());
     }
     console.print(table);
+    cluster.await(tiers).print(console);
     if (!held.isEmpty()) {
       KnownTransactions transactions = KnownTransactions.read(admin, cluster, console);
       TransactionText.reasons(held.values(), transactions, System.currentTimeMillis())

@@ -3,9 +3,11 @@ package io.millrace.console.api;
 import io.millrace.client.Admin;
 import io.millrace.client.BrokerInfo;
 import io.millrace.client.NewTopic;
+import io.millrace.client.PartitionTiers;
 import io.millrace.client.TopicPartition;
 import io.millrace.client.report.DiskReport;
 import io.millrace.client.report.PartitionOffsets;
+import io.millrace.client.report.TierReport;
 import io.millrace.console.http.Request;
 import io.millrace.console.http.Response;
 import io.millrace.console.http.Router;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Topics and their partitions. */
@@ -72,6 +75,7 @@ final class TopicRoutes {
         "/api/v1/topics/{topic}",
         request -> request.caller().admin().deleteTopic(request.path("topic")));
     router.get("/api/v1/topics/{topic}/partitions", TopicRoutes::partitions);
+    router.get("/api/v1/topics/{topic}/tiers", TopicRoutes::tiers);
     router.get("/api/v1/topics/{topic}/brokers", TopicRoutes::brokers);
   }
 
@@ -159,6 +163,15 @@ final class TopicRoutes {
         state.addingReplicas(),
         log == null ? null : log.start(),
         log == null ? null : log.end());
+  }
+
+  private static List<PartitionTiers> tiers(Request request) {
+    TopicImage topic = VisibleTopics.named(request);
+    List<PartitionImage> shown = Page.of(request, topic.partitions()).items();
+    List<Integer> leaders =
+        shown.stream().filter(PartitionImage::hasLeader).map(PartitionImage::leader).toList();
+    var found = TierReport.read(request.caller().admin(), topic.name(), leaders).join();
+    return shown.stream().flatMap(one -> Stream.ofNullable(found.get(one.partition()))).toList();
   }
 
   private static List<Broker> brokers(Request request) {

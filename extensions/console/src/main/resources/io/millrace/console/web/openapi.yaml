@@ -192,6 +192,21 @@ paths:
                     properties:
                       items: { type: array, items: { $ref: "#/components/schemas/Partition" } }
         default: { $ref: "#/components/responses/Failure" }
+  /topics/{topic}/tiers:
+    parameters:
+      - { name: topic, in: path, required: true, schema: { type: string } }
+    get:
+      operationId: listTiers
+      tags: [Topics]
+      summary: Local and remote bytes of a page of partitions; empty unless the topic is tiered
+      parameters: [{ $ref: "#/components/parameters/page" }, { $ref: "#/components/parameters/pageSize" }]
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: { type: array, items: { $ref: "#/components/schemas/PartitionTiers" } }
+        default: { $ref: "#/components/responses/Failure" }
   /topics/{topic}/brokers:
     parameters:
       - { name: topic, in: path, required: true, schema: { type: string } }
@@ -1054,6 +1069,19 @@ components:
         adding: { type: array, items: { type: integer }, description: Replicas that a move adds }
         startOffset: { type: [string, "null"], format: int64 }
         endOffset: { type: [string, "null"], format: int64 }
+    PartitionTiers:
+      type: object
+      required: [partition, localStartOffset, uploadedEndOffset, localBytes, remoteBytes, lagBytes, lagMs, errors, lastError]
+      properties:
+        partition: { type: integer }
+        localStartOffset: { type: string, format: int64 }
+        uploadedEndOffset: { type: string, format: int64 }
+        localBytes: { type: string, format: int64 }
+        remoteBytes: { type: string, format: int64 }
+        lagBytes: { type: string, format: int64, description: The size of what is not yet uploaded }
+        lagMs: { type: string, format: int64, description: The age of what is not yet uploaded }
+        errors: { type: string, format: int64, description: Failed uploads and reads on the leader }
+        lastError: { type: [string, "null"] }
     Broker:
       type: object
       required: [id, up, bytes]

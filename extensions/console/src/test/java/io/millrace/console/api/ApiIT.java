@@ -74,6 +74,7 @@ class ApiIT {
         .containsExactly("700000");
     assertThat(api.get("/topics/brief/partitions").at("/items/2/replicas")).hasSize(2);
     assertThat(api.get("/topics/brief/configs").at("/0/description").textValue()).isNotBlank();
+    assertThat(api.get("/topics/brief/tiers")).isEmpty();
     assertThat(api.get("/topics/brief/brokers")).hasSize(3);
 
     api.call(204, "DELETE", "/topics/brief", "");

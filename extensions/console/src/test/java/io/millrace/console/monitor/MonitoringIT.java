@@ -53,6 +53,8 @@ class MonitoringIT {
             4,
             id ->
                 Map.of(
+                    "remote.storage.url",
+                    directory.resolve("store").toUri().toString(),
                     "process.roles",
                     id == 4 ? "controller" : "broker,controller",
                     "share.coordinator.state.topic.num.partitions",

@@ -2,12 +2,12 @@
 /** @import { Column } from "../ui/table.js" */
 
 import { get, send } from "../lib/api.js";
-import { bytes, count } from "../lib/format.js";
+import { bytes, count, duration } from "../lib/format.js";
 import { path } from "../lib/urls.js";
 import { openForm } from "../ui/dialog.js";
 import { input, row, select } from "../ui/forms.js";
 import { badge, button, card, loaded, notice } from "../ui/parts.js";
-import { pagedTable } from "../ui/table.js";
+import { pagedTable, table } from "../ui/table.js";
 import { html } from "../vendor/lit-html.js";
 import { topicFrame } from "./topic.js";
 
@@ -18,7 +18,9 @@ export function partitionsPage(view, name) {
     await get(path`/topics/${name}/partitions`, signal, view.query),
     await get(path`/topics/${name}/brokers`, signal),
   ]);
-  return topicFrame(view, name, (topic) =>
+  /** @type {Resource<Api["PartitionTiers"][]>} */
+  const tiers = view.poll((signal) => get(path`/topics/${name}/tiers`, signal, view.query));
+  return topicFrame(view, name, (topic) => [
     loaded(placement, ([partitions, brokers]) =>
       card(
         "Replicas on nodes",
@@ -40,7 +42,28 @@ export function partitionsPage(view, name) {
         topic.internal ? null : button("Add partitions", () => addPartitions(view, topic), "small", "plus"),
       ),
     ),
-  );
+    tiers.data?.length ? tiersCard(tiers.data) : null,
+  ]);
+}
+
+/** @param {Api["PartitionTiers"][]} partitions */
+function tiersCard(partitions) {
+  const failing = partitions.find((one) => one.lastError);
+  return [
+    failing ? notice("warn", `Partition ${failing.partition} had an error in the last five minutes`, failing.lastError) : null,
+    card(
+      "Tiered storage",
+      table(partitions, [
+        ["Partition", (one) => [one.partition, " ", one.lastError ? badge("Failing", "bad") : null]],
+        ["Local", (one) => bytes(one.localBytes), "number"],
+        ["Remote", (one) => bytes(one.remoteBytes), "number"],
+        ["Uploaded to offset", (one) => count(one.uploadedEndOffset), "number optional"],
+        ["Upload lag", (one) => bytes(one.lagBytes), "number"],
+        ["Lag age", (one) => duration(one.lagMs), "number optional"],
+        ["Errors", (one) => count(one.errors), "number optional"],
+      ]),
+    ),
+  ];
 }
 
 /**

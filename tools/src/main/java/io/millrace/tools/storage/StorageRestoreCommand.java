@@ -1,0 +1,138 @@
+package io.millrace.tools.storage;
+
+import io.millrace.client.Admin;
+import io.millrace.client.RestoreOptions;
+import io.millrace.client.RestoreReport;
+import io.millrace.tools.cli.ClusterOptions;
+import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.Console;
+import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.output.Table;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code millrace storage restore}. */
+@Command(
+    name = "restore",
+    description =
+        "Brings the topics, configs, records and group offsets of a lost cluster into a new one.",
+    mixinStandardHelpOptions = true,
+    customSynopsis = "millrace storage restore [OPTIONS]",
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  millrace storage restore --dry-run",
+      "  millrace storage restore",
+      "  millrace storage restore --replication-factor 1",
+      "",
+      "Start the new nodes with the remote.storage.url of the lost cluster, and keep clients away until the restore has finished. If it is interrupted, run it again."
+    })
+final class StorageRestoreCommand implements Callable<Integer> {
+  @Mixin private ClusterOptions cluster;
+  @Mixin private Console console;
+
+  @Option(
+      names = "--dry-run",
+      description =
+          "Only show what would come back. This also works on the cluster that owns the store.")
+  private boolean dryRun;
+
+  @Option(
+      names = "--force",
+      description =
+          "Take over the store even if its cluster is still running. That cluster can then upload nothing more.")
+  private boolean force;
+
+  @Option(
+      names = "--replication-factor",
+      paramLabel = "N",
+      description = "Replicas of each partition. Default: as many as before.")
+  private @Nullable Integer replicationFactor;
+
+  @Option(
+      names = "--discard",
+      paramLabel = "TOPIC",
+      description = "Leave out this topic and delete its records from the store. Can be repeated.")
+  private List<String> discard = new ArrayList<>();
+
+  @Override
+  public Integer call() {
+    if (replicationFactor != null && replicationFactor < 1) {
+      throw CommandFailure.usage(
+          "--replication-factor is " + replicationFactor + ", but must be at least 1");
+    }
+    try (Admin admin = cluster.admin()) {
+      cluster.await(admin.describeCluster());
+      if (!dryRun && !force) {
+        console.say(
+            "Making sure that no other cluster writes to the store. This takes up to 20 seconds.");
+        console.out().flush();
+      }
+      RestoreReport report =
+          cluster.await(
+              admin.restoreCluster(
+                  new RestoreOptions(
+                      dryRun, force, Objects.requireNonNullElse(replicationFactor, -1), discard)));
+      if (console.json()) {
+        console.printJson(json(report));
+      } else {
+        print(report);
+      }
+      return ExitCode.OK;
+    }
+  }
+
+  private void print(RestoreReport report) {
+    Table table = new Table("TOPIC", ">PARTITION", ">START", ">END", "NEWEST RECORD");
+    for (RestoreReport.Partition one : report.partitions()) {
+      table.row(
+          one.id().topic(),
+          one.id().partition(),
+          one.startOffset(),
+          one.endOffset(),
+          one.maxTimestamp() < 0 ? "-" : Instant.ofEpochMilli(one.maxTimestamp()));
+    }
+    console.print(table);
+    report.notes().forEach(console::say);
+    console.say(
+        (dryRun ? "Would restore " : "Restored ")
+            + count(report.partitions().size(), "partition")
+            + " and the offsets of "
+            + count(report.groups().size(), "group")
+            + " from cluster "
+            + report.clusterId()
+            + ".");
+  }
+
+  private static String count(int number, String noun) {
+    return number + " " + noun + (number == 1 ? "" : "s");
+  }
+
+  private Map<String, Object> json(RestoreReport report) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("clusterId", report.clusterId());
+    json.put("dryRun", dryRun);
+    json.put("partitions", report.partitions().stream().map(StorageRestoreCommand::json).toList());
+    json.put("groups", report.groups());
+    json.put("notes", report.notes());
+    return json;
+  }
+
+  private static Map<String, Object> json(RestoreReport.Partition partition) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("topic", partition.id().topic());
+    json.put("partition", partition.id().partition());
+    json.put("startOffset", partition.startOffset());
+    json.put("endOffset", partition.endOffset());
+    json.put("maxTimestamp", partition.maxTimestamp());
+    return json;
+  }
+}
