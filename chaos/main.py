@@ -16,6 +16,7 @@ from random import Random
 from confluent_kafka import KafkaException
 
 import network
+import tiering
 from faults import FAULTS
 from node import LAUNCHER, Node
 from waiting import wait_until
@@ -37,6 +38,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--nodes", type=int, choices=[3, 5], default=3, help="the size of the cluster (default: 3)")
     parser.add_argument("--seed", type=int, default=Random().randrange(10**6), help="chooses order, victims and times")
     parser.add_argument("--config", action="append", default=[], metavar="KEY=VALUE", help="a topic config")
+    parser.add_argument("--tiered", action="store_true", help="move tiny segments to an object store all the time")
     arguments = parser.parse_args()
     for start in arguments.faults:
         if not any(name.startswith(start) for name in FAULTS):
@@ -95,10 +97,13 @@ def report(nodes: list[Node], workload: Workload) -> bool:
 def run(arguments: argparse.Namespace, output: Path) -> bool:
     ids = range(1, arguments.nodes + 1)
     network.set_up(ids)
-    nodes = [Node(node_id, ids, output, arguments.seed) for node_id in ids]
+    settings = tiering.node_settings(output) if arguments.tiered else []
+    nodes = [Node(node_id, ids, output, arguments.seed, settings) for node_id in ids]
     wait_until("all nodes listen", lambda: all(node.is_listening() for node in nodes))
     workload = Workload(",".join(node.address for node in nodes))
     configs = dict(config.split("=", 1) for config in arguments.config)
+    if arguments.tiered:
+        configs = tiering.TOPIC_CONFIGS | configs
     wait_until("the topic is created", lambda: workload.try_create_topic(configs))
     faults = [name for name in FAULTS if name.startswith(tuple(arguments.faults) or "")] * arguments.rounds
     recovered = False
@@ -112,7 +117,7 @@ def run(arguments: argparse.Namespace, output: Path) -> bool:
         workload.stop()
     workload.read_everything()
     (output / "history.json").write_text(json.dumps(vars(workload.history)))
-    return report(nodes, workload) and recovered
+    return report(nodes, workload) and recovered and (not arguments.tiered or tiering.report(output))
 
 
 def main() -> int:

@@ -14,7 +14,7 @@ PORT = 9092
 
 
 class Node:
-    def __init__(self, node_id: int, all_ids: Sequence[int], output: Path, seed: int) -> None:
+    def __init__(self, node_id: int, all_ids: Sequence[int], output: Path, seed: int, settings: Sequence[str]) -> None:
         host = network.address(node_id)
         self.id = node_id
         self.address = f"{host}:{PORT}"
@@ -31,6 +31,7 @@ class Node:
             f"log.dirs={data}",
             "log.segment.bytes=1048576",
             "offsets.topic.num.partitions=3",
+            *settings,
         ]
         self._config.write_text("\n".join(lines) + "\n")
         self.start()

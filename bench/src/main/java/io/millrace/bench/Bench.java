@@ -14,6 +14,7 @@ import picocli.CommandLine.Option;
       ClientsCommand.class,
       MetadataCommand.class,
       ConsoleCommand.class,
+      TieredCommand.class,
       PartitionsCommand.class
     },
     footer = {"", "Example:", "  bench/run compare    all workloads, beside Apache Kafka"})

@@ -1,0 +1,21 @@
+"""Settings that keep nearly all records in an object store, and a check that they got there."""
+
+from pathlib import Path
+
+TOPIC_CONFIGS = {"remote.storage.enable": "true", "segment.bytes": "65536", "local.retention.ms": "1"}
+
+
+def node_settings(output: Path) -> list[str]:
+    return [
+        f"remote.storage.url={(output / 'store').as_uri()}",
+        "remote.storage.max.lag.ms=1000",
+        "remote.storage.backup.interval.ms=1000",
+        "remote.log.manager.task.interval.ms=200",
+        "log.retention.check.interval.ms=500",
+    ]
+
+
+def report(output: Path) -> bool:
+    segments = len(list(output.glob("store/topics/*/*/*.log")))
+    print(f"{'ok' if segments else 'FAILED':8}the object store has segments: {segments}")
+    return segments > 0
