@@ -143,6 +143,14 @@ class OperationsTest {
                     4,
                     5,
                     List.of(new QuorumStatus.Voter(1, "i", "h", 9093, -1, -1, 7))))),
+        new Example<>(new ClaimStorage("cluster/owners/000000.a.b", true), ERROR),
+        new Example<>(
+            new RestoreTopic(
+                ID,
+                new CreateTopics.NewTopic("orders", 2, 3),
+                Map.of(1, new RestoreTopic.Uploaded(new RemoteLog(4, "m", 5, 9, 2, 100), 3)),
+                2000),
+            ERROR),
         new Example<>(new ChangeVoters(new VoterChange(VoterChange.Kind.ADD, 4, ID), null), ERROR),
         new Example<>(
             new ReadMetadata("/topics/orders", 7, "/topics/b"),
