@@ -65,7 +65,7 @@ public record RemoteStorageConfig(
           60_000,
           100,
           86_400_000,
-          "How often changed group offsets are saved in the object store.");
+          "How often changed group offsets are saved in the object store. A lower remote.storage.max.lag.ms shortens it.");
   private static final ConfigKey<Long> TASK_INTERVAL =
       ConfigKey.bigInteger(
               "remote.log.manager.task.interval.ms",
@@ -118,7 +118,7 @@ public record RemoteStorageConfig(
         (int) Math.max(1, Math.min(values.get(UPLOAD_THREADS), heap / (128 << 20))),
         values.get(TASK_INTERVAL),
         values.get(MAX_LAG),
-        values.get(BACKUP_INTERVAL));
+        Math.min(values.get(BACKUP_INTERVAL), Math.max(1_000, values.get(MAX_LAG))));
   }
 
   public boolean isEnabled() {

@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class StorageUpkeep implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StorageUpkeep.class);
   private static final int BACKUPS_PER_SWEEP = 10;
+  private static final long TOPIC_CHECK_MS = 500;
 
   /** One for each job, so that a long sweep cannot delay the heartbeat. */
   private static final int THREADS = 4;
@@ -69,7 +70,7 @@ public final class StorageUpkeep implements AutoCloseable {
     schedule("group-backup", intervalMs, new GroupBackup(nodeId, store, groups)::run, metrics);
     schedule(
         "topic-backup",
-        store.leaseMs(),
+        Math.min(intervalMs, TOPIC_CHECK_MS),
         onOneBroker(new TopicBackup(store, config.topicConfigDefaults())::run),
         metrics);
     schedule(
@@ -86,7 +87,7 @@ public final class StorageUpkeep implements AutoCloseable {
         "remote-" + name + "-failing",
         () -> failing.contains(name) ? 1 : 0);
     threads.scheduleWithFixedDelay(
-        () -> run(name, job), store.leaseMs(), intervalMs, TimeUnit.MILLISECONDS);
+        () -> run(name, job), TOPIC_CHECK_MS, intervalMs, TimeUnit.MILLISECONDS);
   }
 
   private void run(String name, Job job) {

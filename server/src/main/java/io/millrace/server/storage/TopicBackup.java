@@ -1,5 +1,6 @@
 package io.millrace.server.storage;
 
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.store.ObjectContent;
 import java.io.IOException;
@@ -16,7 +17,7 @@ final class TopicBackup {
   private final Map<String, String> fileDefaults;
   private long checkedRevision = -1;
   private @Nullable SavedCluster saved;
-  private String savedKey = "";
+  private ClusterImage brokersWhenSaved = ClusterImage.EMPTY;
 
   TopicBackup(ClusterStore store, Map<String, String> fileDefaults) {
     this.store = store;
@@ -30,14 +31,14 @@ final class TopicBackup {
       return;
     }
     SavedCluster current = SavedCluster.of(image, fileDefaults, store.leaseMs());
-    List<String> keys = BackupObjects.keys(store.objects(), BackupObjects.TOPICS);
-    // Another broker may have had this job in between.
-    boolean oursIsLatest = !keys.isEmpty() && keys.get(keys.size() - 1).equals(savedKey);
-    if (!oursIsLatest || !current.equals(saved)) {
+    // When the brokers have changed, another one may have had this job in between.
+    if (!current.equals(saved) || !image.cluster().equals(brokersWhenSaved)) {
+      List<String> keys = BackupObjects.keys(store.objects(), BackupObjects.TOPICS);
+      saved = null; // a write that fails may still take effect
       String key = BackupObjects.topicsKey(generation, image.revision());
       Blocking.await(store.objects().put(key, ObjectContent.of(BackupObjects.encode(current))));
       saved = current;
-      savedKey = key;
+      brokersWhenSaved = image.cluster();
       Blocking.await(store.objects().delete(keys.subList(0, Math.max(0, keys.size() + 1 - KEPT))));
     }
     checkedRevision = image.revision();

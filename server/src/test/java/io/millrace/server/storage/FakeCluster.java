@@ -1,5 +1,8 @@
 package io.millrace.server.storage;
 
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.fail;
+
 import io.millrace.concurrent.Clock;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
@@ -7,6 +10,7 @@ import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.ConfigRecord;
+import io.millrace.metadata.request.ConfigValidator;
 import io.millrace.metadata.request.ControlDecision;
 import io.millrace.metadata.request.ControllerRequest;
 import io.millrace.metadata.request.ControllerResponse;
@@ -28,7 +32,15 @@ final class FakeCluster implements ClusterMetadata {
   FakeCluster(long seed) {
     context =
         new DecisionContext(
-            null, null, new SplittableRandom(seed), null, null, null, null, null, null);
+            new DecisionContext.TopicLimits(1, 1, 1, 1),
+            ConfigValidator.PERMISSIVE,
+            new SplittableRandom(seed),
+            broker -> true,
+            broker -> true,
+            () -> 0,
+            () -> fail("not needed"),
+            () -> fail("not needed"),
+            () -> 0);
   }
 
   ClusterStore broker(Bucket bucket, Clock clock) {
@@ -54,7 +66,7 @@ final class FakeCluster implements ClusterMetadata {
   public <R extends ControllerResponse> R send(ControllerRequest<R> request) {
     ControlDecision<R> decision = request.decide(image, context);
     for (MetadataChange change : decision.changes()) {
-      ConfigRecord config = (ConfigRecord) change.record();
+      ConfigRecord config = (ConfigRecord) requireNonNull(change.record());
       image =
           new MetadataImage(
               image.revision() + 1,

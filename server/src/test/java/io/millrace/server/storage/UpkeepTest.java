@@ -1,5 +1,6 @@
 package io.millrace.server.storage;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -75,7 +76,7 @@ class UpkeepTest {
   void clusterFromAnOldCopyOfItsDisks_removesNothing_evenAfterItsRevisionHasCaughtUp()
       throws IOException {
     FakeCluster copy = new FakeCluster(1);
-    copy.send(new ClaimStorage(ClaimStorage.markerIn(cluster.image())));
+    copy.send(new ClaimStorage(requireNonNull(ClaimStorage.markerIn(cluster.image()))));
     IntStream.range(0, 10).forEach(change -> cluster.send(new ClaimStorage("")));
     put(SEGMENT);
     StoreHeartbeat.write(store, clock);

@@ -1,6 +1,7 @@
 package io.millrace.tools.storage;
 
 import static io.millrace.tools.CommandNode.get;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -206,7 +207,8 @@ class RestoreIT {
 
     assertThatThrownBy(() -> get(node.admin().restoreCluster(RestoreOptions.DEFAULT)))
         .hasMessageContaining("Alter");
-    assertThatThrownBy(() -> get(node.admin().describeTiers("orders", List.of(1)).get(1)))
+    assertThatThrownBy(
+            () -> get(requireNonNull(node.admin().describeTiers("orders", List.of(1)).get(1))))
         .hasMessageContaining("TOPIC_AUTHORIZATION_FAILED");
   }
 
@@ -279,9 +281,10 @@ class RestoreIT {
 
   private static void commit(CommandNode node, String group, long offset) {
     get(
-        node.admin()
-            .alterGroupOffsets(group, Map.of(ORDERS, new OffsetAndMetadata(offset, "note")))
-            .get(ORDERS));
+        requireNonNull(
+            node.admin()
+                .alterGroupOffsets(group, Map.of(ORDERS, new OffsetAndMetadata(offset, "note")))
+                .get(ORDERS)));
   }
 
   private static KafkaProducer<String, String> producer(
@@ -337,7 +340,7 @@ class RestoreIT {
     try (var consumer =
         new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
       consumer.assign(List.of(partition));
-      long end = consumer.endOffsets(List.of(partition)).get(partition);
+      long end = requireNonNull(consumer.endOffsets(List.of(partition)).get(partition));
       while (consumer.position(partition) < end) {
         consumer
             .poll(Duration.ofMillis(100))

@@ -38,6 +38,10 @@ public final class SampleCluster implements AutoCloseable {
                 3,
                 id ->
                     Map.of(
+                        "remote.storage.url",
+                        directory.resolve("store").toUri().toString(),
+                        "remote.storage.max.lag.ms",
+                        "1000",
                         "transaction.state.log.num.partitions",
                         "1",
                         "share.coordinator.state.topic.num.partitions",

@@ -286,6 +286,24 @@ class PagesIT {
   }
 
   @Test
+  void tieredTopic_showsHowFarItIsUploaded() {
+    cluster
+        .admin()
+        .createTopic(
+            NewTopic.of("history", 1, 3).withConfigs(Map.of("remote.storage.enable", "true")))
+        .join();
+    cluster.send(
+        new ProducerRecord<>("history", 0, System.currentTimeMillis(), "key", "value", List.of()));
+
+    open("/topics/history/partitions")
+        .see("Tiered storage", "76 B 76 B 1 0 B")
+        .checkLayout("tiers");
+    assertThat(cluster.api().get("/topics/history/tiers").at("/0/remoteBytes").asText())
+        .isEqualTo("76");
+    cluster.admin().deleteTopic("history").join();
+  }
+
+  @Test
   void move_showsProgressAndIsCancelled() {
     cluster.createSlowTopic("archive");
     open("/topics/archive/partitions")
