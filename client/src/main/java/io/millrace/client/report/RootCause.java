@@ -27,12 +27,16 @@ public final class RootCause {
     String cause =
         Passwords.hide(
             !around.isEmpty() && WITHOUT_CONTEXT.matcher(root).lookingAt()
-                ? withoutPackage(around) + " (" + withoutPackage(root) + ")"
-                : withoutPackage(root));
+                ? shortened(around) + " (" + shortened(root) + ")"
+                : shortened(root));
     return cause.length() > LENGTH_MAX ? cause.substring(0, LENGTH_MAX) + "..." : cause;
   }
 
-  private static String withoutPackage(String exception) {
-    return PACKAGE.matcher(exception.strip()).replaceFirst("");
+  private static String shortened(String exception) {
+    // For a missing plugin, Connect appends all details of all other plugins.
+    return PACKAGE
+        .matcher(exception.strip())
+        .replaceFirst("")
+        .replaceFirst(", available connectors are.*", "");
   }
 }

@@ -59,9 +59,10 @@ final class ConfigOptions {
     if (passwordFile != null) {
       config.put(
           passwordKey(config),
-          passwordFile.toString().equals("-")
-              ? TextFiles.firstLine(System.in)
-              : TextFiles.firstLine(passwordFile));
+          api.encrypt(
+              passwordFile.toString().equals("-")
+                  ? TextFiles.firstLine(System.in)
+                  : TextFiles.firstLine(passwordFile)));
     }
     Map<String, String> prepared = ConfigCheck.prepare(api, name, config);
     if (dryRun && console.json()) {

@@ -74,7 +74,7 @@ final class ConnectorsCreateCommand implements Callable<Integer> {
               + name
               + "', expected 1 to 200 characters without / \\ % or ;");
     }
-    ConnectApi api = worker.api();
+    ConnectApi api = worker.readyApi();
     if (api.names().contains(name)) {
       throw new CommandFailure(
           ExitCode.FAILED,

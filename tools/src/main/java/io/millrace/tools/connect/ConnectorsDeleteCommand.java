@@ -23,7 +23,10 @@ final class ConnectorsDeleteCommand extends OneConnectorCommand {
     if (console.json()) {
       console.printJson(Map.of("deleted", name));
     }
-    console.say("Deleted connector " + name + ".");
+    console.say(
+        "Deleted connector "
+            + name
+            + ". A new one with this name would continue from its offsets.");
     if (Presets.POSTGRES.equals(config.get(ConfigCheck.CLASS))) {
       console
           .err()

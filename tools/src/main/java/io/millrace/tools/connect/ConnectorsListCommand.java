@@ -22,7 +22,7 @@ final class ConnectorsListCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    List<ConnectorStatus> connectors = worker.api().statuses();
+    List<ConnectorStatus> connectors = worker.readyApi().statuses();
     if (console.json()) {
       connectors.forEach(status -> console.printJson(StatusText.json(status)));
     } else if (connectors.isEmpty()) {

@@ -27,7 +27,6 @@ import picocli.CommandLine.Option;
       "  millrace connectors offsets copy --file offsets.json --execute"
     })
 final class ConnectorsOffsetsCommand extends OneConnectorCommand {
-  private static final long STOP_SECONDS = 60;
 
   @Option(names = "--reset", description = "Remove all offsets.")
   private boolean reset;
@@ -53,7 +52,7 @@ final class ConnectorsOffsetsCommand extends OneConnectorCommand {
     }
     JsonNode shown = wanted == null ? api.offsets(name) : wanted;
     if (execute) {
-      alter(api, wanted);
+      whileStopped(api, () -> api.alterOffsets(name, wanted));
     }
     print(shown);
     if (changes) {
@@ -64,26 +63,6 @@ final class ConnectorsOffsetsCommand extends OneConnectorCommand {
               : "These offsets would be " + verb + ". To do it, add --execute.");
     }
     return ExitCode.OK;
-  }
-
-  private void alter(ConnectApi api, @Nullable JsonNode offsets) throws InterruptedException {
-    String before = WaitOption.targetOf(api, name);
-    api.stop(name);
-    try {
-      if (!Polling.until(
-          STOP_SECONDS,
-          () -> status(api).parts().allMatch(part -> part.state().equals("STOPPED")))) {
-        throw new CommandFailure(
-            name + " has not stopped after " + STOP_SECONDS + " s, so its offsets are unchanged");
-      }
-      api.alterOffsets(name, offsets);
-    } finally {
-      if (before.equals("RUNNING")) {
-        api.resume(name);
-      } else if (before.equals("PAUSED")) {
-        api.pause(name);
-      }
-    }
   }
 
   private void print(JsonNode offsets) {

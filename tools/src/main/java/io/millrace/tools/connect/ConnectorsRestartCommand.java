@@ -26,7 +26,11 @@ final class ConnectorsRestartCommand extends OneConnectorCommand {
   int run(ConnectApi api) throws InterruptedException {
     String target = WaitOption.targetOf(api, name);
     ConnectorStatus status = status(api);
-    (onlyFailed ? status.failed() : status.parts()).forEach(api::restart);
+    if (status.connector().isFailed()) {
+      // This reports a config that cannot be resolved. The call below would leave it RESTARTING.
+      api.restart(status.connector());
+    }
+    api.restartWithTasks(name, onlyFailed);
     return wait.await(api, name, target, console);
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.tools.connect;
 
 import io.millrace.connect.api.ConnectApi;
+import io.millrace.connect.api.ConnectorStatus;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.ExitCode;
 import java.io.IOException;
@@ -66,7 +67,12 @@ final class ConnectorsUpdateCommand extends OneConnectorCommand {
       return ExitCode.OK;
     }
     String target = WaitOption.targetOf(api, name);
-    api.update(name, config);
+    if (status(api).tasks().stream().anyMatch(ConnectorStatus.Part::isFailed)) {
+      // Otherwise a task would show its old failure for as long as it takes to start.
+      whileStopped(api, () -> api.update(name, config));
+    } else {
+      api.update(name, config);
+    }
     console.say("Updated connector " + name + ".");
     return wait.await(api, name, target, console);
   }

@@ -12,6 +12,8 @@ import picocli.CommandLine.Parameters;
 
 /** A command about a connector that exists. */
 abstract class OneConnectorCommand implements Callable<Integer> {
+  private static final long STOP_SECONDS = 60;
+
   @Mixin private WorkerOption worker;
   @Mixin Console console;
 
@@ -24,6 +26,25 @@ abstract class OneConnectorCommand implements Callable<Integer> {
   }
 
   abstract int run(ConnectApi api) throws IOException, InterruptedException;
+
+  /** Removes the tasks, makes a change, and puts the connector back into its state. */
+  final void whileStopped(ConnectApi api, Runnable change) throws InterruptedException {
+    String before = WaitOption.targetOf(api, name);
+    api.stop(name);
+    try {
+      if (!Polling.until(STOP_SECONDS, () -> status(api).tasks().isEmpty())) {
+        throw new CommandFailure(
+            name + " has not stopped after " + STOP_SECONDS + " s, so nothing was changed");
+      }
+      change.run();
+    } finally {
+      if (before.equals("RUNNING")) {
+        api.resume(name);
+      } else if (before.equals("PAUSED")) {
+        api.pause(name);
+      }
+    }
+  }
 
   final ConnectorStatus status(ConnectApi api) {
     return api.status(name)

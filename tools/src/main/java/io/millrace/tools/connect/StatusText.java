@@ -64,6 +64,11 @@ final class StatusText {
     if (part.cause().contains("password authentication failed")) {
       return "To change the password: " + update + " --password-file FILE";
     }
-    return "The worker restarts failed tasks at least once a minute.";
+    if (part.cause().contains("No table filters found")) {
+      return "The database has no such table. To name another: "
+          + update
+          + " --set table.include.list=SCHEMA.TABLE";
+    }
+    return "The worker tries again at least once a minute.";
   }
 }

@@ -14,6 +14,10 @@ import org.slf4j.LoggerFactory;
 
 /** A log like that of a node, with passwords hidden, because plugins quote their settings. */
 final class WorkerLog extends LayoutBase<ILoggingEvent> {
+  /** Warnings at each normal start, and at each check of a connector whose plugin is missing. */
+  private static final List<String> NOISE =
+      List.of("Catching up to assignment's config offset", "Unable to retrieve connector type");
+
   private final Layout<ILoggingEvent> plain;
   private final KnownSecrets secrets;
 
@@ -46,6 +50,7 @@ final class WorkerLog extends LayoutBase<ILoggingEvent> {
 
   @Override
   public String doLayout(ILoggingEvent event) {
-    return secrets.hide(plain.doLayout(event));
+    String line = plain.doLayout(event);
+    return NOISE.stream().anyMatch(line::contains) ? "" : secrets.hide(line);
   }
 }

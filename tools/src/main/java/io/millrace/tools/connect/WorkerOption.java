@@ -61,13 +61,23 @@ final class WorkerOption {
     return ConnectApi.of(directory());
   }
 
+  /** Without its brokers, a worker goes on reporting the last states that it knew. */
+  ConnectApi readyApi() throws IOException {
+    ConnectApi api = api();
+    Optional<String> problem = api.healthProblem();
+    if (problem.isPresent()) {
+      throw new CommandFailure(
+          ExitCode.NOT_HEALTHY,
+          "the worker is not ready: " + problem.get(),
+          "It may have lost its brokers. To check them: millrace cluster status");
+    }
+    return api;
+  }
+
   /** The same, and checks that a connector exists. */
   ConnectApi apiWith(String connector) throws IOException {
-    ConnectApi api = api();
-    // The list of names waits for the group, but a status can be read even while the cluster is
-    // down.
-    if (connector.isBlank()
-        || (api.status(connector).isEmpty() && !api.names().contains(connector))) {
+    ConnectApi api = readyApi();
+    if (!api.names().contains(connector)) {
       throw new CommandFailure(
           ExitCode.FAILED,
           "there is no connector " + connector,

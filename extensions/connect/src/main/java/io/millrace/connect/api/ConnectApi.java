@@ -107,7 +107,8 @@ public final class ConnectApi {
     return get("/").path("kafka_cluster_id").asText();
   }
 
-  String encrypt(String password) {
+  /** The text that stands for the password in a config. */
+  public String encrypt(String password) {
     return call("POST", "/millrace/encrypt", Map.of("text", password)).path("text").asText();
   }
 
@@ -138,6 +139,28 @@ public final class ConnectApi {
 
   /** What is wrong with a config, each as "key: problem". */
   List<String> validate(String connectorClass, Map<String, String> config) {
+    List<String> problems = askConnector(connectorClass, config);
+    return problems.isEmpty() && connectorClass.equals(Presets.JDBC)
+        ? call("POST", "/millrace/jdbc-problems", config)
+            .valueStream()
+            .map(problem -> "connection.url: " + problem.asText())
+            .toList()
+        : problems;
+  }
+
+  /** Why one of Debezium's connectors cannot use its database; empty for other connectors. */
+  public Optional<String> databaseProblem(String name) {
+    Map<String, String> config = config(name);
+    String connectorClass = config.getOrDefault(ConfigCheck.CLASS, "");
+    return connectorClass.startsWith("io.debezium.")
+        ? validate(connectorClass, config).stream()
+            .filter(
+                problem -> problem.startsWith("database.") || problem.startsWith("connection.url"))
+            .findFirst()
+        : Optional.empty();
+  }
+
+  private List<String> askConnector(String connectorClass, Map<String, String> config) {
     return call("PUT", "/connector-plugins/" + encode(connectorClass) + "/config/validate", config)
         .path("configs")
         .valueStream()
@@ -147,7 +170,12 @@ public final class ConnectApi {
                 value
                     .path("errors")
                     .valueStream()
-                    .map(error -> value.path("name").asText() + ": " + hide(error.asText())))
+                    .map(
+                        error ->
+                            value.path("name").asText()
+                                + ": "
+                                + hide(error.asText())
+                                    .replace("Error while validating connector config: ", "")))
         .distinct()
         .toList();
   }
@@ -225,6 +253,11 @@ public final class ConnectApi {
         "POST",
         path(part.name()) + (part.task() < 0 ? "" : "/tasks/" + part.task()) + "/restart",
         null);
+  }
+
+  /** Returns at once. The tasks show RESTARTING until they run or fail. */
+  public void restartWithTasks(String name, boolean onlyFailed) {
+    call("POST", path(name) + "/restart?includeTasks=true&onlyFailed=" + onlyFailed, null);
   }
 
   public void delete(String name) {

@@ -25,6 +25,10 @@ public record ConnectorStatus(String name, String type, Part connector, List<Par
       return task < 0 ? "connector " + name : "task " + task + " of " + name;
     }
 
+    public boolean isFailed() {
+      return state.equals("FAILED");
+    }
+
     public String cause() {
       return RootCause.of(trace);
     }
@@ -52,7 +56,7 @@ public record ConnectorStatus(String name, String type, Part connector, List<Par
   }
 
   public Stream<Part> failed() {
-    return parts().filter(part -> part.state().equals("FAILED"));
+    return parts().filter(Part::isFailed);
   }
 
   /**

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 /** The configs that the flags of {@code connectors create} stand for. */
 public final class Presets {
   public static final String POSTGRES = "io.debezium.connector.postgresql.PostgresConnector";
+  public static final String JDBC = "io.debezium.connector.jdbc.JdbcSinkConnector";
 
   private static final String TEXT = "org.apache.kafka.connect.storage.StringConverter";
   private static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
@@ -51,7 +52,9 @@ public final class Presets {
     config.put("topic.prefix", name);
     config.put(
         "table.include.list",
-        tables.stream().map(Presets::withSchema).collect(Collectors.joining(",")));
+        tables.stream()
+            .map(table -> withSchema(table).replace("$", "\\$"))
+            .collect(Collectors.joining(",")));
     config.put("plugin.name", "pgoutput");
     config.put("slot.name", slotName(name));
     config.put("publication.name", slotName(name));
@@ -67,7 +70,7 @@ public final class Presets {
     if (rows) {
       config.put("transforms", "row");
       config.put("transforms.row.type", "io.debezium.transforms.ExtractNewRecordState");
-      config.put("transforms.row.delete.tombstone.handling.mode", "tombstone");
+      config.put("transforms.row.delete.tombstone.handling.mode", "delete-to-tombstone");
       config.put("transforms.row.replace.null.with.default", "false");
     }
     return config;
@@ -93,7 +96,7 @@ public final class Presets {
    */
   public static Map<String, String> toJdbc(
       String url, List<String> topics, String table, List<String> key, boolean deletes) {
-    Map<String, String> config = sink("io.debezium.connector.jdbc.JdbcSinkConnector", topics);
+    Map<String, String> config = sink(JDBC, topics);
     if (url.startsWith("jdbc:") && !url.startsWith("jdbc:postgresql:")) {
       config.put("connection.url", url);
     } else {

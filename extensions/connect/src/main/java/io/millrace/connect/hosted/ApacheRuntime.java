@@ -3,6 +3,7 @@ package io.millrace.connect.hosted;
 import static java.util.Objects.requireNonNull;
 
 import io.millrace.connect.ConnectFailure;
+import io.millrace.connect.api.ConnectorStatus;
 import io.millrace.connect.worker.ConnectRuntime;
 import io.millrace.connect.worker.Keyring;
 import io.millrace.connect.worker.KnownSecrets;
@@ -12,7 +13,10 @@ import java.io.IOException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.utils.Exit;
 import org.apache.kafka.connect.cli.ConnectDistributed;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.runtime.Connect;
+import org.apache.kafka.connect.runtime.distributed.DistributedHerder;
+import org.apache.kafka.connect.util.ConnectorTaskId;
 import org.jspecify.annotations.Nullable;
 
 /** Starts and stops a distributed Kafka Connect worker. */
@@ -26,7 +30,7 @@ public final class ApacheRuntime implements ConnectRuntime {
 
   private static final String TOKEN_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
 
-  private @Nullable Connect<?> connect;
+  private @Nullable Connect<DistributedHerder> connect;
 
   @Override
   public void join(WorkerSettings settings, Keyring keyring, KnownSecrets secrets)
@@ -48,6 +52,7 @@ public final class ApacheRuntime implements ConnectRuntime {
               peers,
               secrets,
               TextFiles.firstLine(settings.directory().passwordFile()),
+              null,
               ""));
     } catch (KafkaException e) {
       throw new ConnectFailure(
@@ -59,9 +64,10 @@ public final class ApacheRuntime implements ConnectRuntime {
   @Override
   public void start() throws IOException {
     WorkerSettings settings = Host.current().settings();
-    Host.install(Host.current().withPlugins(settings.directory().pluginStamp()));
+    String stamp = settings.directory().pluginStamp();
     try {
       connect = new ConnectDistributed().startConnect(settings.properties());
+      Host.install(Host.current().withPlugins(connect.herder().plugins(), stamp));
     } catch (KafkaException e) {
       throw new ConnectFailure("cannot start the worker: " + ConnectFailure.causeOf(e), null);
     }
@@ -70,6 +76,22 @@ public final class ApacheRuntime implements ConnectRuntime {
   @Override
   public void shareKeys() {
     Host.current().peers().writeMissing();
+  }
+
+  @Override
+  public void markRestarting(ConnectorStatus.Part part) {
+    if (part.task() >= 0) {
+      requireNonNull(connect).herder().onRestart(new ConnectorTaskId(part.name(), part.task()));
+    }
+  }
+
+  @Override
+  public void markFailed(ConnectorStatus.Part part, String cause) {
+    if (part.task() >= 0) {
+      requireNonNull(connect)
+          .herder()
+          .onFailure(new ConnectorTaskId(part.name(), part.task()), new ConnectException(cause));
+    }
   }
 
   @Override

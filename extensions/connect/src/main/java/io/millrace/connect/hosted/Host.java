@@ -4,11 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import io.millrace.connect.worker.KnownSecrets;
 import io.millrace.connect.worker.WorkerSettings;
+import org.apache.kafka.connect.runtime.isolation.Plugins;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What the worker gives to the classes that Connect creates by name. There is one per process.
  *
+ * @param plugins null until Connect has started
  * @param pluginStamp of the plugins that are loaded
  */
 record Host(
@@ -16,6 +18,7 @@ record Host(
     Peers peers,
     KnownSecrets secrets,
     String password,
+    @Nullable Plugins plugins,
     String pluginStamp) {
   private static volatile @Nullable Host current;
 
@@ -27,8 +30,8 @@ record Host(
     current = host;
   }
 
-  Host withPlugins(String stamp) {
-    return new Host(settings, peers, secrets, password, stamp);
+  Host withPlugins(Plugins loaded, String stamp) {
+    return new Host(settings, peers, secrets, password, loaded, stamp);
   }
 
   @Override

@@ -1,9 +1,11 @@
 package io.millrace.connect.hosted;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.millrace.connect.ConnectDirectory;
 import io.millrace.connect.api.ConnectApi;
+import io.millrace.connect.api.Presets;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
@@ -16,6 +18,7 @@ import jakarta.ws.rs.core.Response;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.rest.ConnectRestExtension;
 import org.apache.kafka.connect.rest.ConnectRestExtensionContext;
@@ -88,6 +91,17 @@ public final class RestExtension implements ConnectRestExtension {
           ConnectApi.ENCRYPTED
               + Host.current().peers().encrypt(body.getOrDefault("text", ""))
               + "}");
+    }
+
+    @POST
+    @Path("/jdbc-problems")
+    public List<String> jdbcProblems(Map<String, String> config) {
+      Host host = Host.current();
+      ClassLoader plugin =
+          requireNonNull(host.plugins(), "the worker is starting")
+              .connectorClass(Presets.JDBC)
+              .getClassLoader();
+      return JdbcProbe.problem(config, plugin).map(host.secrets()::hide).stream().toList();
     }
 
     @POST

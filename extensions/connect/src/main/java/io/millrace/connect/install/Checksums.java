@@ -34,7 +34,14 @@ public final class Checksums {
     Files.write(directory.resolve(FILE), compute(directory));
   }
 
-  static List<String> compute(Path directory) throws IOException {
+  /** Whether a directory was installed with the same files as another, and still has them. */
+  static boolean isSame(Path installed, Path other) throws IOException {
+    return Files.exists(installed.resolve(FILE))
+        && Files.mismatch(installed.resolve(FILE), other.resolve(FILE)) < 0
+        && compute(installed).containsAll(Files.readAllLines(other.resolve(FILE)));
+  }
+
+  private static List<String> compute(Path directory) throws IOException {
     List<String> lines = new ArrayList<>();
     for (Path file : Archives.filesIn(directory)) {
       if (!file.equals(directory.resolve(FILE))) {

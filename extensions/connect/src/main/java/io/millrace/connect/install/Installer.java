@@ -8,6 +8,7 @@ import io.millrace.connect.ConnectFailure;
 import io.millrace.connect.KnownPlugin;
 import io.millrace.connect.RuntimeLoader;
 import io.millrace.storage.DurableFiles;
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -60,7 +62,7 @@ public final class Installer implements AutoCloseable {
     this.staging = directory.path().resolve(".staging");
     this.lock = directory.openInstallLock();
     lock.lock();
-    delete(staging);
+    cleanUp();
   }
 
   /** Downloads the runtime unless it is there. */
@@ -175,18 +177,35 @@ public final class Installer implements AutoCloseable {
   }
 
   private void publish(Path staged, Path target) throws IOException {
-    if (Files.exists(target) && Checksums.compute(target).equals(Checksums.compute(staged))) {
+    Checksums.record(staged);
+    if (Checksums.isSame(target, staged)) {
       return; // a running worker need not restart
     }
-    Checksums.record(staged);
     DurableFiles.forceTree(staged);
     Path parent = requireNonNull(target.getParent());
     DurableFiles.createDirectories(parent);
     if (Files.exists(target)) {
-      Files.move(target, stage("replaced").resolve("old"), StandardCopyOption.ATOMIC_MOVE);
+      Files.move(
+          target, stage("replaced").resolve(target.getFileName()), StandardCopyOption.ATOMIC_MOVE);
     }
     Files.move(staged, target, StandardCopyOption.ATOMIC_MOVE);
     DurableFiles.forceDirectory(parent);
+    delete(staging.resolve("replaced"));
+  }
+
+  /** Puts back what an installation had moved aside when it was interrupted. */
+  private void cleanUp() throws IOException {
+    for (File old :
+        Objects.requireNonNullElse(staging.resolve("replaced").toFile().listFiles(), new File[0])) {
+      Path place =
+          directory.ownRuntime().endsWith(old.getName())
+              ? directory.ownRuntime()
+              : directory.ownPlugins().resolve(old.getName());
+      if (!Files.exists(place)) {
+        Files.move(old.toPath(), place, StandardCopyOption.ATOMIC_MOVE);
+      }
+    }
+    delete(staging);
   }
 
   private Path stage(String name) throws IOException {
@@ -203,7 +222,7 @@ public final class Installer implements AutoCloseable {
   @Override
   public void close() throws IOException {
     try (lock) {
-      delete(staging);
+      cleanUp();
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.connect.worker;
 
+import io.millrace.connect.api.ConnectorStatus;
 import java.io.IOException;
 
 /** Apache's runtime, as the rest of the worker sees it. */
@@ -13,6 +14,12 @@ public interface ConnectRuntime {
 
   /** Gives the keys for passwords to workers that have joined since the last call. */
   void shareKeys();
+
+  /** Changes only the status of a task, and does nothing for a connector. */
+  void markRestarting(ConnectorStatus.Part part);
+
+  /** See {@link #markRestarting}. */
+  void markFailed(ConnectorStatus.Part part, String cause);
 
   /** Stops the tasks, which commit their offsets, and leaves the group. */
   void stop();

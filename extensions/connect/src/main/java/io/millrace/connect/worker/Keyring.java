@@ -45,6 +45,7 @@ public final class Keyring {
   private static final String WORKER = "worker/";
   private static final String KEY = "key/";
   private static final int NONCE_BYTES = 12;
+  private static final int TAG_BYTES = 16;
 
   private final SecureRandom random = new SecureRandom();
   private final KeyPair own;
@@ -134,6 +135,9 @@ public final class Keyring {
     }
     try {
       byte[] both = Base64.getUrlDecoder().decode(parts[1]);
+      if (both.length < NONCE_BYTES + TAG_BYTES) {
+        return Optional.empty();
+      }
       return Optional.of(
           new String(
               aes(Cipher.DECRYPT_MODE, key, both)
@@ -157,7 +161,9 @@ public final class Keyring {
   private static Cipher aes(int mode, byte[] key, byte[] nonce) throws GeneralSecurityException {
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
     cipher.init(
-        mode, new SecretKeySpec(key, "AES"), new GCMParameterSpec(128, nonce, 0, NONCE_BYTES));
+        mode,
+        new SecretKeySpec(key, "AES"),
+        new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce, 0, NONCE_BYTES));
     return cipher;
   }
 

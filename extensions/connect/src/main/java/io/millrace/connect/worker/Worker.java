@@ -1,13 +1,11 @@
 package io.millrace.connect.worker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 
 import io.millrace.connect.ConnectDirectory;
 import io.millrace.connect.ConnectFailure;
 import io.millrace.connect.RuntimeLoader;
 import io.millrace.connect.api.ConnectApi;
-import io.millrace.connect.api.ConnectorStatus;
 import io.millrace.connect.install.Checksums;
 import io.millrace.protocol.sasl.ScramText;
 import io.millrace.storage.DurableFiles;
@@ -16,8 +14,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -33,7 +30,6 @@ public final class Worker {
   private final WorkerSettings settings;
   private final ConnectDirectory directory;
   private final KnownSecrets secrets;
-  private final RestartSchedule restarts = new RestartSchedule();
   private final CountDownLatch stopped = new CountDownLatch(1);
 
   public Worker(WorkerSettings settings, KnownSecrets secrets) {
@@ -56,13 +52,17 @@ public final class Worker {
     ConnectApi api = ConnectApi.of(directory);
     while (stopped.getCount() > 0) {
       String plugins = directory.pluginStamp();
+      Supervisor supervisor = new Supervisor(runtime, api, settings.workerId());
       runtime.start();
       if (awaitHealth(api)) {
         LOG.info("{} is ready, plugins={}", settings, directory.plugins().keySet());
         onReady.run();
       }
       while (!stopped.await(1, TimeUnit.SECONDS) && !havePluginsChanged(plugins)) {
-        supervise(runtime, api);
+        attempt("share the keys for passwords", runtime::shareKeys);
+        attempt(
+            "check the tasks",
+            () -> supervisor.check(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime())));
       }
       LOG.info(
           stopped.getCount() == 0 ? "stopping" : "restarting, because the plugins have changed");
@@ -89,7 +89,12 @@ public final class Worker {
   }
 
   private boolean awaitHealth(ConnectApi api) throws InterruptedException {
-    while (api.healthProblem().isPresent()) {
+    long loggedAt = System.nanoTime();
+    for (Optional<String> problem; (problem = api.healthProblem()).isPresent(); ) {
+      if (System.nanoTime() - loggedAt > TimeUnit.SECONDS.toNanos(30)) {
+        LOG.warn("not ready yet: {}", problem.get());
+        loggedAt = System.nanoTime();
+      }
       if (stopped.await(100, TimeUnit.MILLISECONDS)) {
         return false;
       }
@@ -104,25 +109,6 @@ public final class Worker {
     }
     try (FileChannel lock = directory.openInstallLock()) {
       return lock.tryLock() != null;
-    }
-  }
-
-  /** Each worker restarts only what has failed on it, so nothing is restarted twice. */
-  private void supervise(ConnectRuntime runtime, ConnectApi api) {
-    Map<String, ConnectorStatus.Part> failed = new HashMap<>();
-    attempt("share the keys for passwords", runtime::shareKeys);
-    attempt(
-        "read the status of tasks",
-        () ->
-            api.statuses().stream()
-                .flatMap(ConnectorStatus::failed)
-                .filter(part -> part.worker().equals(settings.workerId()))
-                .forEach(part -> failed.put(part.title(), part)));
-    for (String title :
-        restarts.due(failed.keySet(), TimeUnit.NANOSECONDS.toSeconds(System.nanoTime()))) {
-      ConnectorStatus.Part part = requireNonNull(failed.get(title));
-      LOG.warn("restarting {}, which failed with {}", title, part.cause());
-      attempt("restart " + title, () -> api.restart(part));
     }
   }
 
