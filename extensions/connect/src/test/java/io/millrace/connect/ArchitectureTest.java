@@ -1,0 +1,28 @@
+package io.millrace.connect;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+
+/** A class on the wrong side of {@link RuntimeLoader} would compile, and fail only in a worker. */
+@AnalyzeClasses(
+    packages = "io.millrace.connect",
+    importOptions = ImportOption.DoNotIncludeTests.class)
+class ArchitectureTest {
+  @ArchTest
+  static final ArchRule onlyHostedClassesUseKafka =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("..hosted")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("org.apache.kafka..", "jakarta..", "..hosted");
+
+  @ArchTest
+  static final ArchRule packagesHaveNoCycles =
+      slices().matching("io.millrace.connect.(*)").should().beFreeOfCycles();
+}

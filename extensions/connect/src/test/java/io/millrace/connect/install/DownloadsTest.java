@@ -1,0 +1,168 @@
+package io.millrace.connect.install;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.millrace.connect.ConnectDirectory;
+import io.millrace.connect.ConnectFailure;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Installs a stand-in for the runtime from a repository on loopback. */
+class DownloadsTest {
+  private static final String VERSION = ConnectDirectory.RUNTIME_VERSION;
+  private static final String LIBRARY =
+      "/mirror/org/apache/kafka/library/" + VERSION + "/library-" + VERSION + ".jar";
+  private static final String CONTENT = "classes".repeat(10_000);
+
+  @TempDir private Path temporary;
+  private final Map<String, String> files = new ConcurrentHashMap<>();
+  private final Set<String> requested = ConcurrentHashMap.newKeySet();
+  private volatile boolean cutsLibrary;
+  private HttpServer server;
+  private ConnectDirectory directory;
+
+  @BeforeEach
+  void startRepository() throws IOException {
+    directory = new ConnectDirectory(temporary.resolve("worker"));
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext("/", this::serve);
+    server.start();
+    String url = "http://127.0.0.1:" + server.getAddress().getPort();
+    Files.writeString(
+        temporary.resolve("settings.xml"),
+        """
+        <settings><localRepository>%s</localRepository>
+        <mirrors><mirror><id>own</id><mirrorOf>*,!vendor</mirrorOf><url>%s/mirror</url></mirror></mirrors></settings>
+        """
+            .formatted(temporary.resolve("local"), url));
+    publish("library", "");
+    publish(
+        "connect-runtime",
+        """
+        <dependencies><dependency>%s</dependency></dependencies>
+        <repositories><repository><id>vendor</id><url>%s/vendor</url></repository></repositories>
+        """
+            .formatted(coordinates("library"), url));
+  }
+
+  @AfterEach
+  void stopRepository() {
+    server.stop(0);
+  }
+
+  @Test
+  void interruptedDownload_installsNothing_andTheNextAttemptGetsOnlyTheRest() throws IOException {
+    cutsLibrary = true;
+    assertThatThrownBy(this::install)
+        .isInstanceOf(ConnectFailure.class)
+        .hasMessageContainingAll("cannot download", "library:jar", "Premature end");
+    assertThat(directory.runtime()).doesNotExist();
+
+    cutsLibrary = false;
+    requested.clear();
+    install();
+
+    assertThat(installedLibrary()).hasContent(CONTENT);
+    assertThat(requested).containsOnly(LIBRARY, LIBRARY + ".sha1");
+  }
+
+  @Test
+  void wrongOrMissingChecksum_isRefused() {
+    files.put(LIBRARY, "other classes");
+    assertThatThrownBy(this::install).hasMessageContaining("Checksum validation failed");
+    files.remove(LIBRARY + ".sha1");
+    assertThatThrownBy(this::install).hasMessageContaining("no checksums available");
+    assertThat(directory.runtime()).doesNotExist();
+  }
+
+  @Test
+  void repositoryInAPom_isNotAsked() {
+    files.keySet().removeIf(path -> path.contains("library"));
+
+    assertThatThrownBy(this::install).hasMessageContainingAll("Could not find", "library");
+    assertThat(requested).allMatch(path -> path.startsWith("/mirror/"));
+  }
+
+  @Test
+  void fileThatIsDamagedLater_isNamed() throws IOException {
+    install();
+    Files.writeString(installedLibrary(), "damaged");
+    assertThatThrownBy(this::install).hasMessageContainingAll("library", "does not match");
+
+    directory = new ConnectDirectory(temporary.resolve("other"));
+    Path local =
+        Files.writeString(temporary.resolve(LIBRARY.replace("/mirror", "local")), "damaged");
+    assertThatThrownBy(this::install).hasMessage(local + " does not match its checksum");
+  }
+
+  @Test
+  void pluginWhoseReplacementWasInterrupted_isPutBack() throws IOException {
+    Files.createDirectories(directory.ownPlugins());
+    Files.createDirectories(directory.path().resolve(".staging/replaced/mine"));
+
+    install();
+
+    assertThat(directory.plugins()).containsOnlyKeys("mine");
+  }
+
+  private Path installedLibrary() {
+    return directory.runtime().resolve("org.apache.kafka.library-" + VERSION + ".jar");
+  }
+
+  private void install() throws IOException {
+    try (Installer installer =
+        new Installer(directory, new Downloads(temporary.resolve("settings.xml"), line -> {}))) {
+      installer.requireRuntime();
+    }
+  }
+
+  private static String coordinates(String name) {
+    return "<groupId>org.apache.kafka</groupId><artifactId>"
+        + name
+        + "</artifactId><version>"
+        + VERSION
+        + "</version>";
+  }
+
+  private void publish(String name, String pom) throws IOException {
+    String base = "/mirror/org/apache/kafka/" + name + "/" + VERSION + "/" + name + "-" + VERSION;
+    put(base + ".jar", CONTENT);
+    put(
+        base + ".pom",
+        "<project><modelVersion>4.0.0</modelVersion>" + coordinates(name) + pom + "</project>");
+  }
+
+  private void put(String path, String content) throws IOException {
+    files.put(path, content);
+    files.put(
+        path + ".sha1",
+        Checksums.of(Files.writeString(temporary.resolve("content"), content), "SHA-1"));
+  }
+
+  private void serve(HttpExchange exchange) throws IOException {
+    String path = exchange.getRequestURI().getPath();
+    requested.add(path);
+    byte[] content = files.getOrDefault(path, "not found").getBytes(UTF_8);
+    exchange.sendResponseHeaders(files.containsKey(path) ? 200 : 404, content.length);
+    try (OutputStream out = exchange.getResponseBody()) {
+      out.write(
+          content, 0, cutsLibrary && path.equals(LIBRARY) ? content.length / 2 : content.length);
+      out.flush();
+    }
+  }
+}
