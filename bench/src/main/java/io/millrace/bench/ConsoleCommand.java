@@ -2,8 +2,8 @@ package io.millrace.bench;
 
 import io.millrace.bench.cluster.Millrace;
 import io.millrace.bench.report.Comparison;
-import io.millrace.bench.report.Figure;
 import io.millrace.bench.workload.FirstStart;
+import io.millrace.bench.workload.IdleMemory;
 import io.millrace.bench.workload.ListPages;
 import io.millrace.bench.workload.Produce;
 import io.millrace.bench.workload.Watched;
@@ -70,17 +70,7 @@ final class ConsoleCommand implements Callable<Integer> {
         on,
         node("HTTP off", false),
         List.of(
-            new Scenario(
-                "idle",
-                1,
-                (cluster, length) -> {
-                  if (cluster.distribution().equals(on)) {
-                    Watched.refresh(cluster);
-                  }
-                  return List.of(
-                      Figure.cost(
-                          "resident MB after scrapes and pages", cluster.residentMegabytes()));
-                }),
+            new Scenario("idle", 1, new IdleMemory(on)),
             new Scenario("start", 1, new FirstStart()),
             new Scenario(
                 "produce",

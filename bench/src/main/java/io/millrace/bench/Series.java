@@ -92,7 +92,7 @@ public final class Series {
       throws Exception {
     alternate(
         scenario.name(),
-        scenario.workload().restartsNodes() ? 0 : warming,
+        scenario.workload().needsWarmUp() ? warming : 0,
         length -> scenario.workload().run(first, length),
         length -> scenario.workload().run(second, length),
         results);

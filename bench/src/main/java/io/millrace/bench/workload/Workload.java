@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Something to measure. It runs several times on each cluster, and the first run is the warm-up.
+ * Something to measure. It runs several times on each cluster, and the first runs are the warm-up.
  */
 public interface Workload {
   /** Workloads that measure one event, such as a failover, ignore {@code length}. */
@@ -15,5 +15,9 @@ public interface Workload {
   /** Whether it restarts nodes, so that a warm-up is of no use. */
   default boolean restartsNodes() {
     return false;
+  }
+
+  default boolean needsWarmUp() {
+    return !restartsNodes();
   }
 }

@@ -1,0 +1,28 @@
+package io.millrace.bench.workload;
+
+import io.millrace.bench.cluster.Cluster;
+import io.millrace.bench.cluster.Distribution;
+import io.millrace.bench.report.Figure;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The memory of nodes without clients.
+ *
+ * @param watched the one that first answers a scrape and the requests of the overview page
+ */
+public record IdleMemory(Distribution watched) implements Workload {
+  @Override
+  public List<Figure> run(Cluster cluster, Duration length) throws IOException {
+    if (cluster.distribution().equals(watched)) {
+      Watched.refresh(cluster);
+    }
+    return List.of(Figure.cost("resident MB after scrapes and pages", cluster.residentMegabytes()));
+  }
+
+  @Override
+  public boolean needsWarmUp() {
+    return false;
+  }
+}
