@@ -27,8 +27,11 @@ import java.util.stream.Collectors;
  */
 public final class MillraceCluster implements AutoCloseable {
   static {
-    // Only affects the relocated Netty. Without an SLF4J provider, it would start the user's Log4j.
+    // Without an SLF4J provider, our two relocated copies of Netty would start the user's Log4j.
     InternalLoggerFactory.setDefaultFactory(Slf4JLoggerFactory.INSTANCE);
+    org.apache.ratis.thirdparty.io.netty.util.internal.logging.InternalLoggerFactory
+        .setDefaultFactory(
+            org.apache.ratis.thirdparty.io.netty.util.internal.logging.Slf4JLoggerFactory.INSTANCE);
   }
 
   private final TemporaryDirectory directory = new TemporaryDirectory();
