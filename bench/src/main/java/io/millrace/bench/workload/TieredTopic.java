@@ -101,12 +101,13 @@ public record TieredTopic(
 
   /** Gives broker 2 a replica, and takes it away again. */
   public List<Figure> addReplica() throws Exception {
+    Wait.until("the removal of the last replica", () -> bytesOnBroker2() == 0);
     long began = System.nanoTime();
     moveTo(List.of(1, 2));
     double seconds = (System.nanoTime() - began) / 1e9;
     long copied = bytesOnBroker2();
     moveTo(List.of(1));
-    Wait.until("the removal of the replica", () -> bytesOnBroker2() == 0);
+
     return List.of(
         Figure.cost("seconds until in sync", seconds), Figure.cost("copied MB", copied / 1e6));
   }
