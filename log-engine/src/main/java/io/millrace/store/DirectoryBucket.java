@@ -45,13 +45,21 @@ public final class DirectoryBucket implements Bucket {
     Path upload = beginUpload();
     try {
       write(upload, content);
-      Path directory = requireNonNull(target.getParent());
-      DurableFiles.createDirectories(directory);
-      Files.move(upload, target, StandardCopyOption.ATOMIC_MOVE);
-      DurableFiles.forceDirectory(directory);
+      try {
+        publish(upload, target);
+      } catch (NoSuchFileException e) {
+        publish(upload, target); // a deletion has just removed the empty directory
+      }
     } finally {
       Files.deleteIfExists(upload);
     }
+  }
+
+  private static void publish(Path upload, Path target) throws IOException {
+    Path directory = requireNonNull(target.getParent());
+    DurableFiles.createDirectories(directory);
+    Files.move(upload, target, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.forceDirectory(directory);
   }
 
   private Path beginUpload() throws IOException {

@@ -142,7 +142,8 @@ public final class PooledStore implements ObjectStore, AutoCloseable {
     counts(operation).calls().increment();
     try {
       result.complete(call.run());
-    } catch (IOException | RuntimeException | LinkageError e) {
+    } catch (IOException | RuntimeException | Error e) {
+      // Also after an Error, or the caller would wait forever.
       if (!StoreException.isMissing(e)) {
         counts(operation).errors().increment();
       }

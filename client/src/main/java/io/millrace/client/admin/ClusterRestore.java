@@ -36,6 +36,8 @@ final class ClusterRestore {
   /** The first step reads an object for every partition. */
   private static final long STEP_TIMEOUT_NANOS = TimeUnit.HOURS.toNanos(1);
 
+  private static final int GROUPS_AT_ONCE = 100;
+
   private record PartitionId(Uuid topicId, int partition) {}
 
   private final ClusterClient cluster;
@@ -120,10 +122,15 @@ final class ClusterRestore {
 
   private CompletableFuture<?> commit(Map<String, Map<TopicPartition, OffsetAndMetadata>> byGroup) {
     groups.addAll(byGroup.keySet());
-    return options.dryRun()
-        ? CompletableFuture.completedFuture(List.of())
-        : Futures.all(
-            List.copyOf(byGroup.entrySet()), group -> commit(group.getKey(), group.getValue()));
+    var all = List.copyOf(byGroup.entrySet());
+    CompletableFuture<?> done = CompletableFuture.completedFuture(List.of());
+    for (int from = 0; !options.dryRun() && from < all.size(); from += GROUPS_AT_ONCE) {
+      var some = all.subList(from, Math.min(all.size(), from + GROUPS_AT_ONCE));
+      done =
+          done.thenCompose(
+              earlier -> Futures.all(some, group -> commit(group.getKey(), group.getValue())));
+    }
+    return done;
   }
 
   private CompletableFuture<List<Void>> commit(

@@ -27,10 +27,12 @@ final class S3Calls implements AutoCloseable {
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(2);
 
   private final BucketAddress address;
-  private @Nullable S3Client client;
+  private volatile @Nullable S3Client client;
 
   S3Calls(BucketAddress address) {
     this.address = address;
+    // The JDK keeps only five idle connections, so most downloads would begin with a TLS handshake.
+    System.getProperties().putIfAbsent("http.maxConnections", "64");
   }
 
   /**
@@ -152,7 +154,7 @@ final class S3Calls implements AutoCloseable {
   }
 
   @Override
-  public synchronized void close() {
+  public void close() {
     if (client != null) {
       client.close();
     }

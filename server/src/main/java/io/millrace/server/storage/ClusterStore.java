@@ -13,7 +13,7 @@ import io.millrace.store.PooledStore;
  */
 public record ClusterStore(
     PooledStore objects, Ownership ownership, ClusterMetadata metadata, long leaseMs) {
-  private static final long MAX_LEASE_MS = 5_000;
+  static final long MAX_LEASE_MS = 5_000;
 
   public static ClusterStore open(
       Bucket bucket, RemoteStorageConfig config, ClusterMetadata metadata, Clock clock) {

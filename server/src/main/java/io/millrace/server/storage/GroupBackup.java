@@ -48,26 +48,40 @@ final class GroupBackup {
     Map<Integer, Integer> epochs = loadedPartitions();
     ListGroupsResponse listed =
         Blocking.await(groups.listGroups(ListGroupsRequest.builder().build()));
-    require(listed.errorCode());
+    if (listed.errorCode() != ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code()) {
+      require(listed.errorCode());
+    }
     // The list silently lacks the groups of a partition that came or went meanwhile.
     epochs.entrySet().retainAll(loadedPartitions().entrySet());
     Map<Integer, List<ListedGroup>> byPartition =
         listed.groups().stream()
             .sorted(Comparator.comparing(ListedGroup::groupId))
             .collect(Collectors.groupingBy(group -> groups.partitionOf(group.groupId())));
+    IOException failure = null;
     for (var led : epochs.entrySet()) {
       int partition = led.getKey();
-      byte[] bytes = BackupObjects.encode(read(byPartition.getOrDefault(partition, List.of())));
-      Written next =
-          new Written(
-              BackupObjects.groupsKey(generation, partition, led.getValue()),
-              UUID.nameUUIDFromBytes(bytes));
-      // Forgotten first, because a write that fails may still take effect.
-      if (!next.equals(written.remove(partition))) {
-        Blocking.await(store.objects().put(next.key(), ObjectContent.of(bytes)));
+      try {
+        save(
+            partition,
+            BackupObjects.groupsKey(generation, partition, led.getValue()),
+            read(byPartition.getOrDefault(partition, List.of())));
+      } catch (IOException e) {
+        failure = e; // the other partitions may still work
       }
-      written.put(partition, next);
     }
+    if (failure != null) {
+      throw failure;
+    }
+  }
+
+  private void save(int partition, String key, SavedGroups saved) throws IOException {
+    byte[] bytes = BackupObjects.encode(saved);
+    Written next = new Written(key, UUID.nameUUIDFromBytes(bytes));
+    // Forgotten first, because a write that fails may still take effect.
+    if (!next.equals(written.remove(partition))) {
+      Blocking.await(store.objects().put(key, ObjectContent.of(bytes)));
+    }
+    written.put(partition, next);
   }
 
   /** The leader epoch of each partition whose groups are ready on this broker. */

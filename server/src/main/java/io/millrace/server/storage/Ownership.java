@@ -71,9 +71,8 @@ public final class Ownership implements PooledStore.WriteGuard {
     long now = clock.monotonicNanos();
     if (now - leaseEndNanos >= 0) {
       try {
-        verify();
+        leaseEndNanos = renewLease(verifiedMarker());
         refusal = null;
-        leaseEndNanos = now + leaseNanos;
       } catch (IOException e) {
         refusal = e;
         leaseEndNanos = clock.monotonicNanos() + leaseNanos / 5;
@@ -88,6 +87,10 @@ public final class Ownership implements PooledStore.WriteGuard {
   int generation() throws IOException {
     check();
     return recorded().orElseThrow().generation();
+  }
+
+  boolean wasRestored() {
+    return recorded().filter(marker -> marker.generation() > 0).isPresent();
   }
 
   boolean wasEverOwner() {
@@ -115,22 +118,40 @@ public final class Ownership implements PooledStore.WriteGuard {
     leaseEndNanos = clock.monotonicNanos();
   }
 
-  private void verify() throws IOException {
+  /** Returns the end of the lease, which counts from before the question. */
+  private long renewLease(Marker ours) throws IOException {
+    long asked = clock.monotonicNanos();
+    String later = String.format(Locale.ROOT, "%s%06d", MARKERS, ours.generation() + 1);
+    if (bucket.list(MARKERS, later).stream()
+        .anyMatch(object -> Marker.parse(object.key()).isPresent())) {
+      throw denied(
+          "another cluster was restored from remote.storage.url and owns it; move the clients there and stop this cluster");
+    }
+    long tookMs = TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - asked);
+    if (tookMs > ClusterStore.MAX_LEASE_MS) {
+      throw new StoreException(
+          StoreException.Kind.FAILED,
+          "the store took "
+              + tookMs
+              + " ms to confirm its owner; uploads continue when it answers within "
+              + ClusterStore.MAX_LEASE_MS
+              + " ms");
+    }
+    return asked + leaseNanos;
+  }
+
+  private Marker verifiedMarker() throws IOException {
     if (!wasEverOwner()) {
       claim();
     }
     Marker ours = recorded().orElseThrow();
-    List<Marker> markers = markers();
-    if (!markers.contains(ours)) {
+    if (bucket.list(ours.key(), "").isEmpty()) {
       throw denied(
           "remote.storage.url is not this cluster's store, because it lacks the object "
               + ours.key()
               + "; give all nodes the same bucket or shared disk");
     }
-    if (markers.stream().anyMatch(other -> other.generation() > ours.generation())) {
-      throw denied(
-          "another cluster was restored from remote.storage.url and owns it; move the clients there and stop this cluster");
-    }
+
     if (!comparedRevisions) {
       compareRevisions(ours.generation());
       comparedRevisions = true;
@@ -139,6 +160,7 @@ public final class Ownership implements PooledStore.WriteGuard {
       throw denied(
           "this cluster's disks are from a backup that is older than remote.storage.url; restore both from the same moment, or run 'millrace storage restore' on a new cluster");
     }
+    return ours;
   }
 
   /** A cluster whose disks were set back would take all newer objects for orphans. */

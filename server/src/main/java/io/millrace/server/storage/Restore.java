@@ -35,6 +35,9 @@ public record Restore(ClusterStore store, Map<String, String> fileDefaults) {
     if (dryRun) {
       return new TopicRestore(store, latestBackup(), fileDefaults, step).preview();
     }
+    if (store.ownership().wasRestored()) {
+      throw new IOException("this cluster is already restored, so clients can use it");
+    }
     if (store.ownership().wasEverOwner()) {
       throw new IOException(
           "this cluster already uses its object store; a restore needs a new cluster with the same remote.storage.url");
@@ -48,7 +51,7 @@ public record Restore(ClusterStore store, Map<String, String> fileDefaults) {
       store.ownership().beginTakeover();
     }
     // The former owner may go on writing until its lease ends.
-    Thread.sleep(saved.leaseMs());
+    Thread.sleep(step.force() ? ClusterStore.MAX_LEASE_MS : saved.leaseMs());
     return new TopicRestore(store, latestBackup(), fileDefaults, step).run();
   }
 

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
@@ -49,6 +50,7 @@ final class TopicRestore {
   private final RestoreStep options;
   private final List<SavedCluster.Topic> topics;
   private final List<RestoredPartition> partitions = new ArrayList<>();
+  private final Set<String> unknownIds = new TreeSet<>();
   private final Set<String> notes = new LinkedHashSet<>();
 
   TopicRestore(
@@ -60,8 +62,12 @@ final class TopicRestore {
     this.options = options;
     this.topics =
         saved.topics().stream().filter(topic -> !options.discard().contains(topic.name())).toList();
-    for (String name : options.discard()) {
-      if (saved.topics().stream().noneMatch(topic -> topic.name().equals(name))) {
+    Set<Uuid> stored = Sweep.storedTopics(store.objects());
+    saved.topics().forEach(topic -> stored.remove(topic.id()));
+    stored.forEach(id -> unknownIds.add(id.toString()));
+    for (String name : Set.copyOf(options.discard())) {
+      if (!unknownIds.remove(name)
+          && saved.topics().stream().noneMatch(topic -> topic.name().equals(name))) {
         throw new IOException(
             "cannot discard topic " + name + ", because the backup has no such topic");
       }
@@ -72,6 +78,15 @@ final class TopicRestore {
   /** Finds the usual obstacles before anything is changed. */
   void checkFit() throws IOException {
     MetadataImage image = store.metadata().image();
+    if (!unknownIds.isEmpty()) {
+      throw new IOException(aboutUnknownTopics());
+    }
+    for (SavedCluster.Topic topic : saved.topics()) {
+      if (options.discard().contains(topic.name()) && image.topics().topic(topic.id()) != null) {
+        throw new IOException(
+            "topic " + topic.name() + " is already restored; delete it first to discard it");
+      }
+    }
     long brokers =
         StreamSupport.stream(image.cluster().brokers().values().spliterator(), false)
             .filter(broker -> image.takesReplicas(broker.id()))
@@ -105,6 +120,7 @@ final class TopicRestore {
   }
 
   RestoreResult run() throws IOException {
+    checkFit();
     // First, because the cluster's defaults decide how long the topics keep their records.
     for (SavedCluster.Configs configs : saved.configs()) {
       restore(configs);
@@ -232,15 +248,15 @@ final class TopicRestore {
     return dynamic != null ? dynamic : ofFile.getOrDefault(name, key.key().defaultText());
   }
 
-  private RestoreResult result() throws IOException {
-    Set<Uuid> unknown = Sweep.storedTopics(store.objects());
-    saved.topics().forEach(topic -> unknown.remove(topic.id()));
-    unknown.forEach(
-        id ->
-            notes.add(
-                "The objects under topics/"
-                    + id
-                    + " will be deleted. Their topic was deleted, or is newer than the backup."));
+  private String aboutUnknownTopics() {
+    return "Some objects under topics/ belong to topics that were deleted or are newer than the backup. Copy what you need of them, and confirm their deletion with --discard="
+        + String.join(" --discard=", unknownIds);
+  }
+
+  private RestoreResult result() {
+    if (!unknownIds.isEmpty()) {
+      notes.add(aboutUnknownTopics());
+    }
     if (saved.hadAccessRules()) {
       notes.add(
           "Users and ACLs are not in the backup. Add them again with 'millrace users' and 'millrace acls'.");

@@ -114,6 +114,15 @@ class OwnershipTest {
   }
 
   @Test
+  void answerThatIsOlderThanTheLease_provesNothing() throws IOException {
+    brokerOf(first).check();
+    Bucket slow = interruptedAt(3, () -> clock.advanceMillis(FakeCluster.LEASE_MS + 1));
+
+    assertThatThrownBy(first.broker(slow, clock).ownership()::check)
+        .hasMessageContaining("took 5001 ms");
+  }
+
+  @Test
   void overtakenRestore_cannotFinish() throws IOException {
     brokerOf(first).beginTakeover();
     brokerOf(second).beginTakeover();

@@ -10,11 +10,13 @@ import io.millrace.client.NewTopic;
 import io.millrace.client.OffsetAndMetadata;
 import io.millrace.client.RestoreOptions;
 import io.millrace.client.TopicPartition;
+import io.millrace.protocol.Uuid;
 import io.millrace.s3.FaultyProxy;
 import io.millrace.s3.FaultyProxy.Fault;
 import io.millrace.s3.SeaweedFs;
 import io.millrace.store.Bucket;
 import io.millrace.store.BucketAddress;
+import io.millrace.store.ObjectContent;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.system.Await;
 import java.io.IOException;
@@ -134,7 +136,11 @@ class RestoreIT {
     try (var early = producer(fresh, Map.of("transactional.id", "early"))) {
       early.initTransactions();
     }
-    String report = succeed(fresh, "storage restore");
+    Uuid unknown = new Uuid(1, 2);
+    bucket.put("topics/" + unknown + "/0/a.log", ObjectContent.of(new byte[1]));
+    assertThat(fresh.run("storage restore").err()).contains("--discard=" + unknown);
+    String report = succeed(fresh, "storage restore --discard=" + unknown);
+    assertThat(fresh.run("storage restore").err()).contains("already restored");
 
     assertThat(report)
         .containsPattern("orders +0 +0 +104 ")
