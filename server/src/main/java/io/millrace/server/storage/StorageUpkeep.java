@@ -24,9 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the backups and the sweep, from the first tiered topic on. Each broker saves its own groups,
- * and the active broker with the lowest id does the rest. It does no harm if two believe that they
- * are that broker.
+ * Runs the backups and the sweep, from the first tiered topic on. Each broker saves its own groups.
+ * The active broker with the lowest id does the rest, and the next one also saves topics and
+ * heartbeats, in case the first cannot reach the store. All jobs may run on several brokers at
+ * once.
  */
 public final class StorageUpkeep implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StorageUpkeep.class);
@@ -71,14 +72,14 @@ public final class StorageUpkeep implements AutoCloseable {
     schedule(
         "topic-backup",
         Math.min(intervalMs, TOPIC_CHECK_MS),
-        onOneBroker(new TopicBackup(store, config.topicConfigDefaults())::run),
+        onFirstBrokers(2, new TopicBackup(store, config.topicConfigDefaults())::run),
         metrics);
     schedule(
         "heartbeat",
         store.leaseMs(),
-        onOneBroker(() -> StoreHeartbeat.write(store, clock)),
+        onFirstBrokers(2, () -> StoreHeartbeat.write(store, clock)),
         metrics);
-    schedule("sweep", store.leaseMs(), onOneBroker(() -> sweepIfDue(intervalMs)), metrics);
+    schedule("sweep", store.leaseMs(), onFirstBrokers(1, () -> sweepIfDue(intervalMs)), metrics);
   }
 
   private void schedule(String name, long intervalMs, Job job, ServerMetrics metrics) {
@@ -108,21 +109,16 @@ public final class StorageUpkeep implements AutoCloseable {
     }
   }
 
-  private Job onOneBroker(Job job) {
+  private Job onFirstBrokers(int count, Job job) {
     return () -> {
-      if (firstActiveBroker() == nodeId) {
+      var brokers = store.metadata().image().cluster().brokers().values();
+      if (StreamSupport.stream(brokers.spliterator(), false)
+          .filter(BrokerImage::isActive)
+          .limit(count)
+          .anyMatch(broker -> broker.id() == nodeId)) {
         job.run();
       }
     };
-  }
-
-  private int firstActiveBroker() {
-    for (BrokerImage broker : store.metadata().image().cluster().brokers().values()) {
-      if (broker.isActive()) {
-        return broker.id();
-      }
-    }
-    return -1;
   }
 
   private void sweepIfDue(long backupIntervalMs) throws IOException {

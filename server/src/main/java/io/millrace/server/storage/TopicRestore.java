@@ -125,6 +125,7 @@ final class TopicRestore {
     for (SavedCluster.Configs configs : saved.configs()) {
       restore(configs);
     }
+    restore(protectiveDefaults());
     for (SavedCluster.Topic topic : topics) {
       if (!topic.isTiered() && isNameTaken(topic)) {
         notes.add(
@@ -153,6 +154,9 @@ final class TopicRestore {
         new AlterConfigs(
             List.of(new AlterConfigs.ResourceChange(configs.resource(), changes, false)), false);
     Result result = store.metadata().send(request).resources().get(0).result();
+    if (!result.isOk() && configs.resource().equals(ConfigResource.BROKER_DEFAULT)) {
+      throw new IOException("cannot restore the cluster-wide defaults: " + result.message());
+    }
     if (!result.isOk()) {
       notes.add("The configs of " + configs.resource() + " are not restored: " + result.message());
     }
@@ -192,7 +196,7 @@ final class TopicRestore {
     }
     var created =
         new CreateTopics.NewTopic(
-            topic.name(), topic.partitions(), replicationFactor(topic), Map.of(), configsOf(topic));
+            topic.name(), topic.partitions(), replicationFactor(topic), Map.of(), topic.configs());
     return new RestoreTopic(topic.id(), created, uploads, nextProducerId);
   }
 
@@ -212,8 +216,11 @@ final class TopicRestore {
     }
   }
 
-  private Map<String, String> configsOf(SavedCluster.Topic topic) {
-    Map<String, String> configs = new TreeMap<>(topic.configs());
+  /**
+   * Not as configs of the topics, because a queue with its own retention drops unfinished messages.
+   */
+  private SavedCluster.Configs protectiveDefaults() {
+    Map<String, String> configs = new TreeMap<>();
     Map<String, String> savedDefaults =
         saved.configs().stream()
             .filter(one -> one.resource().equals(ConfigResource.BROKER_DEFAULT))
@@ -227,7 +234,8 @@ final class TopicRestore {
               key,
               store.metadata().image().configs().of(ConfigResource.BROKER_DEFAULT)::get,
               fileDefaults);
-      if (!before.equals(now) && configs.putIfAbsent(key, before) == null) {
+      if (!before.equals(now)) {
+        configs.put("log." + key, before);
         notes.add(
             "The default of "
                 + key
@@ -235,10 +243,12 @@ final class TopicRestore {
                 + before
                 + " and is "
                 + now
-                + " here, so the topics get the old value as a config of their own.");
+                + " here, so the old value becomes the cluster-wide log."
+                + key
+                + ".");
       }
     }
-    return configs;
+    return new SavedCluster.Configs(ConfigResource.BROKER_DEFAULT, configs);
   }
 
   private static String defaultOf(

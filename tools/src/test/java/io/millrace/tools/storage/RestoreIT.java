@@ -145,7 +145,7 @@ class RestoreIT {
     assertThat(report)
         .containsPattern("orders +0 +0 +104 ")
         .contains("prices comes back empty, because it was compacted", "Group ahead had read");
-    assertThat(succeed(fresh, "topics describe orders"))
+    assertThat(succeed(fresh, "topics describe orders --all-configs"))
         .contains(" retention.ms=-1", "segment.bytes=4096", "UPLOAD LAG");
     assertThat(succeed(fresh, "quotas list")).contains("ann");
     assertThat(get(fresh.admin().committedOffsets("billing")))
