@@ -33,10 +33,10 @@ final class MovePace implements CopyLimit {
   /** Decision 172 shows what each speed costs producers. */
   enum Speed {
     /** Producers hardly notice the copy. */
-    GENTLE(256 << 10, 6),
+    GENTLE(256 << 10, 3),
 
     /** For partitions that lack a copy, or grow faster than a gentle copy proceeds. */
-    URGENT(MAX_BYTES_PER_FETCH, 3);
+    URGENT(MAX_BYTES_PER_FETCH, 2);
 
     private final int minBytesPerFetch;
     private final int restFactor;

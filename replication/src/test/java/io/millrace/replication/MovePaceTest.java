@@ -55,14 +55,14 @@ class MovePaceTest {
   void slowFetchesMakeLongerRests() {
     MovePace pace = pace(Speed.GENTLE, 1);
 
-    assertThat(restAfterFetch(pace, 10)).isEqualTo(60);
-    assertThat(restAfterFetch(pace, 100)).isEqualTo(600);
+    assertThat(restAfterFetch(pace, 10)).isEqualTo(30);
+    assertThat(restAfterFetch(pace, 100)).isEqualTo(300);
     assertThat(restAfterFetch(pace, 10_000)).isEqualTo(1_000);
   }
 
   @Test
   void moreLeadersMakeLongerRests() {
-    assertThat(restAfterFetch(pace(Speed.GENTLE, 3), 10)).isEqualTo(180);
+    assertThat(restAfterFetch(pace(Speed.GENTLE, 3), 10)).isEqualTo(90);
   }
 
   @Test
@@ -95,7 +95,7 @@ class MovePaceTest {
   void urgentCopy_hasLargeFetchesAndShortRests() {
     MovePace pace = pace(Speed.URGENT, 1);
 
-    assertThat(restAfterFetch(pace, 1)).isEqualTo(3);
+    assertThat(restAfterFetch(pace, 1)).isEqualTo(2);
     assertThat(pace.bytesPerFetch(MOVED)).isEqualTo(1 << 20);
   }
 
