@@ -24,7 +24,7 @@ final class ConnectWorker implements AutoCloseable {
     this.directory = directory;
   }
 
-  private static int twoFreePorts() {
+  static int twoFreePorts() {
     List<Integer> ports = FreePorts.find(2);
     return ports.get(1) == ports.get(0) + 1 ? ports.get(0) : twoFreePorts();
   }
