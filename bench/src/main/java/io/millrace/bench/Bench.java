@@ -11,6 +11,7 @@ import picocli.CommandLine.Option;
     description = "Measures Millrace. Needs Linux and an otherwise idle machine.",
     subcommands = {
       CompareCommand.class,
+      PipelineCommand.class,
       ClientsCommand.class,
       MetadataCommand.class,
       ConsoleCommand.class,
