@@ -29,13 +29,13 @@ import java.util.function.Predicate;
  *
  * @param offsets the new offsets in its input topics
  * @param deleted its internal topics
- * @param ambiguous topics that are kept because they may belong to another application
+ * @param kept internal topics that were not named, or that may belong to another application
  */
 record ResetPlan(
     StreamsApplication application,
     List<PlannedReset> offsets,
     List<String> deleted,
-    List<String> ambiguous) {
+    List<String> kept) {
 
   /**
    * @param named the internal topics to delete; all if it is empty
@@ -57,7 +57,11 @@ record ResetPlan(
         cluster.await(Topics.describe(admin, internal)).stream()
             .map(TopicDescription::name)
             .toList(),
-        named.isEmpty() ? topics(application, Role.AMBIGUOUS::equals) : List.of());
+        deletable(application).stream().filter(topic -> !internal.contains(topic)).toList());
+  }
+
+  private static List<String> deletable(StreamsApplication application) {
+    return topics(application, role -> role == Role.AMBIGUOUS || role.isInternal());
   }
 
   private static List<String> internal(StreamsApplication application) {
@@ -77,7 +81,7 @@ record ResetPlan(
   }
 
   private static List<String> checked(StreamsApplication application, List<String> named) {
-    List<String> allowed = topics(application, role -> role.isInternal() || role == Role.AMBIGUOUS);
+    List<String> allowed = deletable(application);
     for (String topic : named) {
       if (!allowed.contains(topic)) {
         throw new CommandFailure(

@@ -74,7 +74,7 @@ final class StreamsResetCommand implements Callable<Integer> {
   @Option(
       names = "--force",
       description =
-          "With the classic protocol, do not wait for the sessions of stopped instances to end.")
+          "Remove the members of a classic group. Use it only if all instances have stopped: a running one would lose its topics.")
   private boolean force;
 
   @Option(names = "--execute", description = "Make the changes.")
@@ -157,11 +157,11 @@ final class StreamsResetCommand implements Callable<Integer> {
       console.say("");
     }
     plan.deleted().forEach(topic -> console.say((execute ? "Deleted " : "Would delete ") + topic));
-    for (String topic : plan.ambiguous()) {
+    for (String topic : plan.kept()) {
       console.say(
           "Keeping "
               + topic
-              + ", which may belong to another application. To delete it, use --internal-topics.");
+              + ". If it belongs to this application, name it and the others in --internal-topics, or old state remains.");
     }
     if (execute) {
       console.say(
@@ -184,7 +184,7 @@ final class StreamsResetCommand implements Callable<Integer> {
       boolean executed,
       List<Offset> offsets,
       List<String> internalTopics,
-      List<String> ambiguousTopics) {}
+      List<String> keptTopics) {}
 
   private void printJson(ResetPlan plan) {
     List<Offset> offsets =
@@ -196,7 +196,6 @@ final class StreamsResetCommand implements Callable<Integer> {
             .toList();
     console.printJson(
         StreamsOutput.json(
-            new Result(
-                plan.application().id(), execute, offsets, plan.deleted(), plan.ambiguous())));
+            new Result(plan.application().id(), execute, offsets, plan.deleted(), plan.kept())));
   }
 }

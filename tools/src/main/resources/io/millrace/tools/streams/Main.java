@@ -4,13 +4,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.streams.CloseOptions;
@@ -67,19 +68,23 @@ public final class Main {
 
   /** Kafka Streams creates only its internal topics. */
   static void createTopics(Properties settings) throws IOException, InterruptedException {
-    var options = new CreateTopicsOptions().timeoutMs(15_000);
+    var options = new ListTopicsOptions().timeoutMs(15_000);
     try (Admin admin = Admin.create(settings)) {
-      for (String name : List.of(WordCount.INPUT, WordCount.OUTPUT)) {
+      List<String> missing = new ArrayList<>(List.of(WordCount.INPUT, WordCount.OUTPUT));
+      missing.removeAll(admin.listTopics(options).names().get());
+      for (String name : missing) {
         NewTopic topic = new NewTopic(name, Optional.of(PARTITIONS), Optional.empty());
         try {
-          admin.createTopics(List.of(topic), options).all().get();
+          admin.createTopics(List.of(topic)).all().get();
         } catch (ExecutionException e) {
-          if (!(e.getCause() instanceof TopicExistsException)) {
-            String cluster = settings.getProperty("bootstrap.servers");
-            throw new IOException("cannot create topic " + name + " on " + cluster, e.getCause());
+          if (!(e.getCause() instanceof TopicExistsException)) { // another instance was faster
+            throw e;
           }
         }
       }
+    } catch (ExecutionException e) {
+      String cluster = settings.getProperty("bootstrap.servers");
+      throw new IOException("cannot create the topics on " + cluster, e.getCause());
     }
   }
 }
