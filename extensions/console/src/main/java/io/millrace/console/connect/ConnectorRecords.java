@@ -23,6 +23,7 @@ import java.util.regex.Pattern;
 final class ConnectorRecords {
   static final String CONFIG = "connector-";
 
+  private static final String ENCRYPTED = "${millrace:encrypted:";
   private static final String STATUS = "status-connector-";
   private static final Pattern TASK = Pattern.compile("status-task-(.+)-(\\d{1,9})");
   private static final Pattern TOPIC = Pattern.compile("status-topic-([^:]+):connector-(.+)");
@@ -51,8 +52,10 @@ final class ConnectorRecords {
     Map<String, String> settings = new TreeMap<>();
     if (key.startsWith(CONFIG)) {
       for (var setting : parse(value).path("properties").properties()) {
+        String text = setting.getValue().asText("");
         settings.put(
-            setting.getKey(), Passwords.hide(setting.getKey(), setting.getValue().asText("")));
+            setting.getKey(),
+            text.startsWith(ENCRYPTED) ? Passwords.HIDDEN : Passwords.hide(setting.getKey(), text));
       }
     }
     return settings;
@@ -98,7 +101,7 @@ final class ConnectorRecords {
               new Connector(
                   group,
                   name,
-                  worst.state(),
+                  its.isEmpty() && own.state().equals("running") ? "no_tasks" : worst.state(),
                   worst.error(),
                   its,
                   List.copyOf(topics.getOrDefault(name, Set.of()))));

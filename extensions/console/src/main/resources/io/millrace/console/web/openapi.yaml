@@ -1329,7 +1329,7 @@ components:
       properties:
         group: { type: string }
         name: { type: string }
-        state: { type: string, description: "A state of Kafka Connect in lower case, or no_worker. It is running only if all tasks are" }
+        state: { type: string, description: "A state of Kafka Connect in lower case, no_tasks or no_worker. It is running only if all tasks are" }
         error: { type: [string, "null"] }
         tasks: { type: array, items: { $ref: "#/components/schemas/ConnectorTask" } }
         topics: { type: array, items: { type: string } }
