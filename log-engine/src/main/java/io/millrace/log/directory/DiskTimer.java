@@ -51,7 +51,8 @@ final class DiskTimer {
   /** One flush of a share has ended, and its next begins. */
   void flushed(int share) {
     long now = clock.monotonicNanos();
-    long late = Math.max(0, now - dueNanos.getAcquire(share));
+    long due = dueNanos.getAcquire(share);
+    long late = due == NOT_WAITING ? 0 : Math.max(0, now - due);
     longest.accumulateAndGet(late, Math::max);
     dueNanos.setRelease(share, now + allowanceNanos);
   }
@@ -83,7 +84,9 @@ final class DiskTimer {
     }
     loopAskedNanos = now;
     loopAnswered = false;
-    appendLoop.schedule(() -> loopAnswered = true, 0); // bypasses the bounded queue
+    if (!appendLoop.tryExecute(() -> loopAnswered = true)) {
+      loopAnswered = true; // the queue is full, so a later sample asks again
+    }
     return 0;
   }
 }

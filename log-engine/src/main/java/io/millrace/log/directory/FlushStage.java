@@ -226,9 +226,7 @@ final class FlushStage {
         failed(share, new IOException("flush of " + storage.describe() + " failed: " + e, e));
         throw e;
       } finally {
-        if (ended) {
-          timer.shareEnded(share);
-        }
+        timer.shareEnded(share); // also before a retry: the wait for a descriptor is not the disk's
         if (ended && left.decrementAndGet() == 0) {
           end(share);
         }

@@ -23,6 +23,16 @@ class DiskTimerTest {
   }
 
   @Test
+  void waitBeforeARetry_doesNotCount() {
+    timer.passBegins(1, 0);
+    timer.shareEnded(0);
+    clock.advanceMillis(500);
+    timer.flushed(0);
+
+    assertThat(timer.sample("d").nanos()).isZero();
+  }
+
+  @Test
   void largeFlush_mayTakeLong() {
     timer.passBegins(1, 20_000_000);
     clock.advanceMillis(900);
