@@ -111,15 +111,24 @@ final class InSyncControl {
 
   /** Proposes to go on without the followers on slow brokers, as far as the partition can. */
   void dropSlowFollowers() {
-    MetadataImage image = context.image().get();
-    if (isr.isProposed() || leader.isClosed() || accepted().stream().noneMatch(image::isSlow)) {
+    if (isr.isProposed() || leader.isClosed() || accepted().stream().noneMatch(this::isAvoided)) {
       return;
     }
     List<Integer> rest =
-        SlowReplicaRule.shrink(accepted(), context.nodeId(), leader.minInSync(), image::isSlow);
+        SlowReplicaRule.shrink(accepted(), context.nodeId(), leader.minInSync(), this::isAvoided);
     if (rest.size() < size()) {
       propose(rest, "a broker is slow");
     }
+  }
+
+  private boolean isAvoided(int replica) {
+    MetadataImage image = context.image().get();
+    if (!image.isSlow(replica)) {
+      return false;
+    }
+    PartitionImage state = image.topics().partition(log.id().topicId(), log.id().partition());
+    return state == null
+        || !SlowReplicaRule.holdsUp(state.reassignment(), replica, accepted(), image::isSlow);
   }
 
   /**
@@ -178,7 +187,7 @@ final class InSyncControl {
             replica.durableEnd(), log.highWatermark(), leader.epochStartOffset())
         || context.clock().monotonicNanos() - quietUntilNanos < 0
         || !isEligible(replica)
-        || (context.image().get().isSlow(replica.replicaId()) && size() >= leader.minInSync())
+        || (isAvoided(replica.replicaId()) && size() >= leader.minInSync())
         || !leader.deletions().admits(replica.logStart())) {
       return;
     }

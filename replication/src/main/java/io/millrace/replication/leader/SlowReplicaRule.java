@@ -1,15 +1,25 @@
 package io.millrace.replication.leader;
 
+import io.millrace.metadata.image.Reassignment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A replica on a slow broker is in the in-sync set only while the set would be below {@code
- * min.insync.replicas} without it. Pure.
+ * min.insync.replicas} without it, or to let a move end. Pure.
  */
 public final class SlowReplicaRule {
   private SlowReplicaRule() {}
+
+  /** Whether a move needs this replica in the set, and waits for none but slow ones. */
+  public static boolean holdsUp(
+      @Nullable Reassignment move, int replica, List<Integer> isr, IntPredicate slow) {
+    return move != null
+        && move.target().contains(replica)
+        && move.target().stream().allMatch(id -> isr.contains(id) || slow.test(id));
+  }
 
   /** The set without the slow followers that it can spare. */
   public static List<Integer> shrink(

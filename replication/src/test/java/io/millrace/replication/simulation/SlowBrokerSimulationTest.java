@@ -129,6 +129,23 @@ class SlowBrokerSimulationTest {
   }
 
   @Test
+  void moveWithASlowTarget_ends() {
+    simulate(
+        40,
+        cluster -> {
+          accuse(cluster, 3);
+          cluster.time().runFor(SECOND);
+          assertThat(states(cluster).get(0).isr()).containsOnly(1, 2);
+
+          cluster.askForMove(0, List.of(1, 3));
+          cluster.time().runFor(2 * SECOND);
+
+          assertThat(states(cluster).get(0).replicas()).containsExactly(1, 3);
+          cluster.time().runFor(8 * SECOND);
+        });
+  }
+
+  @Test
   void wrongReportsAmongOtherFaults_breakNoInvariant() {
     simulate(
         10,
