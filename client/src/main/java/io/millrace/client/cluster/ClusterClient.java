@@ -11,7 +11,6 @@ import io.millrace.client.network.LinkUse;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.SingleWriter;
-import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.MetadataResponse;
@@ -47,6 +46,7 @@ public final class ClusterClient {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterClient.class);
 
   private static final long FULL_PAUSE_NANOS = 100_000;
+  private static final long PROBE_NANOS = 1_000_000_000;
 
   /** The end of a transaction usually takes a few milliseconds. */
   private static final long TRANSACTION_PAUSE_NANOS = 1_000_000;
@@ -245,12 +245,7 @@ public final class ClusterClient {
       BrokerInfo broker, LinkUse use, RequestMessage request, short maxVersion, long timeoutNanos) {
     var answer = pool.send(broker, use, request, maxVersion, timeoutNanos);
     ClusterView before = view;
-    watch(
-        broker,
-        use,
-        waitNanos(request),
-        answer,
-        () -> isReplaced(broker, request.apiKey(), before));
+    watch(broker, use, waitNanos(request), answer, () -> isReplaced(broker, request, before));
     return answer;
   }
 
@@ -272,14 +267,28 @@ public final class ClusterClient {
                 : CompletableFuture.completedFuture(false));
   }
 
-  private CompletableFuture<Boolean> isReplaced(BrokerInfo broker, ApiKey api, ClusterView before) {
+  private CompletableFuture<Boolean> isReplaced(
+      BrokerInfo broker, RequestMessage request, ClusterView before) {
     var verdict =
         nextView.thenApply(
-            now -> new Replacement(broker, before, now).appliesTo(api, anyBroker.bootstrap()));
+            now -> new Replacement(broker, before, now).appliesTo(request, anyBroker.bootstrap()));
     if (!asking) {
       refresh();
     }
-    return verdict;
+    return verdict.thenCompose(
+        replaced ->
+            replaced && broker.id() < 0
+                ? isUnreachable(broker)
+                : CompletableFuture.completedFuture(replaced));
+  }
+
+  /**
+   * A bootstrap address that the cluster does not list can be a load balancer with a slow request.
+   */
+  private CompletableFuture<Boolean> isUnreachable(BrokerInfo address) {
+    return pool.send(
+            address, LinkUse.SHORT_FETCHES, MetadataCodec.request(List.of(), false), PROBE_NANOS)
+        .handle((answer, failure) -> failure != null);
   }
 
   private static long waitNanos(RequestMessage request) {

@@ -4,6 +4,8 @@ import io.millrace.client.BrokerInfo;
 import io.millrace.client.TopicPartition;
 import io.millrace.client.cluster.TopicView.PartitionView;
 import io.millrace.protocol.ApiKey;
+import io.millrace.protocol.message.ProduceRequest;
+import io.millrace.protocol.message.RequestMessage;
 import java.util.List;
 import java.util.function.BiPredicate;
 
@@ -16,9 +18,11 @@ import java.util.function.BiPredicate;
 record Replacement(BrokerInfo broker, ClusterView before, ClusterView now) {
 
   /** Whether a retry of such a request would go to another broker. */
-  boolean appliesTo(ApiKey api, List<BrokerInfo> bootstrap) {
+  boolean appliesTo(RequestMessage request, List<BrokerInfo> bootstrap) {
     if (isListed(broker)) {
-      return hasLostRole(api);
+      return request instanceof ProduceRequest produce
+          ? hasLostPartitionOf(produce)
+          : hasLostRole(request.apiKey());
     }
     // A bootstrap address may be another name of a live broker. Its absence counts only if the
     // other bootstrap addresses show that they are the names that the cluster uses.
@@ -29,11 +33,23 @@ record Replacement(BrokerInfo broker, ClusterView before, ClusterView now) {
     return now.brokers().values().stream().anyMatch(each -> each.address().equals(some.address()));
   }
 
+  /** Other partitions do not count, because a retry without idempotence can write duplicates. */
+  private boolean hasLostPartitionOf(ProduceRequest request) {
+    for (var topic : request.topicData()) {
+      for (var data : topic.partitionData()) {
+        BrokerInfo leader = now.leaderOf(new TopicPartition(topic.name(), data.index()));
+        if (leader != null && leader.id() != broker.id()) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   private boolean hasLostRole(ApiKey api) {
     return switch (api) {
       case FETCH -> any(this::hasOtherLeader) || any(this::hasLeftInSync); // it may be a follower
-      case PRODUCE,
-          LIST_OFFSETS,
+      case LIST_OFFSETS,
           OFFSET_FOR_LEADER_EPOCH,
           DELETE_RECORDS,
           DESCRIBE_PRODUCERS,

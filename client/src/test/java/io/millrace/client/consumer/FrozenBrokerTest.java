@@ -124,7 +124,28 @@ class FrozenBrokerTest {
         Stream.generate(() -> admin.createTopic(NewTopic.of("new", 1, 1)))
             .limit(20)
             .toArray(CompletableFuture<?>[]::new);
-    assertEndsSoonAfter(CompletableFuture.allOf(calls), () -> brokers.brokers = 2);
+    assertEndsSoonAfter(
+        CompletableFuture.allOf(calls),
+        () -> {
+          brokers.brokers = 2;
+          harness.loop.advanceMillis(1_000); // a bootstrap address is tried once more
+        });
+  }
+
+  @Test
+  void slowAdminCall_toAnotherNameOfALiveBroker_isNotRepeated() {
+    brokers.brokers = 2;
+    brokers.fault =
+        (port, request) ->
+            request instanceof CreateTopicsRequest ? new CompletableFuture<>() : null;
+    Admin admin = admin();
+    for (int i = 0; i < 20; i++) {
+      admin.createTopic(NewTopic.of("new", 1, 1));
+    }
+
+    harness.loop.advanceMillis(10_000);
+
+    assertThat(brokers.seen).filteredOn(CreateTopicsRequest.class::isInstance).hasSize(20);
   }
 
   private void assertEndsSoonAfter(CompletableFuture<?> call, Runnable replacement) {
