@@ -53,7 +53,8 @@ public final class ProducerBuilder<K, V> extends ClientBuilder<ProducerBuilder<K
 
   /**
    * The size at which a batch is full, and is sent without further waiting. By default, a batch is
-   * ready at 16 KiB, and grows up to 128 KiB if records come faster than they can be sent.
+   * ready at 16 KiB. With idempotence, it then grows up to 128 KiB if records come faster than they
+   * can be sent.
    */
   public ProducerBuilder<K, V> batchSize(int bytes) {
     batchSize = bytes;

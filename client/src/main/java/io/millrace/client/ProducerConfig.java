@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param transactionTimeout {@code transaction.timeout.ms}: the time after which brokers abort an
  *     open transaction
  * @param maxBatchSize the size before compression up to which a batch grows beyond {@code
- *     batchSize} until it is sent
+ *     batchSize} until it is sent; has an effect only with idempotence
  */
 public record ProducerConfig(
     ClientConfig client,

@@ -53,6 +53,7 @@ final class PartitionLane {
   private boolean mayGrow = true;
 
   private int lastUncompressedBytes;
+  private int largestAcceptedBytes;
 
   /**
    * The settings for all lanes of a producer.
@@ -88,9 +89,10 @@ final class PartitionLane {
   /**
    * Appends a record.
    *
+   * @param spareBytes the most memory to allocate for records that have not come yet
    * @return whether the partition has received another batch size of records
    */
-  boolean append(PendingRecord record) {
+  boolean append(PendingRecord record, long spareBytes) {
     ProducerBatch last = waiting.peekLast();
     if (last != null) {
       int before = last.sizeInBytes();
@@ -100,7 +102,7 @@ final class PartitionLane {
       }
       seal(last);
     }
-    int limit = Math.max(rules.batchSize(), mayGrow ? (int) (rules.maxBatchSize() * ratio) : 0);
+    int limit = Math.max(rules.batchSize(), grows() ? (int) (rules.maxBatchSize() * ratio) : 0);
     ProducerBatch fresh =
         new ProducerBatch(
             partition,
@@ -110,12 +112,21 @@ final class PartitionLane {
             rules.transactional(),
             record.handedOverNanos);
     if (!isIdle()) { // under load, a batch is about as large as the last one
-      fresh.reserve(
-          Math.min(lastUncompressedBytes + lastUncompressedBytes / 8, rules.maxBatchSize()));
+      int expected =
+          Math.min(lastUncompressedBytes + lastUncompressedBytes / 8, rules.maxBatchSize());
+      fresh.reserve((int) Math.min(expected, spareBytes));
     }
     fresh.tryAppend(record);
     waiting.add(fresh);
     return last != null || isFull(fresh);
+  }
+
+  /**
+   * The topic may reject a grown batch. Without sequence numbers a later batch would overtake it,
+   * and with acks=0 it would be lost unnoticed.
+   */
+  private boolean grows() {
+    return mayGrow && rules.idempotent();
   }
 
   private boolean isFull(ProducerBatch batch) {
@@ -157,7 +168,19 @@ final class PartitionLane {
   private boolean isHeldBack() {
     return (recovering || chainBreak != ChainBreak.NONE)
         ? !inFlight.isEmpty()
-        : inFlight.size() >= rules.maxInFlight();
+        : inFlight.size() >= rules.maxInFlight() || isTryingLargerBatch();
+  }
+
+  /**
+   * Nothing follows such a batch: if it is rejected, a broker that does not know the producer yet
+   * could accept the next one out of order.
+   */
+  private boolean isTryingLargerBatch() {
+    return grows()
+        && rules.maxBatchSize() > rules.batchSize()
+        && !inFlight.isEmpty()
+        && inFlight.get(inFlight.size() - 1).sizeInBytes()
+            > Math.max(rules.batchSize(), largestAcceptedBytes);
   }
 
   /** Whether a producer id is needed before anything can be sent. */
@@ -216,6 +239,7 @@ final class PartitionLane {
   /** Completes a batch that the broker has acknowledged. */
   void succeeded(ProducerBatch batch, long baseOffset, long appendTime) {
     inFlight.remove(batch);
+    largestAcceptedBytes = Math.max(largestAcceptedBytes, batch.sizeInBytes());
     batch.succeed(baseOffset, appendTime, budget);
   }
 

@@ -459,7 +459,7 @@ final class RecordSender {
       if (lane.isIdle()) {
         busy.add(lane);
       }
-      return lane.append(record);
+      return lane.append(record, config.bufferMemory() / 4 / Math.max(1, busy.size()));
     }
 
     @Override

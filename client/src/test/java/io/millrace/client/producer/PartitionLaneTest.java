@@ -19,7 +19,7 @@ class PartitionLaneTest {
   private final PartitionLane lane =
       new PartitionLane(
           new TopicPartition("orders", 0),
-          new BatchRules(false, false, Compression.NONE, 1_000, 1_000, 0, DELIVERY_NANOS, 5),
+          new BatchRules(false, false, Compression.NONE, 1_000, 8_000, 0, DELIVERY_NANOS, 5),
           new MemoryBudget(1 << 20, () -> {}));
 
   private final PartitionLane idempotent =
@@ -37,7 +37,7 @@ class PartitionLaneTest {
     idempotent.begin(new Identity(7, (short) 0));
     List<ProducerBatch> batches = new ArrayList<>();
     for (long each : nanos) {
-      idempotent.append(record(each));
+      idempotent.append(record(each), 0);
       batches.add(requireNonNull(idempotent.take()));
     }
     return batches;
@@ -73,12 +73,12 @@ class PartitionLaneTest {
   @Test
   void newBatch_waitsForTheResponseToAnExpiredOne() {
     PendingRecord first = record(0);
-    lane.append(first);
+    lane.append(first, 0);
     ProducerBatch expired = requireNonNull(lane.take());
     lane.expire(DELIVERY_NANOS);
     assertThat(first).isCompletedExceptionally();
 
-    lane.append(record(DELIVERY_NANOS));
+    lane.append(record(DELIVERY_NANOS), 0);
     assertThat(lane.readyAtNanos(true)).isEqualTo(Long.MAX_VALUE);
 
     lane.failed(expired, ErrorCode.REQUEST_TIMED_OUT, "no response", DELIVERY_NANOS, 0);
@@ -90,23 +90,27 @@ class PartitionLaneTest {
     var growing =
         new PartitionLane(
             new TopicPartition("orders", 0),
-            new BatchRules(false, false, Compression.NONE, 1_000, 8_000, 500, DELIVERY_NANOS, 5),
+            new BatchRules(true, false, Compression.NONE, 1_000, 8_000, 500, DELIVERY_NANOS, 5),
             new MemoryBudget(1 << 20, () -> {}));
-    while (!growing.append(record(0))) {
+    growing.begin(new Identity(7, (short) 0));
+    while (!growing.append(record(0), 0)) {
       assertThat(growing.readyAtNanos(false)).isEqualTo(500);
     }
     assertThat(growing.nextBatchBytes()).isBetween(1_000, 1_010);
     assertThat(growing.readyAtNanos(false)).isZero();
 
     for (int i = 0; i < 500; i++) {
-      growing.append(record(0));
+      growing.append(record(0), 0);
     }
     ProducerBatch large = requireNonNull(growing.take());
     assertThat(large.sizeInBytes()).isGreaterThan(5_000);
 
     for (int i = 0; i < 500; i++) {
-      growing.append(record(0));
+      growing.append(record(0), 0);
     }
+    assertThat(growing.readyAtNanos(true))
+        .as("behind a batch of untried size")
+        .isEqualTo(Long.MAX_VALUE);
     growing.failed(large, ErrorCode.MESSAGE_TOO_LARGE, "", 0, 0);
     int sent = 0;
     for (ProducerBatch batch = growing.take(); batch != null; batch = growing.take()) {
@@ -114,6 +118,15 @@ class PartitionLaneTest {
       sent += batch.recordCount();
     }
     assertThat(sent).isEqualTo(large.recordCount() + 500);
+  }
+
+  @Test
+  void withoutIdempotence_batchesDoNotGrow() {
+    for (int i = 0; i < 500; i++) {
+      lane.append(record(0), 0);
+    }
+
+    assertThat(lane.unfinished()).isNotEmpty().allMatch(batch -> batch.sizeInBytes() <= 1_000);
   }
 
   @Test
