@@ -100,6 +100,25 @@ class IncrementalFetchTest {
   }
 
   @Test
+  void follower_learnsWhetherClientsUseTheBroker() {
+    clock.advanceMillis(1_000);
+    produce("a");
+    assertThat(isIdleFor(2)).as("after a write").isFalse();
+
+    clock.advanceMillis(1_000);
+    assertThat(isIdleFor(2)).isTrue();
+
+    assertThat(isIdleFor(-1)).as("for a consumer").isFalse();
+    assertThat(isIdleFor(2)).as("after its read").isFalse();
+  }
+
+  private boolean isIdleFor(int replica) {
+    replicaId = replica;
+    epoch = FetchSession.FINAL_EPOCH;
+    return response(send(request(at("a", 0)))).leaderIdle();
+  }
+
+  @Test
   void recordsBetweenTwoFetches_areReturnedAtOnce() {
     startSession();
     CompletableFuture<Reply> first = send(request());
