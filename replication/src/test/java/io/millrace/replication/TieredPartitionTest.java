@@ -266,6 +266,19 @@ class TieredPartitionTest {
     assertThat(cluster.status().localStartOffset()).isEqualTo(6);
   }
 
+  @Test
+  void replacedManifest_staysBrieflyForFollowersWithOlderMetadata() {
+    cluster.produce("a", 3);
+    cluster.pass(5);
+    String first = cluster.objects(".manifest").get(0);
+
+    cluster.produce("a", 2);
+    cluster.pass(8);
+    assertThat(cluster.objects(".manifest")).hasSize(2).contains(first);
+    cluster.pass(8);
+    assertThat(cluster.objects(".manifest")).hasSize(1).doesNotContain(first);
+  }
+
   private List<Long> borders() {
     return Stream.of(-2L, -4L, -5L, -6L).map(cluster::offsetAt).toList();
   }

@@ -19,7 +19,6 @@ final class ManifestWriter {
 
   private final TierContext context;
   private final RemoteObjects objects;
-  private final Manifest previous;
   private final Leadership leadership;
   private final long startOffset;
   private final String name;
@@ -40,7 +39,6 @@ final class ManifestWriter {
     this.context = context;
     this.objects = objects;
     this.leadership = leadership;
-    this.previous = previous;
     this.startOffset = startOffset;
     this.name = RemoteObjects.newName(sequence, leadership.epoch(), context.nextRandom());
     this.extents = new ArrayList<>(previous.extents());
@@ -54,7 +52,6 @@ final class ManifestWriter {
    */
   CompletableFuture<Manifest> write(
       List<LocalSegment> segments, Consumer<Throwable> onPartialFailure) {
-    obsolete.addAll(objects.keysOfManifest(previous.name()));
     return dropExpired()
         .thenComposeAsync(done -> upload(segments, onPartialFailure), context.uploaders)
         .thenCompose(done -> writePage())
@@ -72,7 +69,7 @@ final class ManifestWriter {
     return written;
   }
 
-  /** The keys that are not needed once the manifest is committed. */
+  /** The keys of segments and pages that are not needed once the manifest is committed. */
   List<String> obsolete() {
     return obsolete;
   }

@@ -4,10 +4,12 @@ import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.store.ListedObject;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -27,6 +29,11 @@ final class Sweeper {
   private static final long LISTING_NANOS = TimeUnit.HOURS.toNanos(1);
 
   private static final int MAX_KEYS = 1000;
+  private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private record Replaced(String manifest, long nanos) {}
+
+  private final Queue<Replaced> replaced = new ArrayDeque<>();
 
   private final RemoteObjects objects;
   private final Leadership leadership;
@@ -55,7 +62,16 @@ final class Sweeper {
     nextListingNanos = clock.monotonicNanos();
   }
 
+  /** Keeps it for a while, because a follower whose metadata lag behind may still ask for it. */
+  void discardManifest(String name) {
+    replaced.add(new Replaced(name, clock.monotonicNanos()));
+  }
+
   boolean hasWork() {
+    while (!replaced.isEmpty()
+        && clock.monotonicNanos() - replaced.element().nanos >= GRACE_NANOS) {
+      discard(objects.keysOfManifest(replaced.remove().manifest));
+    }
     return isListingDue() || !garbage.isEmpty();
   }
 

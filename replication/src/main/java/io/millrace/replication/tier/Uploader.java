@@ -204,6 +204,9 @@ final class Uploader {
       sweeper.listSoon();
     }
     proposal = null;
+    if (marked != null) {
+      sweeper.discardManifest(marked.manifest());
+    }
     marked = remote;
     lookAgain = true;
   }
