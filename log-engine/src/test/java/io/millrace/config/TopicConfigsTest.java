@@ -52,6 +52,15 @@ class TopicConfigsTest {
   }
 
   @Test
+  void tieredTopic_isNotCompactedByALaterDefault() {
+    TopicValues values =
+        new TopicValues(
+            Map.of("remote.storage.enable", "true"), Map.of("cleanup.policy", "compact"));
+
+    assertThat(values.log().compaction().enabled()).isFalse();
+  }
+
+  @Test
   void keyThatIsNotImplemented_acceptsOnlyItsDefault() {
     assertThatCode(() -> TopicConfigs.check("max.decompressed.message.bytes", "2147483639"))
         .doesNotThrowAnyException();

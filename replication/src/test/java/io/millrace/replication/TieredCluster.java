@@ -21,6 +21,7 @@ import io.millrace.metadata.image.MetadataDelta;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionChange;
 import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.record.ImageReplay;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord;
@@ -127,13 +128,16 @@ final class TieredCluster implements AutoCloseable {
 
   /** Loses all disks, and takes the partition's state from the store. */
   void restore() {
+    Manifest manifest = latestInStore();
+    restartWith(manifest.pointer(), manifest.leaderEpoch() + 1);
+  }
+
+  void restartWith(RemoteLog remote, int leaderEpoch) {
     close();
     loop.clear();
     brokers.clear();
-    Manifest manifest = latestInStore();
     setState(
-        new PartitionImage(0, List.of(1, 2, 3), List.of(1), 1, manifest.leaderEpoch() + 1, 0)
-            .withRemote(manifest.pointer()));
+        new PartitionImage(0, List.of(1, 2, 3), List.of(1), 1, leaderEpoch, 0).withRemote(remote));
     start(1);
   }
 

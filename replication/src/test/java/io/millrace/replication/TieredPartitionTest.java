@@ -8,6 +8,7 @@ import io.millrace.log.PartitionLog;
 import io.millrace.log.simulated.Batches;
 import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.log.storage.LogFile;
+import io.millrace.metadata.image.RemoteLog;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.store.MemoryStore.Fault;
@@ -277,6 +278,35 @@ class TieredPartitionTest {
     assertThat(cluster.objects(".manifest")).hasSize(2).contains(first);
     cluster.pass(8);
     assertThat(cluster.objects(".manifest")).hasSize(1).doesNotContain(first);
+  }
+
+  @Test
+  void metadataFromAnOldBackup_leaveTheStoreUntouched() {
+    cluster.produce("a", 5);
+    cluster.pass(5);
+    List<String> history = cluster.store.keys();
+
+    cluster.restartWith(RemoteLog.NONE, 0);
+    cluster.produce("b", 5);
+    cluster.pass(3700);
+
+    assertThat(cluster.store.keys()).isEqualTo(history);
+    assertThat(cluster.status().lastError()).contains("storage restore");
+  }
+
+  @Test
+  void readersThatFailAtDifferentOffsets_allBackOff() {
+    cluster.produce("a", 3);
+    cluster.pass(5);
+    cluster.fault(Fault.FAIL, Operation.GET, ".log");
+    cluster.fetch(0);
+    cluster.fetch(1);
+    int downloads = cluster.store.count(Operation.GET);
+
+    cluster.fetch(0);
+    cluster.fetch(1);
+
+    assertThat(cluster.store.count(Operation.GET)).isEqualTo(downloads);
   }
 
   private List<Long> borders() {

@@ -70,6 +70,27 @@ public final class RemoteObjects {
             });
   }
 
+  /** Fails if the store has a later commit, which means that the metadata have been set back. */
+  CompletableFuture<Void> requireNoCommitAfter(long sequence) {
+    String after = prefix + COMMITTED + String.format(Locale.ROOT, "%020d", sequence + 1);
+    return store
+        .list(prefix + COMMITTED, after)
+        .thenAccept(
+            page -> {
+              for (ListedObject mark : page) {
+                if (sequenceOfKey(mark.key()) > sequence) {
+                  throw new IllegalStateException(
+                      "the store has "
+                          + mark.key()
+                          + ", but the metadata end at manifest "
+                          + sequence
+                          + ". Nothing is uploaded or deleted. If the metadata come from a backup,"
+                          + " run 'millrace storage restore' on a new cluster");
+                }
+              }
+            });
+  }
+
   static String newName(long sequence, int leaderEpoch, long random) {
     return String.format(Locale.ROOT, "%020d-%d-%016x", sequence, leaderEpoch, random);
   }

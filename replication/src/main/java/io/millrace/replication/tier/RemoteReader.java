@@ -25,19 +25,22 @@ final class RemoteReader {
   private static final int MAX_READ_BYTES = 4 << 20;
   private static final long BYTES_AHEAD = 32 << 20;
   private static final int SEGMENTS_AHEAD = 32;
+  private static final int KEPT_FAILURES = 16;
   private static final int WAIT_SECONDS = 20;
   private static final long BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /**
-   * The last failed read. It is reported once. Clients repeat a failed fetch at once, so the next
-   * one waits for a new download instead.
+   * A failed read. It is reported once. Clients repeat a failed fetch at once, so the next one
+   * waits for a new download instead.
    */
   private record Failure(long offset, long nanos, Throwable cause, AtomicBoolean reported) {}
 
   private final PartitionTier tier;
   private final RemoteObjects objects;
   private final ChunkCache cache;
-  private volatile @Nullable Failure failure;
+
+  /** The newest first. If threads race here, a lost entry only costs another download. */
+  private volatile List<Failure> failures = List.of();
 
   RemoteReader(PartitionTier tier) {
     this.tier = tier;
@@ -239,7 +242,12 @@ final class RemoteReader {
   }
 
   private void fail(long offset, Throwable cause, boolean reported) {
-    failure = new Failure(offset, tier.clock.monotonicNanos(), cause, new AtomicBoolean(reported));
+    Failure failure =
+        new Failure(offset, tier.clock.monotonicNanos(), cause, new AtomicBoolean(reported));
+    failures =
+        Stream.concat(Stream.of(failure), failures.stream().filter(other -> other.offset != offset))
+            .limit(KEPT_FAILURES)
+            .toList();
     tier.errors.readFailed(cause);
   }
 
@@ -249,10 +257,12 @@ final class RemoteReader {
   }
 
   private @Nullable Failure failedWithin(long nanos, long offset) {
-    Failure last = failure;
-    return last != null && last.offset == offset && tier.clock.monotonicNanos() - last.nanos < nanos
-        ? last
-        : null;
+    for (Failure failure : failures) {
+      if (failure.offset == offset && tier.clock.monotonicNanos() - failure.nanos < nanos) {
+        return failure;
+      }
+    }
+    return null;
   }
 
   private static LogRead nothing(long offset) {

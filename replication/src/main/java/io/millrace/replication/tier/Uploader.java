@@ -177,8 +177,12 @@ final class Uploader {
       return propose(new Proposal(remote.ended(), null));
     }
     if (marked == null || marked.sequence() < remote.sequence()) {
-      return tier.objects
-          .markCommitted(remote.manifest())
+      CompletableFuture<Void> checked =
+          marked == null
+              ? tier.objects.requireNoCommitAfter(remote.sequence())
+              : CompletableFuture.completedFuture(null);
+      return checked
+          .thenCompose(current -> tier.objects.markCommitted(remote.manifest()))
           .thenRunAsync(() -> onMarked(remote), loop);
     }
     if (!config.tier().enabled()) {
