@@ -307,7 +307,7 @@ final class TieredCluster implements AutoCloseable {
               new TierContext.Settings(1000, MAX_LAG_MS, 0),
               (partition, epoch, wanted) ->
                   commit(new CommitRemoteLog(id, ID.topicId(), 0, epoch, wanted)),
-              loop,
+              () -> loop,
               loop,
               random.split());
       ReplicaContext context =

@@ -31,7 +31,7 @@ final class TierSetup {
                     new CommitRemoteLog(nodeId, id.topicId(), id.partition(), leaderEpoch, wanted),
                     COMMIT_TIMEOUT_NANOS)
                 .thenAccept(TierSetup::requireOk),
-        node.loops().startReaders("tier-upload"),
+        () -> node.loops().startReaders("tier-upload"),
         node.loops().startReaders("tier-read"),
         node.random().split());
   }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -17,7 +18,7 @@ final class ManifestWriter {
   /** Segments per page. Without pages, each upload would write the list of all segments again. */
   static final int PAGE_SEGMENTS = 64;
 
-  private final TierContext context;
+  private final Executor threads;
   private final RemoteObjects objects;
   private final Leadership leadership;
   private final long startOffset;
@@ -31,12 +32,13 @@ final class ManifestWriter {
 
   ManifestWriter(
       TierContext context,
+      Executor threads,
       RemoteObjects objects,
       Leadership leadership,
       Manifest previous,
       long sequence,
       long startOffset) {
-    this.context = context;
+    this.threads = threads;
     this.objects = objects;
     this.leadership = leadership;
     this.startOffset = startOffset;
@@ -53,7 +55,7 @@ final class ManifestWriter {
   CompletableFuture<Manifest> write(
       List<LocalSegment> segments, Consumer<Throwable> onPartialFailure) {
     return dropExpired()
-        .thenComposeAsync(done -> upload(segments, onPartialFailure), context.uploaders)
+        .thenComposeAsync(done -> upload(segments, onPartialFailure), threads)
         .thenCompose(done -> writePage())
         .thenCompose(
             done -> {
@@ -137,7 +139,7 @@ final class ManifestWriter {
                   .forEach(upload -> obsolete.addAll(objects.keysOf(upload.extent())));
               return uploads.subList(0, good);
             })
-        .thenAcceptAsync(this::add, context.uploaders);
+        .thenAcceptAsync(this::add, threads);
   }
 
   private void add(List<SegmentUpload> uploads) {

@@ -1,11 +1,15 @@
 package io.millrace.replication.tier;
 
+import io.millrace.concurrent.EventLoop;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.store.RemoteStorage;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /** What the tiered partitions of a node share. Any thread. */
 public final class TierContext {
@@ -15,7 +19,7 @@ public final class TierContext {
           NoStore.STORAGE,
           new Settings(30_000, Long.MAX_VALUE, 0),
           (id, leaderEpoch, wanted) -> NoStore.refuse(),
-          Runnable::run,
+          () -> Runnable::run,
           Runnable::run,
           new SplittableRandom(0));
 
@@ -44,21 +48,21 @@ public final class TierContext {
   final RemoteStorage storage;
   final Settings settings;
   final Committer committer;
-  final Executor uploaders;
+  private final Supplier<Executor> uploaders;
   final Executor readers;
   final IndexCache indexes;
-  final UploadSlots slots = new UploadSlots();
+  private final Map<EventLoop, UploadSlots> slots = new WeakHashMap<>();
   private final SplittableRandom random;
 
   /**
-   * @param uploaders threads that may wait for the disk
+   * @param uploaders makes the threads that may wait for one disk
    * @param readers threads that may wait for the store
    */
   public TierContext(
       RemoteStorage storage,
       Settings settings,
       Committer committer,
-      Executor uploaders,
+      Supplier<Executor> uploaders,
       Executor readers,
       SplittableRandom random) {
     this.storage = storage;
@@ -68,6 +72,13 @@ public final class TierContext {
     this.readers = readers;
     this.indexes = new IndexCache(settings.indexCacheBytes);
     this.random = random;
+  }
+
+  /**
+   * Each log directory has its own, so that a disk that hangs cannot stop the uploads of others.
+   */
+  synchronized UploadSlots slotsOf(EventLoop appendLoop) {
+    return slots.computeIfAbsent(appendLoop, directory -> new UploadSlots(uploaders.get()));
   }
 
   synchronized long nextRandom() {

@@ -7,14 +7,24 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Limits how many partitions of a node work on the store at once, and with that their memory. The
- * others take turns. Thread-safe.
+ * Limits how many partitions of a log directory work on the store at once, and with that their
+ * memory. The others take turns. Thread-safe.
  */
 final class UploadSlots {
   private static final int SLOTS = 8;
 
   private final Queue<CompletableFuture<Void>> waiting = new ArrayDeque<>();
+  private final Executor threads;
   private int used;
+
+  UploadSlots(Executor threads) {
+    this.threads = threads;
+  }
+
+  /** Where uploads wait for the disk of this directory. */
+  Executor threads() {
+    return threads;
+  }
 
   /** Starts the work on an executor when a slot is free, and holds the slot until it completes. */
   <T> CompletableFuture<T> run(Executor executor, Supplier<CompletableFuture<T>> work) {

@@ -47,6 +47,7 @@ final class Uploader {
   private final TierContext context;
   private final Leadership leadership;
   private final Executor loop;
+  private final UploadSlots slots;
   private final Sweeper sweeper;
   private final Retries steps;
   private final Retries sweeps;
@@ -69,6 +70,7 @@ final class Uploader {
     this.context = tier.context;
     this.leadership = leadership;
     this.loop = tier.loop;
+    this.slots = context.slotsOf(log.appendLoop());
     this.sweeper = new Sweeper(tier.objects, leadership, loop, tier.clock);
     this.steps = new Retries(context.settings.tickMs());
     this.sweeps = new Retries(context.settings.tickMs());
@@ -125,8 +127,7 @@ final class Uploader {
       return;
     }
     sweeping = true;
-    context
-        .slots
+    slots
         .run(loop, () -> sweeper.sweep(Objects.requireNonNull(marked)))
         .whenCompleteAsync(
             (done, failure) -> {
@@ -147,8 +148,7 @@ final class Uploader {
       return;
     }
     working = true;
-    context
-        .slots
+    slots
         .run(loop, this::step)
         .whenCompleteAsync(
             (done, failure) -> {
@@ -239,7 +239,7 @@ final class Uploader {
             throw new UncheckedIOException(e);
           }
         },
-        context.uploaders);
+        slots.threads());
   }
 
   private long nextExpiryMs(Manifest manifest, LogConfig config) {
@@ -283,6 +283,7 @@ final class Uploader {
     ManifestWriter writer =
         new ManifestWriter(
             context,
+            slots.threads(),
             tier.objects,
             leadership,
             plan.previous,

@@ -71,7 +71,7 @@ final class SimulatedStore {
                         throw new IllegalStateException(result.message());
                       }
                     }),
-        workers,
+        () -> workers,
         workers,
         random.split());
   }
