@@ -38,6 +38,7 @@ public final class ReplicatedPartition {
   private final PartitionTier tier;
   private final LeaderReads reads;
   private final ReplicaRole role;
+  private final QueuedStates states = new QueuedStates();
 
   public ReplicatedPartition(PartitionLog log, ReplicaContext context) {
     this(log, context, -1);
@@ -522,7 +523,7 @@ public final class ReplicatedPartition {
    *     for, or null when this replica follows no leader
    */
   void apply(PartitionImage state, Consumer<@Nullable FetchTarget> onRole) {
-    loop.execute(() -> role.apply(state, onRole));
+    states.submit(state, loop, newest -> role.apply(newest, onRole));
   }
 
   /** A broker was marked as slow. */

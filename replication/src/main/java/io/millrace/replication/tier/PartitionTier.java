@@ -29,7 +29,7 @@ public final class PartitionTier {
   final TierErrors errors;
   final LongAdder uploadedBytes = new LongAdder();
 
-  /** The append loop, without its bounded queue: a lost answer would stop the uploads for good. */
+  /** Brings answers to the append loop. Only a few per partition can be outstanding. */
   final Executor loop;
 
   private final Supplier<LogConfig> config;
