@@ -1,0 +1,64 @@
+package io.millrace.tools.connect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.tools.CommandNode;
+import io.millrace.tools.CommandNode.Ended;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ConnectorInputTest {
+  @TempDir private Path directory;
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "name=ä\nconnector.class=C\nratio=1.50",
+        "\uFEFF# a comment\r\nname = ä \r\nconnector.class: C\r\nratio=1.50\r\n",
+        "{\"name\": \"ä\", \"connector.class\": \"C\", \"ratio\": 1.50, \"unset\": null}",
+        "\uFEFF// a comment\n{\"name\": \"ä\", \"config\": {\"connector.class\": \"C\", \"ratio\": \"1.50\"}, \"tasks\": []}"
+      })
+  void formsOfAFile_giveTheSameConfig(String text) throws IOException {
+    assertThat(read(text)).isEqualTo(Map.of("name", "ä", "connector.class", "C", "ratio", "1.50"));
+  }
+
+  @Test
+  void syntaxError_hasItsLineButNotThePassword() {
+    assertThatThrownBy(() -> read("{\n\"password\": hunter2}"))
+        .hasMessageContaining("line 2")
+        .hasMessageNotContaining("hunter2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "create a --from-postgres url, 2, --from-postgres needs --table",
+    "create a --to-file f --topic t --rows, 2, --rows does not go with --to-file",
+    "create a --to-file f --from-file g, 2, cannot be combined",
+    "create a;b --to-file f --topic t, 2, name is",
+    "create a, 2, give either a config file",
+    "list, 3, connect start --daemon"
+  })
+  void mistake_isExplained(String line, int code, String message) {
+    List<String> words = new ArrayList<>(List.of(("connectors " + line).split(" ")));
+    words.add("--dir=" + directory);
+
+    Ended ended = CommandNode.execute(words);
+
+    assertThat(ended.err()).contains(message);
+    assertThat(ended.code()).isEqualTo(code);
+  }
+
+  private Map<String, String> read(String text) throws IOException {
+    return ConnectorFile.read(Files.writeString(directory.resolve("config"), text)).config();
+  }
+}
