@@ -7,10 +7,13 @@ FROM maven:3.9-eclipse-temurin-17 AS build
 WORKDIR /source
 COPY . .
 RUN ./millrace --version && deploy/image/stage /millrace
+# Kafka Connect and these plugins are part of the image, so that a worker needs no download.
+ARG CONNECT_PLUGINS="postgres mirror"
+RUN ./millrace connect install --dir /millrace/connect ${CONNECT_PLUGINS} && chmod -R a+rX /millrace/connect
 
 FROM ${BASE}
 COPY --from=build /millrace /opt/millrace
-ENV LANG=C.UTF-8
+ENV LANG=C.UTF-8 MILLRACE_CONNECT_DIR=/var/lib/kafka/data/connect
 RUN /opt/millrace/image/install
 LABEL org.opencontainers.image.title=Millrace org.opencontainers.image.licenses=Apache-2.0
 USER 1000:0

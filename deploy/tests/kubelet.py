@@ -66,7 +66,7 @@ class Kubelet:
         container = self.containers[name] = self._start(pod, spec, host, volumes)
 
         while "deletionTimestamp" not in self._api.call("GET", path)["metadata"]:
-            ready = all(self._probe(host, spec, kind) for kind in ("readinessProbe", "livenessProbe", "startupProbe"))
+            ready = all(self._probe(container, spec, kind) for kind in ("readinessProbe", "livenessProbe", "startupProbe") if kind in spec)
             self._api.call(
                 "PATCH", f"{path}/status", {"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": str(ready)}]}}
             )
@@ -75,7 +75,8 @@ class Kubelet:
                 return
             assert container.is_running() or container.was_stopped, container.log()
         if container.is_running():
-            container.exec(*spec["lifecycle"]["preStop"]["exec"]["command"])
+            if "lifecycle" in spec:
+                container.exec(*spec["lifecycle"]["preStop"]["exec"]["command"])
             assert container.stop() == 0, container.log()
         host.remove()
         self._api.call("DELETE", path, {"gracePeriodSeconds": 0})
@@ -106,10 +107,13 @@ class Kubelet:
                 files[source["serviceAccountToken"]["path"]] = issued["status"]["token"]
         return new_directory(files)
 
-    def _probe(self, host: Host, spec: Any, kind: str) -> bool:
+    def _probe(self, container: Container, spec: Any, kind: str) -> bool:
+        if "exec" in spec[kind]:
+            command = ["sh", "-c", '"$@" >/dev/null && echo passed', "sh", *spec[kind]["exec"]["command"]]
+            return container.is_running() and container.exec(*command, code=None) != ""
         get = spec[kind]["httpGet"]
         [port] = [port["containerPort"] for port in spec["ports"] if port["name"] == get["port"]]
-        url = f"{get['scheme']}://{host.address}:{port}{get['path']}"
+        url = f"{get['scheme']}://{container.host.address}:{port}{get['path']}"
         try:
             with urllib.request.urlopen(url, timeout=spec[kind]["timeoutSeconds"]):
                 return True

@@ -101,6 +101,22 @@ class ClusterTest(unittest.TestCase):
         budget = "/apis/policy/v1/namespaces/default/poddisruptionbudgets/millrace"
         wait_for("a budget of one pod", lambda: self.api.call("GET", budget)["status"]["disruptionsAllowed"] == 1)
 
+        self.copy_orders_with_two_workers()
+
+    def copy_orders_with_two_workers(self) -> None:
+        def are_ready() -> bool:
+            self.kubelet.check()
+            state = self.api.call("GET", "/apis/apps/v1/namespaces/default/statefulsets/millrace-connect")
+            return bool(state["status"].get("readyReplicas") == 2)
+
+        helm("connect.replicas=2")
+        wait_for("the workers", are_ready, self.kubelet.logs)
+        workers = [self.kubelet.containers[f"millrace-connect-{ordinal}"] for ordinal in range(2)]
+        # One of the two is not the leader, and forwards its request.
+        for number, worker in enumerate(workers):
+            worker.exec("millrace", "connectors", "create", f"copy-{number}", "--to-file=/tmp/copy", "--topic=orders")
+        wait_for("both copies", lambda: "".join(one.exec("cat", "/tmp/copy", code=None) for one in workers).count("replicated") >= 2)
+
     def update_all_pods(self) -> None:
         before = self.addresses()
         helm(r"config.log\.retention\.hours=72")

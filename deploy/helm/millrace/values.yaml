@@ -53,6 +53,22 @@ external:
   firstNodePort: 31090
   annotations: {}
 
+# Workers of Kafka Connect; see docs/connectors.md.
+connect:
+  replicas: 0
+  # Plugins to download besides those in the image, such as [jdbc].
+  plugins: []
+  # Worker settings, such as offset.flush.interval.ms: 1000
+  config: {}
+  heap: 512m
+  resources:
+    requests:
+      cpu: 250m
+    limits:
+      memory: 1Gi
+  # For plugins, and for the key that protects the passwords of connectors.
+  storageSize: 2Gi
+
 # How long a pod delays its stop while partitions or the quorum cannot do without it.
 safeStopSeconds: 300
 
