@@ -44,6 +44,7 @@ spec:
     metadata:
       labels: {{ merge (dict) $labels (default dict .Values.podLabels) | toJson }}
     spec:
+      serviceAccountName: {{ include "millrace.name" . }}
       automountServiceAccountToken: false
       enableServiceLinks: false
       terminationGracePeriodSeconds: 60
