@@ -50,7 +50,9 @@ export function partitionsPage(view, name) {
 function tiersCard(partitions) {
   const failing = partitions.find((one) => one.lastError);
   return [
-    failing ? notice("warn", `Partition ${failing.partition} had an error in the last five minutes`, failing.lastError) : null,
+    failing
+      ? notice("warn", `Partition ${failing.partition} had an error in the last five minutes`, failing.lastError)
+      : null,
     card(
       "Tiered storage",
       table(partitions, [
