@@ -108,7 +108,21 @@ record TieredTrials(Series series, int historyMib, int delayMs) {
       series.alternate(
           "cold read, beside a parallel download",
           series.warmUp,
-          length -> passes(length, proxy, history::readHistory),
+          length -> passes(length, proxy, () -> history.readHistory(Map.of())),
+          length -> passes(length, proxy, () -> download(bucket, segments)),
+          results);
+      var largeFetches =
+          Map.of(
+              "max.partition.fetch.bytes",
+              RANGE_BYTES,
+              "receive.buffer.bytes",
+              -1,
+              "max.poll.records",
+              5000);
+      series.alternate(
+          "the same with fetches of 4 MiB",
+          0,
+          length -> passes(length, proxy, () -> history.readHistory(largeFetches)),
           length -> passes(length, proxy, () -> download(bucket, segments)),
           results);
     }

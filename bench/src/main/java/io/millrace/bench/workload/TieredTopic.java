@@ -54,9 +54,9 @@ public record TieredTopic(
   }
 
   /** Reads all that is only in the store, and returns the size of the values. */
-  public long readHistory() throws Exception {
+  public long readHistory(Map<String, ?> settings) throws Exception {
     long records = offset(OffsetSpec.earliestLocal());
-    try (var consumer = clients.consumer(Map.of())) {
+    try (var consumer = clients.consumer(settings)) {
       consumer.assign(List.of(partition));
       consumer.seek(partition, 0);
       while (consumer.position(partition) < records) {
