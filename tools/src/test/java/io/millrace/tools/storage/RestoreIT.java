@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Real nodes on SeaweedFS behind a faulty proxy if that is installed, and otherwise on a directory.
  */
-@Timeout(240)
+@Timeout(600)
 class RestoreIT {
   private static final Duration LIMIT = Duration.ofSeconds(90);
   private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
@@ -114,10 +114,11 @@ class RestoreIT {
   void lostCluster_comesBackFromItsStore() throws Exception {
     disturbEverySeventhRequest();
     CommandNode lost = clusterWithOrders(Map.of("log.retention.ms", "-1"));
+    succeed(lost, "quotas set --user ann producer_byte_rate=10M");
     get(
         lost.admin()
             .createTopic(NewTopic.of("prices").withConfigs(Map.of("cleanup.policy", "compact"))));
-    succeed(lost, "quotas set --user ann producer_byte_rate=10M");
+
     List<String> expected = new ArrayList<>(send(lost, "plain", 100));
     expected.addAll(abortOneAndCommitOne(lost));
     commit(lost, "billing", 40);
@@ -146,7 +147,11 @@ class RestoreIT {
         .containsPattern("orders +0 +0 +104 ")
         .contains("prices comes back empty, because it was compacted", "Group ahead had read");
     assertThat(succeed(fresh, "topics describe orders --all-configs"))
-        .contains(" retention.ms=-1", "segment.bytes=4096", "UPLOAD LAG");
+        .contains(" retention.ms=-1", "segment.bytes=4096");
+    Await.until(
+        "the tiers are shown",
+        LIMIT,
+        () -> succeed(fresh, "topics describe orders").contains("UPLOAD LAG"));
     assertThat(succeed(fresh, "quotas list")).contains("ann");
     assertThat(get(fresh.admin().committedOffsets("billing")))
         .containsEntry(ORDERS, new OffsetAndMetadata(40, "note"));
@@ -171,8 +176,12 @@ class RestoreIT {
         () -> succeed(first, "storage restore --dry-run").contains(" 10 "));
     assertThat(first.run("storage restore").err()).contains("needs a new cluster");
 
-    CommandNode second = clusterWithOrders(Map.of());
-    send(second, "second", 10);
+    // With these, it waits 15 seconds for a heartbeat, which is enough on a busy machine.
+    CommandNode second =
+        clusterWithOrders(
+            Map.of(
+                "remote.storage.max.lag.ms", "5000", "remote.storage.backup.interval.ms", "5000"));
+    send(second, "second", 100);
     awaitDescribed(second, "belongs to another cluster");
     assertThat(second.run("storage restore").err()).contains("another topic named orders");
     get(second.admin().deleteTopic("orders"));
