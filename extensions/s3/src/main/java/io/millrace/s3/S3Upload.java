@@ -2,9 +2,9 @@ package io.millrace.s3;
 
 import io.millrace.store.ObjectContent;
 import io.millrace.store.StoreException;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.OutputStream;
+import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -16,15 +16,13 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.utils.BinaryUtils;
 
 /**
- * The upload of one object, on one thread. It holds one part in memory at a time. The store checks
- * each part against its MD5 digest.
+ * The upload of one object, on one thread. The store checks each part against its MD5 digest. A
+ * part is read once for the digest and again to send it, because allocating a buffer of its size
+ * can start a garbage collection, which pauses producers.
  */
 final class S3Upload {
   static final int PART_BYTES = 8 << 20;
   private static final String PERMISSION = "s3:PutObject";
-
-  /** The JDK keeps a direct buffer per thread, as large as the thread's largest read of a file. */
-  private static final int READ_BYTES = 256 << 10;
 
   private record Part(RequestBody body, String md5) {}
 
@@ -42,7 +40,7 @@ final class S3Upload {
 
   void send(ObjectContent content) throws IOException {
     if (content.size() <= PART_BYTES) {
-      Part all = read(content, 0, new byte[(int) content.size()]);
+      Part all = read(content, 0);
       calls.call(
           PERMISSION,
           key,
@@ -80,10 +78,10 @@ final class S3Upload {
   }
 
   private List<CompletedPart> sendParts(String id, ObjectContent content) throws IOException {
-    byte[] buffer = new byte[PART_BYTES];
+
     List<CompletedPart> parts = new ArrayList<>();
     for (long position = 0; position < content.size(); position += PART_BYTES) {
-      Part part = read(content, position, buffer);
+      Part part = read(content, position);
       int number = parts.size() + 1;
       String tag =
           calls
@@ -139,17 +137,15 @@ final class S3Upload {
     }
   }
 
-  private static Part read(ObjectContent content, long position, byte[] buffer) throws IOException {
-    int length = (int) Math.min(buffer.length, content.size() - position);
+  private static Part read(ObjectContent content, long position) throws IOException {
+    int length = (int) Math.min(PART_BYTES, content.size() - position);
     MessageDigest md5 = newMd5();
-    for (int done = 0; done < length; done += READ_BYTES) {
-      int piece = Math.min(READ_BYTES, length - done);
-      content.read(ByteBuffer.wrap(buffer).slice(done, piece), position + done);
-      md5.update(buffer, done, piece);
+    try (var digested = new DigestInputStream(new PartStream(content, position, length), md5)) {
+      digested.transferTo(OutputStream.nullOutputStream());
     }
     return new Part(
         RequestBody.fromContentProvider(
-            () -> new ByteArrayInputStream(buffer, 0, length), length, "application/octet-stream"),
+            () -> new PartStream(content, position, length), length, "application/octet-stream"),
         BinaryUtils.toBase64(md5.digest()));
   }
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @EnabledIfEnvironmentVariable(named = "MILLRACE_WEED", matches = ".+")
+@Timeout(240)
 class S3BucketTest extends BucketContract {
   private static final int TWO_PARTS = S3Upload.PART_BYTES + 1;
   private static SeaweedFs server;

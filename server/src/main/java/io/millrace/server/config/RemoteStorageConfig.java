@@ -88,7 +88,7 @@ public record RemoteStorageConfig(
               4,
               -1,
               Integer.MAX_VALUE,
-              "Maximum number of concurrent uploads of segments. At most one per 128 MiB of heap is used.")
+              "Maximum number of concurrent uploads of segments.")
           .usable(1, 64);
 
   static List<ConfigKey<?>> keys() {
@@ -115,7 +115,7 @@ public record RemoteStorageConfig(
             : new BucketAddress(URI.create(url), values.get(ENDPOINT), values.get(REGION)),
         Math.max(MIN_CACHE_BYTES, cache < 0 ? heap / 8 : Math.min(cache, heap / 4)),
         values.get(READ_THREADS),
-        (int) Math.max(1, Math.min(values.get(UPLOAD_THREADS), heap / (128 << 20))),
+        values.get(UPLOAD_THREADS),
         values.get(TASK_INTERVAL),
         values.get(MAX_LAG),
         Math.min(values.get(BACKUP_INTERVAL), Math.max(1_000, values.get(MAX_LAG))));
