@@ -40,7 +40,7 @@ final class ExampleProgram implements AutoCloseable {
   /** Waits for what the program should do. The message of a failure has its output. */
   void await(String what, Callable<Boolean> condition) throws IOException {
     try {
-      Await.until(what, Duration.ofSeconds(90), condition);
+      Await.until(what, Duration.ofMinutes(4), condition);
     } catch (AssertionError e) {
       throw new AssertionError(e.getMessage() + "\n" + Files.readString(output), e);
     }

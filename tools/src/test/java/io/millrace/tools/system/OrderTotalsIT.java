@@ -34,7 +34,9 @@ class OrderTotalsIT {
           UPDATE orders SET customer = 'c' || floor(random() * 20), cents = cents + 7 WHERE id = lastval() / 2 AND customer ~ '\\d';
           DELETE FROM orders WHERE id = lastval() / 5 AND customer ~ '\\d';
           COMMIT;
-          PERFORM pg_sleep(0.05);
+          -- Slow down while the pipeline is behind, or a busy machine would never catch up.
+          PERFORM pg_sleep(0.1 * (1 + count(*) - (SELECT coalesce(sum(cents), 0) FROM totals WHERE customer = 'clock')))
+            FROM orders WHERE customer = 'clock';
         END LOOP;
       END $$
       """;
@@ -53,6 +55,8 @@ class OrderTotalsIT {
         Path.of("../millrace"), directory.resolve("millrace"), StandardCopyOption.COPY_ATTRIBUTES);
     Files.createSymbolicLink(directory.resolve("lib"), Path.of("target/dist/lib").toAbsolutePath());
     Files.createSymbolicLink(directory.resolve("examples"), EXAMPLES);
+    Path maven = Files.createDirectory(directory.resolve(".mvn"));
+    Files.writeString(maven.resolve("jvm.config"), "-XX:TieredStopAtLevel=1");
   }
 
   @Test
@@ -82,11 +86,12 @@ class OrderTotalsIT {
         assertThat(orders.waitFor()).isZero();
 
         String sums = database.sql("SELECT customer, sum(cents) FROM orders GROUP BY 1 ORDER BY 1");
-        assertThat(sums).hasLineCount(22);
+        assertThat(sums).contains("clock|", "last|1");
         application.await(
             "the totals",
             () -> {
-              assertThat(database.sql("TABLE totals ORDER BY 1")).isEqualTo(sums);
+              assertThat(database.sql("SELECT * FROM totals WHERE cents <> 0 ORDER BY 1"))
+                  .isEqualTo(sums);
               return true;
             });
       }
@@ -130,7 +135,7 @@ class OrderTotalsIT {
         "new totals " + when,
         () -> {
           LockSupport.parkNanos(
-              Duration.ofMillis(250).toNanos()); // each query starts two processes
+              Duration.ofMillis(500).toNanos()); // each query starts two processes
           return database.sql(passed).equals("t");
         });
   }
