@@ -29,7 +29,7 @@ class SlowBrokerSimulationTest {
   @EnumSource
   void slowBroker_losesItsWork_andGetsItBackWhenItHasRecovered(Cause cause) {
     simulate(
-        40,
+        240,
         cluster -> {
           warmUp(cluster);
           int sick = states(cluster).get(0).leader();
@@ -74,7 +74,7 @@ class SlowBrokerSimulationTest {
   @EnumSource(names = {"SLOW_ANSWERS", "SLOW_DISK"})
   void allBrokersSlow_nothingMoves(Cause cause) {
     simulate(
-        40,
+        240,
         cluster -> {
           warmUp(cluster);
           long revision = revision(cluster);
@@ -96,7 +96,7 @@ class SlowBrokerSimulationTest {
   @EnumSource(names = {"NO_ANSWER", "HUNG_DISK"})
   void onePauseOfASecond_nothingMoves(Cause cause) {
     simulate(
-        40,
+        240,
         cluster -> {
           warmUp(cluster);
           long revision = revision(cluster);
@@ -113,7 +113,7 @@ class SlowBrokerSimulationTest {
   @Test
   void slowFollower_rejoinsWhenThePartitionNeedsIt() {
     simulate(
-        40,
+        240,
         cluster -> {
           List<Integer> replicas = states(cluster).get(0).replicas();
           accuse(cluster, replicas.get(2));
@@ -131,7 +131,7 @@ class SlowBrokerSimulationTest {
   @Test
   void moveWithASlowTarget_ends() {
     simulate(
-        40,
+        240,
         cluster -> {
           accuse(cluster, 3);
           cluster.time().runFor(SECOND);
@@ -148,7 +148,7 @@ class SlowBrokerSimulationTest {
   @Test
   void wrongReportsAmongOtherFaults_breakNoInvariant() {
     simulate(
-        10,
+        40,
         cluster -> {
           SplittableRandom random = cluster.split();
           cluster.quorum().foul = true;
