@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.EpochEnd;
 import io.millrace.log.PartitionLog;
+import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.simulated.Batches;
 import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.log.storage.LogFile;
@@ -252,10 +253,15 @@ class TieredPartitionTest {
     assertThat(cluster.consumeAll()).isEqualTo(names("a", 0, 405));
   }
 
-  @Test
-  void moveToAnotherDisk_keepsProducersWhoseBatchesAreOnlyRemote() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void moveToAnotherDisk_keepsProducersWhoseBatchesAreOnlyRemote(boolean snapshotWasLost)
+      throws IOException {
     cluster.produce(new RecordBatchBuilder(1024).producerState(7, (short) 0, 0), "key", "a0");
     cluster.produce("a", 4);
+    if (snapshotWasLost) {
+      cluster.broker(1).disk.delete("orders-0/" + SegmentFiles.name(4, SegmentFiles.PRODUCERS));
+    }
     cluster.pass(5);
 
     cluster.broker(1).moveToSpareDisk();

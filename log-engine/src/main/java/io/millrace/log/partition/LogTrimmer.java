@@ -381,13 +381,18 @@ final class LogTrimmer {
    */
   private void removeOldest(List<Segment> segments) throws IOException {
     Segment oldest = segments.get(0);
-    if (!isCommitted(oldest)) {
+    boolean tiered = state.config.tier().enabled();
+    // The flush that settles a segment also writes the snapshot at its end.
+    if (!isCommitted(oldest) || (tiered && !state.isSettled(oldest))) {
       return;
     }
     List<Long> snapshots;
     try {
       oldest.file();
       snapshots = state.producerSnapshots();
+      if (tiered && !snapshots.contains(segments.get(1).baseOffset())) {
+        restoreSnapshot(oldest, segments.get(1).baseOffset());
+      }
     } catch (TooManyOpenFilesException e) {
       LOG.warn("{}; old segments are removed later, partition={}", e.getMessage(), state.id);
       return;
@@ -407,6 +412,26 @@ final class LogTrimmer {
     removal = state.unit;
     removal.namesChanged();
     host.flushSoon(log);
+  }
+
+  /**
+   * A crash or a truncation can lose the snapshot of a roll. Without it and the segment, the next
+   * start would forget producers whose batches are still in remote storage, and accept these again.
+   */
+  private void restoreSnapshot(Segment segment, long end) throws IOException {
+    try {
+      byte[] producers = new SegmentSource(log, state, segment, end).producersAtEnd();
+      AtomicFile.write(
+          state.storage,
+          state.directory(),
+          SegmentFiles.name(end, SegmentFiles.PRODUCERS),
+          producers);
+    } catch (DamagedSegmentException e) {
+      LOG.warn(
+          "cannot read the producers of an old segment partition={} reason={}",
+          state.id,
+          e.getMessage());
+    }
   }
 
   private boolean mayGo(Segment segment, long bytesAfter, long nowMs) throws IOException {

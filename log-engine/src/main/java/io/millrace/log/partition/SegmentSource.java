@@ -76,7 +76,7 @@ record SegmentSource(SegmentedLog log, LogState state, Segment segment, long end
   }
 
   /** Each roll stores a snapshot, so batches are replayed only if a crash has lost it. */
-  private byte[] producersAtEnd() throws IOException {
+  byte[] producersAtEnd() throws IOException {
     List<Segment> upToHere = new ArrayList<>(state.segments.snapshot());
     upToHere.removeIf(other -> other.baseOffset() >= baseOffset());
     upToHere.add(segment);
