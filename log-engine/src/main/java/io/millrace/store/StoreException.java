@@ -17,6 +17,8 @@ public final class StoreException extends IOException {
     DAMAGED,
     /** The call was not made, because too many others are in progress. */
     BUSY,
+    /** The call was not made, because a restore has begun and not finished. */
+    RESTORING,
     /** Anything else. The call may have taken effect. */
     FAILED
   }

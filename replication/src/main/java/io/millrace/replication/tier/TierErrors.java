@@ -2,6 +2,7 @@ package io.millrace.replication.tier;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.log.TopicPartitionId;
+import io.millrace.store.StoreException;
 import java.io.UncheckedIOException;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
@@ -30,6 +31,9 @@ final class TierErrors {
   }
 
   synchronized void uploadFailed(Throwable failure) {
+    if (StoreException.of(failure).kind() == StoreException.Kind.RESTORING) {
+      return; // expected in every restore; the node's backup jobs report one that has stopped
+    }
     uploads++;
     note("update", failure);
   }

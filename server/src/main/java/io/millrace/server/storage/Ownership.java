@@ -191,7 +191,8 @@ public final class Ownership implements PooledStore.WriteGuard {
                     denied(
                         "remote.storage.url belongs to another cluster; choose an unused prefix, or take it over with 'millrace storage restore'"));
     if (ours.generation() > 0) {
-      throw denied(
+      throw new StoreException(
+          StoreException.Kind.RESTORING,
           "the restore has not finished; if it has stopped, run 'millrace storage restore' again");
     }
     metadata.send(new ClaimStorage(ours.key()));

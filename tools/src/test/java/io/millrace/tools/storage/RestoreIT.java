@@ -159,6 +159,7 @@ class RestoreIT {
         .containsEntry(ORDERS, new OffsetAndMetadata(104, "note"));
     expected.addAll(send(fresh, "later", 10));
     awaitOnlyInStore(fresh, 114);
+    assertThat(succeed(fresh, "topics describe orders")).doesNotContain("has not finished");
     assertThat(read(fresh)).isEqualTo(expected);
 
     get(fresh.admin().deleteTopic("orders"));
