@@ -77,6 +77,32 @@ public record ReplicaContext(
         TierContext.NONE);
   }
 
+  /** The constructor of release bea99cb. */
+  public ReplicaContext(
+      int nodeId,
+      Clock clock,
+      ReplicationConfig config,
+      PartitionConfigSource topicConfigs,
+      Supplier<MetadataImage> image,
+      LongSupplier brokerEpoch,
+      Supplier<BrokerStanding> standing,
+      IsrProposer isrProposer,
+      ReplicationThrottle leaderThrottle,
+      ReplicationThrottle followerThrottle) {
+    this(
+        nodeId,
+        clock,
+        config,
+        topicConfigs,
+        image,
+        brokerEpoch,
+        standing,
+        isrProposer,
+        leaderThrottle,
+        followerThrottle,
+        new ClientActivity(clock));
+  }
+
   /** With the throttles that the metadata configure. */
   public ReplicaContext(
       int nodeId,
