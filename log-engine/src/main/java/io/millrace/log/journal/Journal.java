@@ -107,6 +107,11 @@ public final class Journal implements Closeable {
     this.background = background;
   }
 
+  /** Opens the journal, and replays it on the calling thread. */
+  public Replayed open(boolean clean, Creator creator) throws IOException {
+    return open(clean, creator, new ParallelWork(List.of()));
+  }
+
   /**
    * Restores what the last run has left. Call it before a log is opened. If a log cannot be
    * restored, the journal keeps its entries for the next start and accepts no new ones.
