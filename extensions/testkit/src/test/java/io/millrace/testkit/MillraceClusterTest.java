@@ -83,7 +83,9 @@ final class MillraceClusterTest {
           thread.getName().matches("ForkJoinPool.commonPool.*|CompletableFutureDelayScheduler");
       if (!before.contains(thread) && !isOfTheJdk) {
         thread.join(20_000);
-        assertThat(thread.isAlive()).as(thread.getName()).isFalse();
+        assertThat(thread.isAlive())
+            .as("%s at %s", thread.getName(), List.of(thread.getStackTrace()))
+            .isFalse();
       }
     }
   }

@@ -2,6 +2,10 @@ package io.millrace.metadata.quorum;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -9,6 +13,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.IOUtils;
 
 /**
  * Gives the leader's entries to Ratis so that the voters in its memory stay those of its log.
@@ -28,6 +33,9 @@ final class FollowerAppends {
   /** Keeps the commit index still between two steps, because Ratis refuses committed entries. */
   private final ReentrantLock commitLock = new ReentrantLock();
 
+  private final Set<CompletableFuture<?>> awaited = ConcurrentHashMap.newKeySet();
+  private volatile boolean closed;
+
   FollowerAppends(RaftServer server) {
     this.server = server;
   }
@@ -41,7 +49,7 @@ final class FollowerAppends {
     for (int i = 0; i < entries.size(); i++) {
       TermIndex own = log.getTermIndex(entries.get(i).getIndex());
       if (own == null) {
-        return server.appendEntries(request);
+        return appendAndWait(request);
       }
       if (own.getTerm() != entries.get(i).getTerm()) {
         return truncateThenAppend(request, entries.subList(0, i + 1));
@@ -49,12 +57,11 @@ final class FollowerAppends {
     }
     TermIndex last = TermIndex.valueOf(entries.get(entries.size() - 1));
     if (last.equals(log.getLastEntryTermIndex())) {
-      return server.appendEntries(request);
+      return appendAndWait(request);
     }
     // The log has them all, and more. A heartbeat that names the last one succeeds too. Its reply
     // has another next and match index, but FollowerFeed takes those from its request.
-    return server.appendEntries(
-        request.toBuilder().clearEntries().setPreviousLog(last.toProto()).build());
+    return appendAndWait(request.toBuilder().clearEntries().setPreviousLog(last.toProto()).build());
   }
 
   private AppendEntriesReplyProto truncateThenAppend(
@@ -62,10 +69,9 @@ final class FollowerAppends {
     commitLock.lock();
     try {
       AppendEntriesReplyProto truncated =
-          server.appendEntries(
-              withoutCommit(request).clearEntries().addAllEntries(upToConflict).build());
+          appendAndWait(withoutCommit(request).clearEntries().addAllEntries(upToConflict).build());
       return truncated.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS
-          ? server.appendEntries(request)
+          ? appendAndWait(request)
           : truncated;
     } finally {
       commitLock.unlock();
@@ -75,13 +81,36 @@ final class FollowerAppends {
   /** Never waits for the disk. */
   private AppendEntriesReplyProto heartbeat(AppendEntriesRequestProto request) throws IOException {
     if (!commitLock.tryLock()) {
-      return server.appendEntries(withoutCommit(request).build());
+      return appendAndWait(withoutCommit(request).build());
     }
     try {
-      return server.appendEntries(request);
+      return appendAndWait(request);
     } finally {
       commitLock.unlock();
     }
+  }
+
+  @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
+  private AppendEntriesReplyProto appendAndWait(AppendEntriesRequestProto request)
+      throws IOException {
+    CompletableFuture<AppendEntriesReplyProto> reply = server.appendEntriesAsync(request).copy();
+    awaited.add(reply);
+    try {
+      if (closed) {
+        reply.cancel(false);
+      }
+      return IOUtils.getFromFuture(reply, () -> "the Raft log");
+    } catch (CancellationException e) {
+      throw new IOException("voter " + server.getId() + " has stopped", e);
+    } finally {
+      awaited.remove(reply);
+    }
+  }
+
+  /** Fails the waiting appends, because Ratis never answers those still queued when it closes. */
+  void close() {
+    closed = true;
+    awaited.forEach(reply -> reply.cancel(false));
   }
 
   private static AppendEntriesRequestProto.Builder withoutCommit(

@@ -435,6 +435,7 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
     } catch (IOException | RuntimeException e) {
       LOG.debug("Ratis did not close cleanly", e);
     }
+    receiver.close();
   }
 
   private RaftServer.@Nullable Division division() {

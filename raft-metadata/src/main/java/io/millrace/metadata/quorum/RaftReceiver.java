@@ -73,6 +73,11 @@ final class RaftReceiver {
     }
   }
 
+  /** Releases the threads that are waiting for Ratis, after it has closed. */
+  void close() {
+    appends.close();
+  }
+
   private MessageLite answer(RaftCall call) throws IOException {
     byte[] bytes = call.getRequest().toByteArray();
     return switch (call.getKind()) {

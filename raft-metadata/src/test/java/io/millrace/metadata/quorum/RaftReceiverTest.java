@@ -31,7 +31,48 @@ class RaftReceiverTest {
   /** A point in Ratis after it has checked the term of a request, and before it answers. */
   private static final String DURING_APPEND = "RaftServerImpl.appendEntries.logComplete";
 
+  private static final String START_OF_LOG_WORKER = "SegmentedRaftLogWorker.runWorker";
+
   @TempDir Path directory;
+
+  @Test
+  void appendThatIsStillQueuedWhenTheVoterStops_fails() throws Exception {
+    try (TestVoters voters = new TestVoters(directory, 3)) {
+      // given a voter whose log writes nothing
+      lastVoter(voters);
+      voters.stop(1);
+      CompletableFuture<Void> workerEnded = new CompletableFuture<>();
+      CompletableFuture<Void> queued = new CompletableFuture<>();
+      CodeInjectionForTesting.put(
+          START_OF_LOG_WORKER,
+          (local, remote, arguments) -> {
+            workerEnded.complete(null);
+            throw new IllegalStateException("no worker in this test");
+          });
+      CodeInjectionForTesting.put(
+          DURING_APPEND, (local, remote, arguments) -> queued.complete(null));
+      try {
+        RatisQuorum voter = voters.start(1);
+        workerEnded.get();
+        TestVoters.await("the start of Ratis", () -> !voter.status().voters().isEmpty());
+        RaftPeerId self = Voters.peerId(voter.voterStatus().getSelf());
+        List<RaftPeer> three = Voters.peers(voter.voterStatus().getMembersList());
+        TermIndex end = lastEntry(voter, self);
+        LogEntryProto entry = members(voter.status().term() + 10, end.getIndex() + 1, three);
+        CompletableFuture<ByteString> reply = voter.receive(entries(self, end, entry));
+        queued.get();
+
+        // when
+        voters.stop(1);
+
+        // then
+        assertThatThrownBy(reply::get).hasMessageContaining("has stopped");
+      } finally {
+        CodeInjectionForTesting.remove(START_OF_LOG_WORKER);
+        CodeInjectionForTesting.remove(DURING_APPEND);
+      }
+    }
+  }
 
   @Test
   void requestOfATermThatEndsMeanwhile_isNotAcknowledged() throws Exception {

@@ -159,8 +159,7 @@ final class TestVoters implements AutoCloseable, VoterDirectory {
     if (quorum != null) {
       quorum.close();
       running.remove(nodeId);
-      disconnect(
-          nodeId); // as when a process ends: Ratis may never answer an append while it closes
+      disconnect(nodeId); // as when a process ends
     }
   }
 
