@@ -12,7 +12,7 @@ cd counter || exit
 mvn -B -ntp -q -DfailIfNoTests package
 [ -z "$(find target/lib -name 'millrace-*')" ]
 
-# Runs the application until its output has this many records, and expects that the last one is a first count.
+# Runs the application until its output has this many records, and checks that the last record has the count 1.
 count_once() {
   java -jar target/counter.jar &
   local last

@@ -92,7 +92,7 @@ spec:
         - {name: chart, configMap: {name: {{ $name }}}}
         - {name: tmp, emptyDir: {medium: Memory}}
         {{- with .Values.tls.existingSecret }}
-        # Without the private key of the nodes.
+        # Mount only the CA certificate, not the private key of the nodes.
         - {name: tls, secret: {secretName: {{ quote . }}, items: [{key: ca.crt, path: ca.crt}]}}
         {{- end }}
         {{- with .Values.auth.existingSecret }}

@@ -61,7 +61,7 @@ public class OrderTotals {
     return builder.build();
   }
 
-  /** Null if the order was deleted. */
+  /** The row after a change, or null if the order was deleted. */
   private static String rowAfter(String change) {
     JsonNode row = change == null ? JSON.nullNode() : parse(change).required("after");
     return row.isNull() ? null : row.toString();

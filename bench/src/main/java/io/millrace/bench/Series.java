@@ -119,7 +119,10 @@ public final class Series {
     }
   }
 
-  /** Repeats the run, because the JIT discards code when it first sees a client come or go. */
+  /**
+   * Warms up with several runs, because the JIT deoptimizes code the first time that a client
+   * connects or disconnects.
+   */
   private void warmUp(Trial trial, int warming) throws Exception {
     long end = System.nanoTime() + Duration.ofSeconds(warming).toNanos();
     do {

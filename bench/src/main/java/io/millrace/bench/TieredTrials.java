@@ -169,7 +169,10 @@ record TieredTrials(Series series, int historyMib, int delayMs) {
     }
   }
 
-  /** The segments are small, so that every run has uploads. */
+  /**
+   * Compares producer latency with and without tiering. Segments are small, so that every run
+   * includes uploads.
+   */
   private void latency(Cluster cluster, Comparison results) throws Exception {
     TieredTopic tiered = TieredTopic.create(cluster.clients(), "tiered", true, 4);
     TieredTopic local = TieredTopic.create(cluster.clients(), "local", false, 4);

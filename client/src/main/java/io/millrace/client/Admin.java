@@ -183,7 +183,8 @@ public interface Admin extends AutoCloseable {
       Collection<Integer> brokers);
 
   /**
-   * The tiered partitions of a topic that each of these brokers leads. Only Millrace reports any.
+   * Asks each of these brokers about the tiered partitions that it leads in a topic. Only Millrace
+   * brokers report them.
    */
   default Map<Integer, CompletableFuture<List<PartitionTiers>>> describeTiers(
       String topic, Collection<Integer> brokers) {
@@ -388,7 +389,7 @@ public interface Admin extends AutoCloseable {
 
   /**
    * Describes Kafka Streams applications of both protocols, with their threads and tasks. A classic
-   * group of other consumers is described too, without threads.
+   * group of plain consumers is returned with no threads.
    */
   default Map<String, CompletableFuture<StreamsDescription>> describeStreams(
       Collection<String> applicationIds) {

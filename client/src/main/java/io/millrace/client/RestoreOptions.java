@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * How to restore a cluster from its object store.
  *
- * @param dryRun only reports what would come back
+ * @param dryRun only reports what would be restored
  * @param force takes over the store even if its cluster is still running
  * @param replicationFactor for all topics; -1 keeps that of each topic
  * @param discard topics to leave out. Their objects are deleted after the restore

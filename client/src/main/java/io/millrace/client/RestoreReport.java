@@ -3,12 +3,12 @@ package io.millrace.client;
 import java.util.List;
 
 /**
- * What a restore has brought back.
+ * The result of a restore.
  *
  * @param clusterId the cluster that wrote the backup
- * @param partitions those of the tiered topics
+ * @param partitions the partitions of the tiered topics
  * @param groups the groups whose offsets were restored
- * @param notes what is missing or different, in sentences
+ * @param notes messages for the user about what is missing or has changed
  */
 public record RestoreReport(
     String clusterId, List<Partition> partitions, List<String> groups, List<String> notes) {

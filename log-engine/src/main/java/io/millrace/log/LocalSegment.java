@@ -4,7 +4,7 @@ import io.millrace.store.ObjectContent;
 import java.io.IOException;
 import java.util.List;
 
-/** A segment as an upload sees it. Any thread. */
+/** The view of a local segment that an upload needs. Any thread. */
 public interface LocalSegment {
   long baseOffset();
 
@@ -25,9 +25,12 @@ public interface LocalSegment {
    */
   Content verify(long fromOffset) throws IOException;
 
-  /** Checked batches that reach to the end of a segment. */
+  /** The verified batches, up to the end of the segment. */
   interface Content extends ObjectContent {
-    /** The aborted transactions with records among them, also if the marker comes later. */
+    /**
+     * The aborted transactions with records in these batches, even if the marker is in a later
+     * segment.
+     */
     List<AbortedTransaction> aborted();
 
     /** A snapshot of the producers after the last batch. Reads the disk. */

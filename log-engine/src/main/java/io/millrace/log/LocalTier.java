@@ -27,7 +27,7 @@ public interface LocalTier {
   /** The size of the segments that are completely uploaded. Any thread. */
   long uploadedBytes();
 
-  /** Removes about this many bytes of uploaded segments, whatever the local retention. */
+  /** Removes about this many bytes of uploaded segments, regardless of the local retention. */
   void evict(long bytes);
 
   /**

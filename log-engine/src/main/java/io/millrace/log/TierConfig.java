@@ -6,9 +6,9 @@ package io.millrace.log;
  * @param enabled {@code remote.storage.enable}
  * @param uploads false with {@code remote.log.copy.disable}
  * @param localRetentionMs the age at which uploaded segments leave the local disk
- * @param localRetentionBytes the size of a log above which they do
+ * @param localRetentionBytes the log size above which uploaded segments leave the local disk
  * @param copyLagMs a closed segment is uploaded when its newest record is this old
- * @param copyLagBytes or when this many bytes follow it
+ * @param copyLagBytes a closed segment is also uploaded when this many bytes follow it
  */
 public record TierConfig(
     boolean enabled,
@@ -17,6 +17,6 @@ public record TierConfig(
     long localRetentionBytes,
     long copyLagMs,
     long copyLagBytes) {
-  /** The defaults of the keys. */
+  /** The default settings, with tiering off. */
   public static final TierConfig DISABLED = new TierConfig(false, false, 604_800_000L, -1, 0, -1);
 }

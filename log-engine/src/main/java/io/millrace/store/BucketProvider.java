@@ -6,6 +6,6 @@ public interface BucketProvider {
   /** The scheme of its URLs, such as "s3". */
   String scheme();
 
-  /** Must succeed while the store is down, so that a node can start. */
+  /** Opens the bucket. This must succeed even while the store is down, so that a node can start. */
   Bucket open(BucketAddress address);
 }

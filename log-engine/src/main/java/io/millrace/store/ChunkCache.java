@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Otherwise many readers could evict each other's downloads, and none would make progress.
  *
  * <p>Thread-safe. The store is called and futures are completed outside the lock. All ranges are
- * cut at the size of the object. Callers must not change the bytes that they get.
+ * clamped to the size of the object. Callers must not change the bytes that they get.
  */
 public final class ChunkCache {
   static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -35,7 +35,7 @@ public final class ChunkCache {
 
   private record Chunk(ObjectRef object, long start) {}
 
-  /** How much a download is still needed. Eviction goes in this order. */
+  /** The eviction priority of a download. Earlier constants are evicted first. */
   private enum Need {
     FINISHED,
     AHEAD,
@@ -139,7 +139,8 @@ public final class ChunkCache {
     synchronized (this) {
       parts = cover(object, position, end);
       missing = parts.stream().filter(part -> !leastRecentFirst.contains(part)).toList();
-      // A batch that is larger than the whole cache must be readable too. It gets the cache alone.
+      // A batch that is larger than the whole cache must be readable too, so it may evict
+      // everything else and exceed the capacity.
       long limit = Math.max(capacityBytes, bytesOf(parts));
       if (!missing.isEmpty() && !makeRoom(limit - bytesOf(missing), Need.PARTLY_READ, parts)) {
         return CompletableFuture.failedFuture(
@@ -159,7 +160,8 @@ public final class ChunkCache {
   }
 
   private synchronized List<Download> reserveAhead(List<ObjectRef> objects, long position) {
-    // Readers share half of the cache for this, so that the first ones do not take all of it.
+    // Divide half of the cache among the readers for read-ahead, so that the first ones do not take
+    // all of it.
     long readers =
         leastRecentFirst.stream()
                 .filter(part -> need(part).compareTo(Need.AHEAD) > 0)
@@ -194,7 +196,9 @@ public final class ChunkCache {
     return reserved;
   }
 
-  /** The downloads that hold a range. Those that fill its gaps are new and not yet added. */
+  /**
+   * The downloads that cover a range. Gaps get new downloads, which are not yet added to the cache.
+   */
   private List<Download> cover(ObjectRef object, long position, long end) {
     List<Download> parts = new ArrayList<>(2);
     for (long from = position; from < end; ) {
@@ -219,7 +223,7 @@ public final class ChunkCache {
     return new Download(object, start, Math.min(end, object.size()));
   }
 
-  /** Evicts until at most {@code targetBytes} are used. Evicts nothing if that is out of reach. */
+  /** Evicts until at most {@code targetBytes} are used. Evicts nothing if that is not possible. */
   private boolean makeRoom(long targetBytes, Need upTo, List<Download> spared) {
     long excessBytes = usedBytes - targetBytes;
     int excessDownloads = leastRecentFirst.size() + 1 - MAX_DOWNLOADS;

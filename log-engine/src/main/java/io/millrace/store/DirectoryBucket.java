@@ -20,17 +20,23 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Keeps each object in a file. An upload is written to a directory of its own and then renamed, so
- * that nobody sees a part of it. Several processes may share the directory.
+ * Keeps each object in a file. An upload is written to a staging directory and then renamed, so
+ * that readers never see a partial object. Several processes may share the directory.
  */
 public final class DirectoryBucket implements Bucket {
   private static final String UPLOADS = ".uploads";
   private static final int PAGE = 1000;
 
-  /** The JDK keeps a direct buffer per thread, as large as the thread's largest read or write. */
+  /**
+   * Limits each read and write, because the JDK keeps a direct buffer per thread that is as large
+   * as the thread's largest one.
+   */
   private static final int COPY_BYTES = 256 << 10;
 
-  /** One flush of a whole segment would hold up the log's flushes if both share a disk. */
+  /**
+   * Uploads are flushed in steps of this size. Flushing a whole segment at once would delay the
+   * log's flushes if both share a disk.
+   */
   private static final int FLUSH_BYTES = 4 * COPY_BYTES;
 
   private final Path root;
@@ -48,7 +54,7 @@ public final class DirectoryBucket implements Bucket {
       try {
         publish(upload, target);
       } catch (NoSuchFileException e) {
-        publish(upload, target); // a deletion has just removed the empty directory
+        publish(upload, target); // retry: a deletion has just removed the empty parent directory
       }
     } finally {
       Files.deleteIfExists(upload);
@@ -113,7 +119,7 @@ public final class DirectoryBucket implements Bucket {
     try {
       return FileChannel.open(pathOf(key));
     } catch (NoSuchFileException e) {
-      // A disk that is not mounted says nothing about the objects on it.
+      // An empty root may be an unmounted disk, so it does not prove that the object is missing.
       throw children(root).isEmpty()
           ? new StoreException(
               StoreException.Kind.FAILED,
@@ -144,7 +150,7 @@ public final class DirectoryBucket implements Bucket {
 
   private void collect(String directory, String prefix, String after, List<ListedObject> page)
       throws IOException {
-    // With its slash, a directory sorts where its keys do.
+    // Append a slash to each directory, so that it sorts in the same place as the keys in it.
     List<String> keys =
         children(pathOf(directory)).stream()
             .filter(child -> !child.getFileName().toString().startsWith("."))
@@ -190,7 +196,7 @@ public final class DirectoryBucket implements Bucket {
           Files.deleteIfExists(path);
         }
       } catch (DirectoryNotEmptyException expected) {
-        // Directories go with their last object.
+        // A directory is removed only when its last object is deleted.
       }
     }
   }

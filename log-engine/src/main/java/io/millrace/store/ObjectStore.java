@@ -29,7 +29,7 @@ public interface ObjectStore {
    */
   CompletableFuture<List<ListedObject>> list(String prefix, String after);
 
-  /** Deletes objects. It is no error if some are already gone. */
+  /** Deletes objects. It is not an error if some are already gone. */
   CompletableFuture<Void> delete(List<String> keys);
 
   /** Discards the unfinished uploads that began before a time, and returns their number. */

@@ -27,7 +27,7 @@ public final class PooledStore implements ObjectStore, AutoCloseable {
     void check() throws IOException;
   }
 
-  /** Totals for one kind of call. A missing object is no error. */
+  /** Totals for one kind of call. A missing object does not count as an error. */
   public record Counts(LongAdder calls, LongAdder errors, LongAdder bytes) {}
 
   private interface Call<T> {
@@ -143,7 +143,7 @@ public final class PooledStore implements ObjectStore, AutoCloseable {
     try {
       result.complete(call.run());
     } catch (IOException | RuntimeException | Error e) {
-      // Also after an Error, or the caller would wait forever.
+      // Complete the future even after an Error, or the caller would wait forever.
       if (!StoreException.isMissing(e)) {
         counts(operation).errors().increment();
       }

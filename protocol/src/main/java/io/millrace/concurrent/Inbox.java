@@ -73,8 +73,8 @@ public final class Inbox<T> {
   }
 
   /**
-   * After a turn with several items, lets the next ones gather for this long. A busy sender would
-   * otherwise wake the loop for every few items. On the loop.
+   * Sets how long items may accumulate after a turn that took several. Without this delay, a busy
+   * sender would wake the loop for every few items. Call it on the loop.
    */
   public void gatherFor(long nanos) {
     gatherNanos = nanos;

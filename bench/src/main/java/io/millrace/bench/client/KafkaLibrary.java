@@ -66,7 +66,8 @@ public final class KafkaLibrary implements Library {
 
       @Override
       public void close() {
-        consumer.close(CloseOptions.timeout(Duration.ZERO)); // or it waits for its last long poll
+        // Without a zero timeout, close waits for the last long poll.
+        consumer.close(CloseOptions.timeout(Duration.ZERO));
       }
     };
   }

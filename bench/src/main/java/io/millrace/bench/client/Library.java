@@ -25,7 +25,7 @@ public interface Library {
 
   /** A consumer. */
   interface Reader extends AutoCloseable {
-    /** Returns the number of bytes in the values. */
+    /** Polls once, and returns the total size of the values in bytes. */
     long poll();
 
     @Override

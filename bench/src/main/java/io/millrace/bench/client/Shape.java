@@ -22,10 +22,13 @@ public record Shape(
           new Shape("zstd", 100, true, 0, "zstd"),
           new Shape("10k", 10_000, false, 0, "none"));
 
-  /** So many that no batch has the same value twice, which would flatter compression. */
+  /**
+   * The total size of the sample values. It is large enough that no batch repeats a value, which
+   * would make compression look too good.
+   */
   private static final int SAMPLE_BYTES = 8_000_000;
 
-  /** For the help. */
+  /** The scenario names that the help lists. */
   public static final class Names implements Iterable<String> {
     @Override
     public Iterator<String> iterator() {

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Adds up periods of time, and the CPU that this process used in them. Garbage collection counts.
- * The JIT compiler does not, because it also compiles one library during the other's turn.
+ * Measures elapsed time and this process's CPU time over several intervals. The CPU time includes
+ * garbage collection. It excludes the JIT compiler, which may compile one library while the other
+ * is being measured.
  */
 final class Stopwatch {
   private Map<Path, Long> atStart = Map.of();

@@ -1,4 +1,7 @@
-/** The same work for Millrace's Java client and for kafka-clients, in the benchmark's process. */
+/**
+ * Runs the same workloads with Millrace's Java client and with kafka-clients, in the benchmark's
+ * process.
+ */
 @NullMarked
 package io.millrace.bench.client;
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The processes and files of three nodes that are not brokers. Nodes are numbered from 0. */
+/** The processes and files of a three-node ZooKeeper or etcd cluster. Nodes are numbered from 0. */
 final class Ensemble implements AutoCloseable {
   static final int SIZE = 3;
 

@@ -18,7 +18,8 @@ import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
 /**
- * A write changes a topic's config through a broker. The watcher follows the quorum as brokers do.
+ * Millrace's metadata quorum as a {@link Store}. A write changes a topic's config through a broker.
+ * The watcher follows the quorum as brokers do.
  */
 public final class MillraceStore implements Store {
   private static final String CONFIG = "delete.retention.ms";

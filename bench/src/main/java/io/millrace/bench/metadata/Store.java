@@ -2,7 +2,7 @@ package io.millrace.bench.metadata;
 
 import java.util.function.LongConsumer;
 
-/** Three running nodes that keep numbers under {@link #KEYS} keys, and a client of them. */
+/** A three-node cluster that stores numbers under {@link #KEYS} keys, together with its client. */
 public interface Store extends AutoCloseable {
   int KEYS = 16;
 

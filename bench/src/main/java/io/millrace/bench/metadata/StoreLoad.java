@@ -11,7 +11,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
 
-/** Half of a run has one writer and a watcher. The other half has a writer for each key. */
+/**
+ * Measures a {@link Store}. One half of a run uses a single writer and a watcher, and the other
+ * half uses one writer per key.
+ */
 public final class StoreLoad {
   private record Seen(long value, long nanos) {}
 

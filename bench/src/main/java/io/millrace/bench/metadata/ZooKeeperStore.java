@@ -25,7 +25,10 @@ public final class ZooKeeperStore implements Store {
   private final List<String> addresses = Ensemble.addresses();
   private final List<ZooKeeper> sessions = new ArrayList<>();
 
-  /** Events have no value. The read that a real watcher would need is not measured. */
+  /**
+   * Written values whose watch event has not arrived yet. ZooKeeper's events carry no value, and
+   * the extra read that a real watcher would need is not measured.
+   */
   private final Queue<Long> unseen = new ConcurrentLinkedQueue<>();
 
   public ZooKeeperStore(Path scratch) throws IOException {

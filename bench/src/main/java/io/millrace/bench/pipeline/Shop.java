@@ -64,7 +64,9 @@ public final class Shop {
     }
   }
 
-  /** This also drops the replication slot, once nothing uses it. */
+  /**
+   * Drops the database. Its sessions are ended first, so that the replication slot is dropped too.
+   */
   void drop() throws SQLException {
     try (owner) {
       connection.close();

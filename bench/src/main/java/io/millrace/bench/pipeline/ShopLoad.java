@@ -19,7 +19,7 @@ final class ShopLoad {
 
   private ShopLoad() {}
 
-  /** The highest rate, with the time for the last orders to arrive. */
+  /** Measures the maximum throughput, including the time that the last orders take to arrive. */
   static Figure rate(Shop shop, Duration length) throws Exception {
     long before = shop.counted();
     long start = System.nanoTime();
@@ -37,7 +37,10 @@ final class ShopLoad {
     return Figure.rate("orders/s", (all - before) * 1e9 / (System.nanoTime() - start));
   }
 
-  /** Single orders at a steady rate. The nth commit is paired with the nth rise of the totals. */
+  /**
+   * Measures the latency of single orders at a steady rate, from the nth commit to the nth increase
+   * of the totals.
+   */
   static List<Figure> delay(Shop shop, Duration length) throws SQLException, InterruptedException {
     Histogram nanos = new Histogram(3);
     Deque<Long> commits = new ArrayDeque<>();

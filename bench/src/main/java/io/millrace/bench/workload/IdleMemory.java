@@ -10,7 +10,8 @@ import java.util.List;
 /**
  * The memory of nodes without clients.
  *
- * @param watched the one that first answers a scrape and the requests of the overview page
+ * @param watched the distribution that serves a metrics scrape and the overview page before it is
+ *     measured
  */
 public record IdleMemory(Distribution watched) implements Workload {
   @Override

@@ -67,7 +67,8 @@ public record ManyPartitions(int count, int perTopic) implements Workload {
 
   private static void writeToEach(Cluster cluster, List<TopicPartition> partitions)
       throws Exception {
-    // Small batches and no backoff, or the producer's buffer and its metadata would set the pace.
+    // Use small batches and a minimal backoff, so that the producer's buffer and metadata refreshes
+    // are not the bottleneck.
     try (var producer =
         cluster.clients().producer(Map.of("batch.size", 512, "retry.backoff.ms", 1))) {
       List<Future<?>> sent = new ArrayList<>();

@@ -11,18 +11,15 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
 
-/** What a producer sees while one node is alive, but does not work as it should. */
+/** Measures producer latency while one node freezes or stalls repeatedly. */
 public enum SickNode implements Workload {
-  /**
-   * The longest delay of a record when a node freezes that leads neither its partition nor the
-   * quorum.
-   */
+  /** The maximum latency when a follower freezes that is not the active controller. */
   FROZEN_FOLLOWER,
 
-  /** The same if the frozen follower is the active controller. */
+  /** The maximum latency when the frozen follower is also the active controller. */
   FROZEN_CONTROLLER,
 
-  /** The p99 after a node has stood still for 400 of every 500 ms for 20 s. */
+  /** The p99 latency after 20 s in which a node was paused for 400 of every 500 ms. */
   STUTTER;
 
   private static final int RECORDS_PER_SECOND = 200;
@@ -50,8 +47,7 @@ public enum SickNode implements Workload {
         figure = Figure.cost("longest delay, ms", load.millisAt(100));
       }
     }
-    // A new process, so that the next run does not depend on what the cluster remembers of this
-    // one.
+    // Restart the node, so that the cluster does not treat it as slow in the next run.
     signal(cluster, sick, "CONT");
     cluster.stop(sick);
     cluster.launch(sick);
@@ -69,7 +65,10 @@ public enum SickNode implements Workload {
     return true;
   }
 
-  /** A stuttering node leads its share of the partitions, and a frozen one leads none. */
+  /**
+   * Creates the topic. A stuttering node leads its share of the partitions, and a frozen one leads
+   * none.
+   */
   private String createTopic(Cluster cluster, int sick) throws Exception {
     Map<Integer, List<Integer>> replicas = new HashMap<>();
     for (int partition = 0; partition < Produce.PARTITIONS; partition++) {

@@ -19,14 +19,20 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
-/** One partition on broker 1, and what the benchmark of tiered storage does with it. */
+/**
+ * A topic with one partition on broker 1, and the operations that the tiered storage benchmark runs
+ * on it.
+ */
 public record TieredTopic(
     Clients clients, TopicPartition partition, boolean tiered, int segmentMib) {
   private static final int RECORD_BYTES = 1024;
   private static final int RECORDS_PER_MIB = 1024;
   private static final int STEADY_RECORDS_PER_SECOND = 2000;
 
-  /** Either kind of topic removes its closed segments from the disk as soon as it may. */
+  /**
+   * Creates a topic that deletes closed segments from the disk as early as possible, whether or not
+   * it is tiered.
+   */
   public static TieredTopic create(Clients clients, String name, boolean tiered, int segmentMib)
       throws Exception {
     var configs =
@@ -45,7 +51,10 @@ public record TieredTopic(
     return new TieredTopic(clients, new TopicPartition(name, 0), tiered, segmentMib);
   }
 
-  /** Writes a history, and then as much as leaves three quarters of a segment on the disk. */
+  /**
+   * Writes this much history, waits for its upload, and then fills the local log to three quarters
+   * of a segment.
+   */
   public TieredTopic withHistory(int mib) throws Exception {
     fill((long) mib * RECORDS_PER_MIB);
     awaitUploads();
@@ -53,7 +62,9 @@ public record TieredTopic(
     return this;
   }
 
-  /** Reads all that is only in the store, and returns the size of the values. */
+  /**
+   * Reads all records that exist only in the object store, and returns the size of their values.
+   */
   public long readHistory(Map<String, ?> settings) throws Exception {
     long records = offset(OffsetSpec.earliestLocal());
     try (var consumer = clients.consumer(settings)) {
@@ -69,7 +80,7 @@ public record TieredTopic(
     return records * RECORD_BYTES;
   }
 
-  /** A record's latency counts from the time when it was due. */
+  /** Produces at a fixed rate. Latency is measured from each record's scheduled send time. */
   public List<Figure> produceSteadily(Duration length) throws Exception {
     var micros = new ConcurrentHistogram(3);
     var random = new SplittableRandom();
@@ -92,14 +103,15 @@ public record TieredTopic(
       one.get();
     }
     if (tiered) {
-      awaitUploads(); // or they would slow down the next run, which is the baseline's
+      // Unfinished uploads would slow down the baseline run that follows.
+      awaitUploads();
     }
     return List.of(
         Figure.cost("p50 ms", micros.getValueAtPercentile(50) / 1e3),
         Figure.cost("p99 ms", micros.getValueAtPercentile(99) / 1e3));
   }
 
-  /** Gives broker 2 a replica, and takes it away again. */
+  /** Measures adding a replica on broker 2, and then removes it again. */
   public List<Figure> addReplica() throws Exception {
     Wait.until("the removal of the last replica", () -> bytesOnBroker2() == 0);
     long began = System.nanoTime();
@@ -159,7 +171,7 @@ public record TieredTopic(
         .offset();
   }
 
-  /** Random, because the server would compress anything else. */
+  /** A record with a random value, which the S3 server cannot compress. */
   private ProducerRecord<byte[], byte[]> record(SplittableRandom random) {
     byte[] value = new byte[RECORD_BYTES];
     random.nextBytes(value);

@@ -34,7 +34,10 @@ final class ClassicStreamsData {
 
   private ClassicStreamsData() {}
 
-  /** During a rebalance, a group has no assignor and no data, so only the client ids are left. */
+  /**
+   * The members that are stream threads. During a rebalance, the group has no assignor or member
+   * data, so they are recognized by their client ids.
+   */
   static List<StreamThread> threads(DescribedGroup group) {
     return group.members().stream()
         .filter(

@@ -29,11 +29,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Leads one restore through its steps, one after another. A broker reads the store and creates the
- * topics. The offsets are committed from here, because each group has its own coordinator.
+ * Runs the steps of one restore in order. A broker reads the store and creates the topics. The
+ * offsets are committed from here, because each group has its own coordinator.
  */
 final class ClusterRestore {
-  /** The first step reads an object for every partition. */
+  /** This is long because the first step reads an object for every partition. */
   private static final long STEP_TIMEOUT_NANOS = TimeUnit.HOURS.toNanos(1);
 
   private static final int GROUPS_AT_ONCE = 100;
@@ -54,7 +54,7 @@ final class ClusterRestore {
   }
 
   CompletableFuture<RestoreReport> run() {
-    // A cluster that cannot be reached is reported within the usual timeout.
+    // Describe the cluster first, so that an unreachable cluster fails within the usual timeout.
     return admin
         .describeCluster()
         .thenCompose(reached -> step("topics", ""))
@@ -93,7 +93,10 @@ final class ClusterRestore {
                         .thenCompose(done -> restoreOffsets(page.next())));
   }
 
-  /** An offset beyond the restored end would make its group skip new records. */
+  /**
+   * The saved offsets of the restored partitions, by group. They are capped at the restored end,
+   * because a higher offset would make the group skip new records.
+   */
   private Map<String, Map<TopicPartition, OffsetAndMetadata>> usable(List<SavedOffset> offsets) {
     Map<String, Map<TopicPartition, OffsetAndMetadata>> byGroup = new TreeMap<>();
     for (SavedOffset saved : offsets) {
@@ -168,8 +171,7 @@ final class ClusterRestore {
                 .handle(
                     (answer, failure) -> {
                       if (failure != null) {
-                        throw new FinalFailure(
-                            Failures.of(failure)); // instead of trying for an hour
+                        throw new FinalFailure(Failures.of(failure)); // do not retry for an hour
                       }
                       return read((CreateTopicsResponse) answer);
                     }));

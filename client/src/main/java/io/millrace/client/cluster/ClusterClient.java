@@ -283,7 +283,8 @@ public final class ClusterClient {
   }
 
   /**
-   * A bootstrap address that the cluster does not list can be a load balancer with a slow request.
+   * Probes a bootstrap address that the cluster does not list. It may be a working load balancer,
+   * where only one request is slow.
    */
   private CompletableFuture<Boolean> isUnreachable(BrokerInfo address) {
     return pool.send(

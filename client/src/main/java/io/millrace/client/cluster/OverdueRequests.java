@@ -19,10 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the wait for a broker that the cluster has replaced. A frozen machine keeps its connections
- * open, so requests would wait for their timeout. While a connection is silent, other brokers are
- * asked. If they name a replacement, the connection is closed, and its requests fail with a
- * retriable error. Silence alone closes nothing, because a busy broker would only get more work.
+ * Fails the pending requests to a broker that the cluster has replaced. A frozen machine keeps its
+ * connections open, so requests would wait for their timeout. While a connection is silent, other
+ * brokers are asked. If they name a replacement, the connection is closed, and its requests fail
+ * with a retriable error. Otherwise it stays open, because retries would only add to the load of a
+ * busy broker.
  */
 @ConfinedTo("the client's loop")
 final class OverdueRequests {
@@ -72,7 +73,7 @@ final class OverdueRequests {
     return false;
   }
 
-  /** A connection while it has unanswered requests. */
+  /** Tracks the unanswered requests of one connection. */
   private final class Line {
     private final Key key;
     private final BrokerInfo broker;
@@ -102,7 +103,10 @@ final class OverdueRequests {
       }
     }
 
-    /** Answers come in order, so only the oldest request can be late. Negative if it is not. */
+    /**
+     * How far the oldest request is overdue; negative if it is not. Responses arrive in order, so
+     * later requests need no check.
+     */
     long overdueNanos() {
       return clock.monotonicNanos()
           - silentSinceNanos
@@ -121,7 +125,8 @@ final class OverdueRequests {
           .whenComplete(
               (checked, failure) -> {
                 if (!requests.isEmpty()) {
-                  // The pauses grow, so that many clients of a slow cluster add little to its load.
+                  // Back off, so that many clients do not add much load to a cluster that is
+                  // already slow.
                   timer = loop.schedule(this::look, Math.max(MIN_PAUSE_NANOS, overdue / 10));
                 }
               });
@@ -139,7 +144,7 @@ final class OverdueRequests {
                       broker,
                       key.use());
                   silentSinceNanos =
-                      clock.monotonicNanos(); // once is enough for all of its requests
+                      clock.monotonicNanos(); // keeps other checks from closing it again
                   pool.disconnect(broker, key.use());
                 }
               });

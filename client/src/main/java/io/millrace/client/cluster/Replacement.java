@@ -13,7 +13,7 @@ import java.util.function.BiPredicate;
  * Decides from the metadata whether it is useless to wait for a silent broker. Pure.
  *
  * @param before the metadata when the request was sent
- * @param now the metadata since it has become overdue
+ * @param now the metadata fetched after the request became overdue
  */
 record Replacement(BrokerInfo broker, ClusterView before, ClusterView now) {
 
@@ -24,8 +24,8 @@ record Replacement(BrokerInfo broker, ClusterView before, ClusterView now) {
           ? hasLostPartitionOf(produce)
           : hasLostRole(request.apiKey());
     }
-    // A bootstrap address may be another name of a live broker. Its absence counts only if the
-    // other bootstrap addresses show that they are the names that the cluster uses.
+    // An unlisted bootstrap address may be an alias of a live broker. Treat it as gone only if
+    // another bootstrap address is listed, which suggests that they are not aliases.
     return broker.id() >= 0 || bootstrap.stream().anyMatch(this::isListed);
   }
 
@@ -33,7 +33,10 @@ record Replacement(BrokerInfo broker, ClusterView before, ClusterView now) {
     return now.brokers().values().stream().anyMatch(each -> each.address().equals(some.address()));
   }
 
-  /** Other partitions do not count, because a retry without idempotence can write duplicates. */
+  /**
+   * Whether a partition in this request has a new leader. Other partitions are ignored, because a
+   * retry without idempotence can write duplicates.
+   */
   private boolean hasLostPartitionOf(ProduceRequest request) {
     for (var topic : request.topicData()) {
       for (var data : topic.partitionData()) {

@@ -35,7 +35,7 @@ public record RecordDecoder<K, V>(Deserializer<K> keys, Deserializer<V> values) 
         record.headers());
   }
 
-  /** The same for the record that an iterator is at. */
+  /** Decodes the iterator's current record. */
   ConsumerRecord<K, V> decode(TopicPartition partition, RecordBatch batch, RecordIterator at) {
     return decode(
         partition, batch, at.offset(), at.timestamp(), at.copyKey(), at.copyValue(), at.headers());

@@ -115,7 +115,8 @@ final class RecordReader<K, V> {
       }
       cursor.reader = null;
       loop.consumed(cursor.partition, cursor.generation, reader.chunk().bytes());
-      finished.add(cursor.partition); // even if it has more, or its backlog would starve the others
+      // End this partition's turn even if it has more records, so that it cannot starve the others.
+      finished.add(cursor.partition);
     }
   }
 

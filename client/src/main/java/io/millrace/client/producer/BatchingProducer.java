@@ -87,7 +87,10 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
     sender.start();
   }
 
-  /** A caller waits for memory. */
+  /**
+   * Takes the queued records and sends what it can at once, because a caller is waiting for buffer
+   * memory.
+   */
   private void hurry() {
     inbox.takeAll();
     sender.pump();

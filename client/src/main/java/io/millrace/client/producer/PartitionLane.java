@@ -90,7 +90,7 @@ final class PartitionLane {
    * Appends a record.
    *
    * @param spareBytes the most memory to allocate for records that have not come yet
-   * @return whether the partition has received another batch size of records
+   * @return whether the partition has received another {@code batch.size} bytes
    */
   boolean append(PendingRecord record, long spareBytes) {
     ProducerBatch last = waiting.peekLast();
@@ -122,8 +122,9 @@ final class PartitionLane {
   }
 
   /**
-   * The topic may reject a grown batch. Without sequence numbers a later batch would overtake it,
-   * and with acks=0 it would be lost unnoticed.
+   * Whether batches may grow beyond the batch size. This needs idempotence, because the broker may
+   * reject a large batch. Without sequence numbers a later batch would overtake it, and with acks=0
+   * it would be lost unnoticed.
    */
   private boolean grows() {
     return mayGrow && rules.idempotent();
@@ -172,8 +173,9 @@ final class PartitionLane {
   }
 
   /**
-   * Nothing follows such a batch: if it is rejected, a broker that does not know the producer yet
-   * could accept the next one out of order.
+   * Whether the last batch in flight has grown larger than any that the broker has accepted. The
+   * next batch must then wait: if this one is rejected, a broker that does not know the producer
+   * yet could accept the next one out of order.
    */
   private boolean isTryingLargerBatch() {
     return grows()
@@ -221,7 +223,10 @@ final class PartitionLane {
     return head;
   }
 
-  /** A batch that grew before the broker rejected an earlier one would be rejected too. */
+  /**
+   * Splits the first waiting batch if it has grown beyond the batch size. The broker has rejected
+   * an earlier batch as too large, and would reject this one too.
+   */
   private void splitGrownHead() {
     ProducerBatch head = waiting.peekFirst();
     if (head != null

@@ -62,7 +62,10 @@ final class ShareSession {
   private static final int MAX_WAIT_MS = 500;
   private static final int MAX_BYTES = 16 << 20;
 
-  /** While a partition rests. Kafka cannot end a wait early when the partition returns. */
+  /**
+   * The maximum fetch wait while a partition is backing off. It is short because Kafka cannot end a
+   * wait early when that partition is ready again.
+   */
   private static final int SHORT_WAIT_MS = 50;
 
   /** A lock survives a renewal that is late or fails. */
@@ -90,7 +93,7 @@ final class ShareSession {
   private long lockNanos;
   private boolean fetching;
 
-  /** Whether an acknowledgement has followed the fetch, which ends its wait. */
+  /** Whether an acknowledgement was sent after the current fetch, which ends the long poll. */
   private boolean waitEnded;
 
   private boolean paused;

@@ -8,7 +8,10 @@ public final class RootCause {
   private static final String CAUSED_BY = "Caused by: ";
   private static final Pattern PACKAGE = Pattern.compile("^[a-z][\\w.]*\\.(?=[A-Z][\\w$]*(:|$))");
 
-  /** These say "Connection refused" or "Broken pipe"; the exception around them says to what. */
+  /**
+   * Matches exceptions such as "Connection refused" or "Broken pipe", which are useful only
+   * together with the exception that wraps them.
+   */
   private static final Pattern WITHOUT_CONTEXT =
       Pattern.compile("java\\.net\\.|java\\.io\\.EOFException|[\\w.$]+$");
 

@@ -59,7 +59,10 @@ public record StreamsApplication(
     return description.group().groupId();
   }
 
-  /** Accepts any classic group without members, because a reset leaves no sign of Kafka Streams. */
+  /**
+   * Reads one application. Any empty classic group is accepted, because after a reset nothing shows
+   * that it belongs to Kafka Streams.
+   */
   public static CompletableFuture<StreamsApplication> read(Admin admin, String id) {
     return Objects.requireNonNull(admin.describeStreams(List.of(id)).get(id))
         .thenCompose(

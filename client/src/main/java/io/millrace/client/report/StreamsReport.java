@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the command line and the console show of a Kafka Streams application. A lag is null if that
- * of a partition is unknown, or if nothing is read.
+ * What the command line and the console show of a Kafka Streams application. A lag is null if it
+ * covers no partitions, or if the lag of any of them is unknown.
  */
 public record StreamsReport(
     Summary summary, List<Instance> instances, List<Task> tasks, List<Topic> topics) {
@@ -82,7 +82,8 @@ public record StreamsReport(
 
   private static StreamsReport of(
       StreamsApplication application, List<GroupLag.Row> all, Map<String, Integer> counts) {
-    // Leaves out the inputs of a former topology, and the partitions that a smaller input lacks.
+    // Skip topics that only an earlier topology read, and partitions that do not exist in an input
+    // topic.
     List<GroupLag.Row> rows =
         all.stream()
             .filter(row -> application.topics().containsKey(row.partition().topic()))

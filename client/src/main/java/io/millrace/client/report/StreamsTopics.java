@@ -8,7 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Finds out what each topic is to a Kafka Streams application. Pure. */
+/** Determines the role of each topic in a Kafka Streams application. Pure. */
 public final class StreamsTopics {
   private static final String CHANGELOG = "-changelog";
   private static final Pattern INTERNAL =
@@ -56,8 +56,8 @@ public final class StreamsTopics {
   }
 
   /**
-   * Without a topology, there are only names. Those of {@code shop-v2} also begin with {@code
-   * shop-}.
+   * Infers the roles from topic names when the topology is unknown. Names can be ambiguous, because
+   * the topics of {@code shop-v2} also begin with {@code shop-}.
    *
    * @param read the topics that the group reads or has offsets for
    */

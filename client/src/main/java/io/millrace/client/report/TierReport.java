@@ -12,8 +12,8 @@ public final class TierReport {
   private TierReport() {}
 
   /**
-   * By partition. Empty if the topic is not tiered. Leaders that do not answer in time are left
-   * out.
+   * Returns the state of each partition. Empty if the topic is not tiered. Leaders that do not
+   * answer in time are left out.
    */
   public static CompletableFuture<Map<Integer, PartitionTiers>> read(
       Admin admin, String topic, Collection<Integer> leaders) {

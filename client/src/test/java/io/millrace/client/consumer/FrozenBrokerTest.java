@@ -34,7 +34,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A broker keeps its connections open and answers nothing, in simulated time. */
+/**
+ * Tests the client against a broker that keeps its connections open but never responds, in
+ * simulated time.
+ */
 @Timeout(60)
 class FrozenBrokerTest {
   private static final String BOOTSTRAP = "localhost:9090,localhost:9091,localhost:9092";

@@ -29,7 +29,10 @@ public record ConnectDirectory(Path path) {
     }
   }
 
-  /** What the image brings along, in the directory connect beside lib. It is only read. */
+  /**
+   * The read-only directory {@code connect} next to {@code lib}, where the container image has its
+   * runtime and plugins.
+   */
   private static Path bundled() {
     URL jar = ConnectDirectory.class.getProtectionDomain().getCodeSource().getLocation();
     return Path.of(URI.create(jar.toString())).resolve("../../connect").normalize();
@@ -70,7 +73,7 @@ public record ConnectDirectory(Path path) {
     return plugins;
   }
 
-  /** A text that changes when a plugin is added, replaced or removed. */
+  /** A fingerprint that changes when a plugin is added, replaced or removed. */
   public String pluginStamp() throws IOException {
     return plugins().values().stream()
         .map(plugin -> plugin.getFileName() + "@" + plugin.toFile().lastModified())

@@ -18,7 +18,10 @@ import java.util.stream.Stream;
 public final class RuntimeLoader extends URLClassLoader {
   private static final String HOSTED = "io.millrace.connect.hosted.";
 
-  /** Logging is shared, and so is compression, because a JVM loads a native library only once. */
+  /**
+   * The packages that are shared with Millrace. They include logging, and also compression, because
+   * a JVM loads a native library only once.
+   */
   private static final List<String> SHARED =
       List.of(
           "io.millrace.", "org.slf4j.", "com.github.luben.", "net.jpountz.", "org.xerial.snappy.");

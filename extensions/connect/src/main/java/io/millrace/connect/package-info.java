@@ -1,4 +1,7 @@
-/** Runs Apache's Kafka Connect: what the packages below share. Nodes use none of it. */
+/**
+ * Classes shared by the subpackages, which install and run Apache's Kafka Connect. Nodes do not use
+ * them.
+ */
 @NullMarked
 package io.millrace.connect;
 

@@ -8,7 +8,10 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** A class on the wrong side of {@link RuntimeLoader} would compile, and fail only in a worker. */
+/**
+ * Checks the class loader boundary of {@link RuntimeLoader}. A violation would compile, and fail
+ * only in a running worker.
+ */
 @AnalyzeClasses(
     packages = "io.millrace.connect",
     importOptions = ImportOption.DoNotIncludeTests.class)

@@ -25,14 +25,20 @@ import software.amazon.awssdk.services.s3.model.S3Error;
 final class S3Bucket implements Bucket {
   private static final int KEYS_PER_REQUEST = 1000;
 
-  /** The bytes are null if the headers showed that they are not the wanted ones. */
+  /**
+   * A response to GetObject. The bytes are null if the caller rejected the headers, and the body
+   * was not read.
+   */
   private record Download(GetObjectResponse headers, @Nullable ByteBuffer bytes) {}
 
   private final S3Calls calls;
   private final String bucket;
   private final String root;
 
-  /** By upload id, for stores such as SeaweedFS that do not say when an upload began. */
+  /**
+   * When each upload id was first listed. Some stores, such as SeaweedFS, do not report when an
+   * upload began.
+   */
   private final Map<String, Instant> firstSeen = new HashMap<>();
 
   S3Bucket(BucketAddress address) {
@@ -148,7 +154,7 @@ final class S3Bucket implements Bucket {
           keys.subList(from, Math.min(keys.size(), from + KEYS_PER_REQUEST)).stream()
               .map(key -> ObjectIdentifier.builder().key(root + key).build())
               .toList();
-      // The request succeeds even if it deletes nothing.
+      // The request succeeds even if single deletions fail, so check the errors in the response.
       List<S3Error> errors =
           calls
               .call(
@@ -202,7 +208,10 @@ final class S3Bucket implements Bucket {
     return aborted;
   }
 
-  /** Other programs may upload to the same bucket, above all if the prefix is empty. */
+  /**
+   * Whether Millrace uses this key. Other programs may upload to the same bucket, which matters
+   * most when the prefix is empty.
+   */
   private boolean isOurs(String fullKey) {
     return fullKey.startsWith(root + "topics/") || fullKey.startsWith(root + "cluster/");
   }

@@ -126,7 +126,10 @@ final class S3Upload {
     }
   }
 
-  /** If the first answer to such a request is lost, the next attempt finds the upload gone. */
+  /**
+   * Completes or aborts a multipart upload. A missing upload is not an error, because a retry after
+   * a lost response finds it already gone.
+   */
   private void end(String permission, Function<S3Client, Object> request) throws StoreException {
     try {
       calls.call(permission, key, request);

@@ -29,7 +29,7 @@ final class WholeBodies implements ExecutionInterceptor {
             .firstMatchingHeader("Content-Length")
             .map(Long::parseLong)
             .orElse(0L);
-    // Downloads call read themselves, which saves a copy.
+    // Downloads call read() directly, which saves a copy.
     boolean isDownload =
         context.request() instanceof GetObjectRequest && context.httpResponse().isSuccessful();
     if (isDownload

@@ -26,7 +26,10 @@ import java.util.stream.Stream;
 public final class SeaweedFs implements AutoCloseable {
   public static final String BUCKET = "millrace";
 
-  /** With these, the SDK in another process asks nobody for credentials or a region. */
+  /**
+   * Environment variables that keep the SDK in a child process from looking up credentials or a
+   * region.
+   */
   public static final Map<String, String> ENVIRONMENT =
       Map.of(
           "AWS_ACCESS_KEY_ID",
@@ -131,7 +134,10 @@ public final class SeaweedFs implements AutoCloseable {
     }
   }
 
-  /** Below the ports of outgoing connections, which could take one before the server binds it. */
+  /**
+   * Finds free ports below the ephemeral range, where an outgoing connection could take one before
+   * the server binds it.
+   */
   private static Deque<Integer> freePorts(int count) throws IOException {
     Deque<Integer> ports = new ArrayDeque<>();
     for (int port = new SplittableRandom().nextInt(6100, 7900); ports.size() < count; port++) {

@@ -217,7 +217,7 @@ final class DirectoryOpener {
         || name.equals(CLEAN_FILE + AtomicFile.TEMPORARY_SUFFIX);
   }
 
-  /** Opens a log; whether it is in service now. Runs for several logs at once. */
+  /** Opens a log, and returns whether it is in service. Runs for several logs in parallel. */
   private boolean open(
       DirectoryRuntime runtime,
       String name,

@@ -142,7 +142,7 @@ final class DirectoryRuntime implements LogHost {
     return isOnline() ? flush.sampleDelay() : DiskDelay.NONE;
   }
 
-  /** For opening the logs, while the flush loops have nothing else to do. */
+  /** Spreads the work of opening the logs over the flush loops, which are idle at that time. */
   ParallelWork parallel() {
     return parallel;
   }

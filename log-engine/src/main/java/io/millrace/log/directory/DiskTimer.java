@@ -8,16 +8,20 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Measures the flushes that acknowledgements wait for, including one that never returns. Time that
- * the amount of data explains is left out, so a busy disk does not look like a bad one.
+ * Measures the flushes that acknowledgements wait for, including one that never returns. The
+ * expected time for the amount of data is subtracted, so that a busy disk does not look faulty.
  *
- * <p>Each share of a pass has one writer at a time. One thread takes the samples.
+ * <p>A share is the part of a flush pass that one flush loop runs. Only one thread updates it at a
+ * time. One thread takes the samples.
  */
 final class DiskTimer {
-  /** A disk may be as slow as 20 MB/s. */
+  /** The time allowed per flushed byte, which corresponds to 20 MB/s. */
   private static final long NANOS_PER_BYTE = 50;
 
-  /** A shorter wait for the append loop is more likely a queue than a blocked write. */
+  /**
+   * How long the append loop must be unresponsive to count as blocked. Shorter delays are more
+   * likely caused by queued tasks.
+   */
   private static final long BLOCKED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final long NOT_WAITING = Long.MIN_VALUE;
@@ -48,7 +52,7 @@ final class DiskTimer {
     }
   }
 
-  /** One flush of a share has ended, and its next begins. */
+  /** Records the delay of a finished flush, and starts timing the share's next one. */
   void flushed(int share) {
     long now = clock.monotonicNanos();
     long due = dueNanos.getAcquire(share);
@@ -73,7 +77,10 @@ final class DiskTimer {
     return new DiskDelay(directory, longest.getAndSet(DiskDelay.IDLE), pending);
   }
 
-  /** The append loop writes to files too. If it hangs there, no flush begins. */
+  /**
+   * How long the append loop has been blocked, or 0. It is checked separately, because no flush
+   * begins while the loop hangs in a write.
+   */
   private long blockedNanos(long now) {
     long waited = now - loopAskedNanos;
     if (waited < BLOCKED_NANOS) {

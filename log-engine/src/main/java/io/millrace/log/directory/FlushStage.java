@@ -156,7 +156,7 @@ final class FlushStage {
     start();
   }
 
-  /** One thread at a time, which need not be the append loop. */
+  /** Samples the disk's delay. Any thread, but only one at a time. */
   DiskDelay sampleDelay() {
     return timer.sample(storage.describe());
   }
@@ -226,7 +226,8 @@ final class FlushStage {
         failed(share, new IOException("flush of " + storage.describe() + " failed: " + e, e));
         throw e;
       } finally {
-        timer.shareEnded(share); // also before a retry: the wait for a descriptor is not the disk's
+        // Stop the timer before a retry too, because waiting for a descriptor is not disk latency.
+        timer.shareEnded(share);
         if (ended && left.decrementAndGet() == 0) {
           end(share);
         }

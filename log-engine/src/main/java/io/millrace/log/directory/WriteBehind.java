@@ -32,7 +32,7 @@ final class WriteBehind {
   /** Writing fewer bytes costs less than waking another thread. */
   private static final int SMALL_BYTES = 64 << 10;
 
-  /** With more, a checkpoint would wait long for its turn on the flush loop. */
+  /** Limits how many writes a checkpoint has to wait for on the flush loop. */
   private static final int MAX_QUEUED_WRITES = 256;
 
   private static final long BACKLOG_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

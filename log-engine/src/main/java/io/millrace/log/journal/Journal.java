@@ -62,7 +62,10 @@ public final class Journal implements Closeable {
     void flush() throws IOException;
   }
 
-  /** Replays the creation of a log, on any thread. The replay flushes its records and the root. */
+  /**
+   * Recreates a log during replay, on any thread. The replay later flushes the log's records and
+   * the root directory.
+   */
   public interface Creator {
     void create(TopicPartitionId id) throws IOException;
   }

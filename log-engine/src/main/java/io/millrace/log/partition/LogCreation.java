@@ -81,7 +81,8 @@ public final class LogCreation implements Journal.Write {
   }
 
   /**
-   * Creates the files of a new log that a crash lost. The caller flushes the segment and the root.
+   * Creates the files of a new log that a crash lost. The caller flushes the segment and the root
+   * directory.
    */
   public static void restore(LogStorage storage, TopicPartitionId id) throws IOException {
     String directory = id.directoryName();

@@ -202,7 +202,8 @@ public final class LogRecovery {
     } else if (damage != null) {
       damage.remember(storage, directory);
     }
-    segments.get(segments.size() - 1).file(); // in the cache, it can take another file's descriptor
+    // Open the active segment. The cache can close another file to get a descriptor for it.
+    segments.get(segments.size() - 1).file();
     long highWatermark = Math.max(logStart, Math.min(checkpoint.highWatermark(), logEnd));
     long cleanedTo = Math.min(checkpoint.cleanedTo(), logEnd);
     return new RecoveredLog(
@@ -312,7 +313,7 @@ public final class LogRecovery {
   private void makeDurable() throws IOException {
     PartitionMetadata.force(storage, directory);
     String path = AtomicFile.join(directory, FlushUnit.EPOCHS_FILE);
-    // The file was flushed before it got its name, so the same content need not be written again.
+    // An existing file was flushed before its rename, so rewrite it only if the content differs.
     if (!Arrays.equals(AtomicFile.read(storage, path), epochs.encode())) {
       AtomicFile.writeUnsynced(storage, path, epochs.encode());
     }

@@ -68,7 +68,10 @@ public final class LogState {
   /** The first record that a queue may still need. Not stored, so a log opens with all held. */
   volatile long unfinishedFrom;
 
-  /** The end of the committed uploads. Not stored, so a log opens with all its segments held. */
+  /**
+   * The end of the committed uploads. It is not persisted, so local retention removes nothing from
+   * a reopened log until this is set.
+   */
   volatile EpochEnd uploaded = EpochEnd.UNKNOWN;
 
   private final String directory;
@@ -144,8 +147,8 @@ public final class LogState {
   }
 
   /**
-   * The records before this offset are in remote storage. After an unclean election this log may
-   * have other records than those, and then none counts. Any thread.
+   * The offset before which this log's records are in remote storage, or -1. It is also -1 if the
+   * log has diverged from the uploaded records after an unclean election. Any thread.
    */
   long uploadedEnd() {
     EpochEnd end = uploaded;

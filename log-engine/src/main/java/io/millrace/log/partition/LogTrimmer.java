@@ -119,7 +119,8 @@ final class LogTrimmer {
   }
 
   void truncateFullyAndStartAt(long offset) throws IOException {
-    // A tiered log cannot replay the records before its first segment, so it keeps their snapshot.
+    // A tiered log cannot replay the records before its first segment, so keep the producer
+    // snapshot at that offset.
     boolean keepsProducers =
         state.config.tier().enabled() && offset == state.segments.first().baseOffset();
     truncateFullyAndStartAt(
@@ -148,8 +149,8 @@ final class LogTrimmer {
     if (producers == null) {
       removeSnapshots(0, Long.MAX_VALUE);
     } else {
-      // After a crash here, the log can still begin at its former start and need the snapshot
-      // there.
+      // Keep the earlier snapshots. After a crash here, the log may still begin at its former start
+      // and need the snapshot at that offset.
       removeSnapshots(offset + 1, Long.MAX_VALUE);
       AtomicFile.writeUnsynced(state.storage, snapshotPath(offset), producers);
     }
@@ -415,8 +416,9 @@ final class LogTrimmer {
   }
 
   /**
-   * A crash or a truncation can lose the snapshot of a roll. Without it and the segment, the next
-   * start would forget producers whose batches are still in remote storage, and accept these again.
+   * Rebuilds the producer snapshot at the end of a segment, which a crash or a truncation can lose.
+   * If the segment were deleted without it, the next start would forget the producers of the
+   * uploaded batches, and accept duplicates from them.
    */
   private void restoreSnapshot(Segment segment, long end) throws IOException {
     try {
@@ -452,7 +454,10 @@ final class LogTrimmer {
             || isExpired(segment, config, nowMs));
   }
 
-  /** The retention of both tiers is up to the leader, which moves the log start. */
+  /**
+   * Whether a segment is uploaded and its local copy is due for removal. The total retention is
+   * applied by the leader, which moves the log start.
+   */
   private boolean isSurplusCopy(Segment segment, long bytesAfter, long nowMs) throws IOException {
     long mostBytes = state.config.tier().localRetentionBytes();
     return segment.nextOffset() <= state.uploadedEnd()

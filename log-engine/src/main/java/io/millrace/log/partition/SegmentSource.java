@@ -66,7 +66,8 @@ record SegmentSource(SegmentedLog log, LogState state, Segment segment, long end
   }
 
   /**
-   * What the log says about transactions and producers is complete only while it has the segment.
+   * Fails if the segment has been removed, because the log's transaction and producer state for it
+   * may then be incomplete.
    */
   private void requirePresent() throws IOException {
     if (!state.segments.floor(baseOffset()).equals(segment)) {
@@ -75,7 +76,10 @@ record SegmentSource(SegmentedLog log, LogState state, Segment segment, long end
     }
   }
 
-  /** Each roll stores a snapshot, so batches are replayed only if a crash has lost it. */
+  /**
+   * The producer snapshot at the end of the segment. Each roll stores a snapshot, so batches are
+   * replayed only if a crash has lost it.
+   */
   byte[] producersAtEnd() throws IOException {
     List<Segment> upToHere = new ArrayList<>(state.segments.snapshot());
     upToHere.removeIf(other -> other.baseOffset() >= baseOffset());

@@ -42,7 +42,7 @@ record SegmentedTier(SegmentedLog log, LogState state, LogTrimmer trimmer, LogHo
         () -> {
           Segment active = state.segments.active();
           long age = state.clock.wallMillis() - active.firstAppendMs();
-          // After a crash the time is taken from a record, so it can lie in the future.
+          // The age can be negative, because after a crash it is based on a record's timestamp.
           if (active.endPosition() > 0 && (age >= ageMs || age < 0)) {
             roll();
           } else if (state.flushedEnd < active.baseOffset() && log.waitsForFlush()) {
@@ -78,7 +78,7 @@ record SegmentedTier(SegmentedLog log, LogState state, LogTrimmer trimmer, LogHo
           long uploadedEnd = state.uploadedEnd();
           Segment active = state.segments.active();
           if (active.endPosition() > 0 && active.baseOffset() < uploadedEnd) {
-            roll(); // a follower does not roll where its leader does
+            roll(); // a follower's segment boundaries differ from those of the uploads
           }
           long left = bytes;
           long end = 0;

@@ -313,7 +313,7 @@ public final class Segment {
         }
         visitor.visit(batches);
       } catch (TooManyOpenFilesException e) {
-        throw e; // says nothing about the data
+        throw e; // this does not mean that the segment is damaged
       } catch (IOException e) {
         throw damaged(reached, batches.position(), "cannot be read: " + e.getMessage());
       }
@@ -470,7 +470,7 @@ public final class Segment {
       try {
         problem = batches.next();
       } catch (TooManyOpenFilesException e) {
-        throw e; // says nothing about the data
+        throw e; // this does not mean that the segment is damaged
       } catch (IOException e) {
         problem = "cannot be read: " + e.getMessage();
       }

@@ -384,7 +384,7 @@ public final class SegmentLoader {
       try {
         return run(batches, verifyFrom, batch -> null);
       } catch (TooManyOpenFilesException e) {
-        throw e; // says nothing about the data
+        throw e; // this does not mean that the segment is damaged
       } catch (IOException e) {
         return unreadable(e);
       }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A channel whose descriptor the {@link FileCache} may close between two calls. The next call opens
  * the file again, so a response that waits for a slow client holds no descriptor. It supports only
- * calls that name their position. Thread-safe.
+ * positional I/O. Thread-safe.
  */
 final class CachedChannel extends FileChannel {
 
@@ -103,7 +103,8 @@ final class CachedChannel extends FileChannel {
     try {
       result = call.on(open);
     } finally {
-      // After the write, because a flush that began during the write may not include it.
+      // Count the write after it ends, because a flush that began during the write may not include
+      // it.
       writes.incrementAndGet();
       cache.written(this);
       release();
@@ -135,13 +136,17 @@ final class CachedChannel extends FileChannel {
     return this;
   }
 
-  /** A failure is final, so the file's owner also learns of a flush that failed in the cache. */
+  /**
+   * Flushes the file. After one failure, every later flush fails too, so the owner also learns of a
+   * failed flush that the cache started.
+   */
   @Override
   public void force(boolean metaData) throws IOException {
     if (failedFlush == null && isOpen() && isFlushed() && isDetached()) {
       return;
     }
-    FileChannel open = acquire(); // first, because it may take the lock of the path
+    // Acquire before taking the flush lock, because this may take the path lock.
+    FileChannel open = acquire();
     try {
       synchronized (flushLock) {
         flush(open, metaData);

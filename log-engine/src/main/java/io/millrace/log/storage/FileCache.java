@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * forget a failed write of a closed file. Such files fill at most three quarters of the cache, so a
  * reader waits for a flush only if the process has no descriptor left.
  *
- * <p>Thread-safe. Locks are taken in this order: a path's, a channel's flush lock, this object's, a
- * channel's. Only the first two are held during I/O.
+ * <p>Thread-safe. Locks are taken in this order: the path lock, the channel's flush lock, this
+ * object's monitor, the channel's monitor. Only the first two are held during I/O.
  */
 final class FileCache {
   private static final Logger LOG = LoggerFactory.getLogger(FileCache.class);
@@ -34,7 +34,7 @@ final class FileCache {
   interface Source {
     FileChannel open(String path, boolean create) throws IOException;
 
-    /** Any descriptor, which is only held. */
+    /** Opens a placeholder descriptor to hold in reserve. */
     Closeable reserve() throws IOException;
 
     /** Whether the process has enough descriptors left for other work if the cache grows by one. */
@@ -116,13 +116,16 @@ final class FileCache {
     try {
       reopen(file);
       return true;
-    } catch (IOException e) { // its readers fail, and ask again
+    } catch (IOException e) { // the file's readers will get an error and retry
       LOG.debug("cannot keep a deleted file open path={}", file.path, e);
       return false;
     }
   }
 
-  /** Returns the oldest deleted file if there are too many. */
+  /**
+   * Keeps a deleted file open. If there are too many, returns the oldest one for the caller to
+   * close.
+   */
   private synchronized @Nullable CachedChannel keepDeleted(CachedChannel file) {
     if (flushed.remove(file) || unflushed.remove(file)) {
       deleted.add(file);
@@ -130,7 +133,7 @@ final class FileCache {
     return deleted.size() > maxDeleted() ? removeFirst(deleted) : null;
   }
 
-  /** Returns the acquired descriptor of a channel. */
+  /** Reopens a channel's file if necessary, and returns its descriptor, already acquired. */
   FileChannel reopen(CachedChannel file) throws IOException {
     for (String path = file.path; path != null; path = file.path) {
       synchronized (names.lockOf(path)) {
@@ -199,7 +202,10 @@ final class FileCache {
     return closeQuietly(detachIdle());
   }
 
-  /** The clock algorithm: unlike LRU, it needs no shared lock for a read of an open file. */
+  /**
+   * Takes the descriptor from an idle, flushed file; null if there is none. This uses the clock
+   * algorithm because, unlike LRU, it needs no shared lock when an open file is read.
+   */
   private synchronized @Nullable FileChannel detachIdle() {
     for (int left = 2 * flushed.size(); left > 0; left--) {
       CachedChannel file = removeFirst(flushed);
@@ -212,7 +218,7 @@ final class FileCache {
     return null;
   }
 
-  /** Called while the writer still holds the descriptor. */
+  /** Marks a file as unflushed. Called while the writer still holds the descriptor. */
   synchronized void written(CachedChannel file) {
     if (unflushed.remove(file) || flushed.remove(file)) {
       unflushed.add(file);
@@ -230,7 +236,9 @@ final class FileCache {
     return capacity / 4 * 3 - unflushed.size();
   }
 
-  /** Called after each write. */
+  /**
+   * Flushes the least recently written files while too many are unflushed. Called after each write.
+   */
   void limitUnflushed() throws IOException {
     while (unflushedFilesLeft() < 0) {
       flushOldest();

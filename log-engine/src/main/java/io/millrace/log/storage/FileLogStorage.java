@@ -69,7 +69,9 @@ public final class FileLogStorage implements LogStorage {
     return new FileLogStorage(root.toRealPath(), timer, maxCachedFiles);
   }
 
-  /** The share of each of a node's directories. Half of the limit is left for connections. */
+  /**
+   * The cache capacity of each log directory. Half of the open file limit is left for connections.
+   */
   public static int maxCachedFiles(int directories) {
     return SpareDescriptors.limit() / 2 / directories;
   }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FileNames {
 
-  /** Many, so that a slow rename in one log seldom delays another log. */
+  /** Striped locks. There are many, so that a slow rename in one log seldom delays another log. */
   private final Object[] locks = new Object[1_024];
 
   /** Guarded by this. */

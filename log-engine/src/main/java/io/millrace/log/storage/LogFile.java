@@ -42,8 +42,8 @@ public interface LogFile extends Closeable {
 
   /**
    * A part of the file, to be sent without passing through this process where the system can. It
-   * stays readable after the file was renamed or deleted, until it is closed. Of many deleted
-   * files, a cache keeps only the latest readable.
+   * stays readable after the file was renamed or deleted, until it is closed. If many cached files
+   * are deleted, only the most recently deleted ones stay readable.
    */
   Records slice(long position, int length) throws IOException;
 }

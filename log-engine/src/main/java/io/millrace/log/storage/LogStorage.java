@@ -69,8 +69,9 @@ public interface LogStorage {
   LogFile open(String path, boolean create) throws IOException;
 
   /**
-   * As {@link #open}, for files that stay open and can be many. Such a file may give up its
-   * descriptor while it is idle, so any of its calls can throw {@link TooManyOpenFilesException}.
+   * Like {@link #open}, for long-lived files that exist in large numbers, such as segments. Such a
+   * file may give up its descriptor while it is idle, so any of its calls can throw {@link
+   * TooManyOpenFilesException}.
    */
   default LogFile openCached(String path, boolean create) throws IOException {
     return open(path, create);

@@ -11,7 +11,8 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Works on many logs at once, because a disk does several flushes in little more time than one. The
- * caller does whatever no loop has begun, so the loops may be busy or not yet running.
+ * calling thread takes items too, so the work finishes even if the loops are busy or not yet
+ * running.
  */
 public record ParallelWork(List<EventLoop> loops) {
   /** Fewer items are not worth waking another thread. */
@@ -22,7 +23,10 @@ public record ParallelWork(List<EventLoop> loops) {
     void run(T item) throws IOException;
   }
 
-  /** Returns when no step is running any more. After a failure, the remaining items are skipped. */
+  /**
+   * Runs the step for each item, and waits until all steps have ended. After a failure, the
+   * remaining items are skipped.
+   */
   public <T> void forEach(Collection<T> items, Step<T> step) throws IOException {
     Queue<T> left = new ConcurrentLinkedQueue<>(items);
     Semaphore done = new Semaphore(0);

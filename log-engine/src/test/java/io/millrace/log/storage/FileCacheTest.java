@@ -267,7 +267,7 @@ class FileCacheTest {
     return file;
   }
 
-  /** Pushes out whatever can be closed. */
+  /** Opens enough other files to evict everything that the cache can close. */
   private List<FileChannel> crowd() throws IOException {
     List<FileChannel> others = new ArrayList<>();
     for (int i = 0; i < 3 * CAPACITY; i++) {

@@ -35,7 +35,10 @@ import org.jspecify.annotations.Nullable;
  * versions. Used once.
  */
 final class Connector {
-  /** With Netty's limit of 64 KiB, a consumer spends much of its time in system calls. */
+  /**
+   * Allows reads of up to 512 KiB. With Netty's limit of 64 KiB, a consumer spends much of its time
+   * in system calls.
+   */
   private static final AdaptiveRecvByteBufAllocator LARGE_READS =
       new AdaptiveRecvByteBufAllocator(64, 2048, 512 << 10);
 

@@ -48,9 +48,9 @@ public final class FrameDecoder extends ByteToMessageDecoder {
   }
 
   /**
-   * A decoder whose frames are arrays of their own, which the garbage collector frees. Bytes go
-   * there as they arrive; gathering a large frame in pooled memory first would copy it several
-   * times.
+   * A decoder that puts each frame into its own heap array, which the garbage collector frees.
+   * Bytes are copied there as they arrive, because collecting a large frame in pooled memory first
+   * would copy it several times.
    */
   static FrameDecoder toHeap(FrameLimits limits) {
     FrameDecoder decoder = new FrameDecoder(limits);

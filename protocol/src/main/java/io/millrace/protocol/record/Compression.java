@@ -170,7 +170,7 @@ public enum Compression {
    */
   abstract InputStream decompressing(ByteBuffer in) throws IOException;
 
-  /** Appends these bytes as one frame. */
+  /** Compresses these bytes, and appends them to {@code out} as one frame. */
   void compressTo(GrowingBytes out, byte[] in, int offset, int length, int level)
       throws IOException {
     try (OutputStream codec = compressing(out, level)) {
@@ -179,13 +179,14 @@ public enum Compression {
   }
 
   /**
-   * Like {@link #decompressAsStream} without a copy, for a buffer that is probably large enough.
+   * Like {@link #decompressAsStream}, but codecs can override it to avoid a copy. Used when the
+   * buffer is probably large enough.
    */
   void decompressInPlace(GrowingBytes out, ByteBuffer in, int maxBytes) throws IOException {
     decompressAsStream(out, in, maxBytes);
   }
 
-  /** Fills an empty buffer. Stops once it has more than {@code maxBytes}. */
+  /** Decompresses into an empty buffer. Stops once it has more than {@code maxBytes}. */
   final void decompressAsStream(GrowingBytes out, ByteBuffer in, int maxBytes) throws IOException {
     try (InputStream source = decompressing(in)) {
       while (out.transferFrom(source, maxBytes)) {
@@ -208,7 +209,7 @@ public enum Compression {
     return this == NONE ? in.slice() : decompress(in, maxBytes, new GrowingBytes(0));
   }
 
-  /** The same, and overwrites this memory. */
+  /** Decompresses into {@code out}, overwriting its content. */
   ByteBuffer decompress(ByteBuffer in, int maxBytes, GrowingBytes out) {
     if (this == NONE) {
       return in.slice();

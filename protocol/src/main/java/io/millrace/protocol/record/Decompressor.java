@@ -1,8 +1,8 @@
 package io.millrace.protocol.record;
 
 /**
- * Opens one batch after another, and decompresses them all into the same memory. For readers that
- * copy what they keep. Not thread-safe.
+ * Decompresses successive batches into one reused buffer, so callers must copy any data that they
+ * keep. Not thread-safe.
  */
 public final class Decompressor {
   private final GrowingBytes memory = new GrowingBytes(0);

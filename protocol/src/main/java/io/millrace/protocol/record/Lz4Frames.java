@@ -63,7 +63,7 @@ final class Lz4Frames {
     return new FrameInput(in.slice().order(ByteOrder.LITTLE_ENDIAN), false);
   }
 
-  /** Appends block after block, and stops once there are more than {@code maxBytes}. */
+  /** Decompresses blocks into {@code out}, and stops once it has more than {@code maxBytes}. */
   static void decompressTo(GrowingBytes out, ByteBuffer in, int maxBytes) throws IOException {
     FrameInput frames = new FrameInput(in.slice().order(ByteOrder.LITTLE_ENDIAN), false);
     frames.target = out;
@@ -86,7 +86,7 @@ final class Lz4Frames {
     private final XXHashFactory hashes = XXHashFactory.fastestInstance();
     private byte[] compressed = new byte[0];
 
-    /** If set, each block goes behind its bytes. */
+    /** If set, blocks are decompressed directly to the end of this buffer. */
     private @Nullable GrowingBytes target;
 
     private boolean inFrame;

@@ -10,9 +10,9 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over a batch's records in memory and creates a {@link Record} for each, or with {@link
- * #advance} creates nothing. Every length is checked against the bytes that are left before
- * anything is allocated for it.
+ * Iterates over a batch's records in memory and creates a {@link Record} for each. Use {@link
+ * #advance} to avoid that allocation. Every length is checked against the bytes that are left
+ * before anything is allocated for it.
  *
  * <pre>
  *   varint length | int8 attributes | varlong timestamp delta | varint offset delta

@@ -26,14 +26,20 @@ final class ZstdFrames {
         Codecs.uncloseable(out), RecyclingBufferPool.INSTANCE, level);
   }
 
-  /** Faster than a stream, because zstd sizes its tables for the input and copies nothing. */
+  /**
+   * Compresses in one call. That is faster than a stream, because zstd sizes its tables for the
+   * input and does not copy it.
+   */
   static void compressTo(GrowingBytes out, byte[] in, int offset, int length, int level) {
     byte[] frame = new byte[Math.toIntExact(Zstd.compressBound(length))];
     out.write(
         frame, 0, (int) Zstd.compressByteArray(frame, 0, frame.length, in, offset, length, level));
   }
 
-  /** Fills an empty buffer in one call. False if that is not possible; a stream finds out why. */
+  /**
+   * Decompresses into an empty buffer in one call. Returns false if that fails, and the caller then
+   * falls back to a stream, which reports any corruption.
+   */
   static boolean tryDecompressTo(GrowingBytes out, ByteBuffer in) {
     if (!in.hasArray()) {
       return false;

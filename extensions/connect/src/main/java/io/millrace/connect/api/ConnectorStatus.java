@@ -60,8 +60,8 @@ public record ConnectorStatus(String name, String type, Part connector, List<Par
   }
 
   /**
-   * One state for the whole. Connect itself calls a connector RUNNING even if all its tasks have
-   * failed.
+   * The combined state of the connector and its tasks. Connect itself calls a connector RUNNING
+   * even if all its tasks have failed.
    */
   public String state() {
     if (failed().findAny().isPresent()) {

@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** A database URL, with the login taken out of it. */
+/** A parsed database URL, with the credentials kept separately. */
 final class Database {
   private static final Pattern POSTGRES =
       Pattern.compile(
@@ -31,7 +31,7 @@ final class Database {
   Database(String url) {
     Matcher parts = POSTGRES.matcher(url);
     if (!parts.matches() || Pattern.compile("%(?!\\p{XDigit}{2})").matcher(url).find()) {
-      // The URL is not quoted, because a password cannot be found in a malformed one.
+      // The message omits the URL, because a password in a malformed URL cannot be redacted.
       throw new IllegalArgumentException(
           "the database URL must look like postgresql://USER@HOST:5432/DATABASE; give the password with --password-file");
     }
@@ -57,7 +57,10 @@ final class Database {
     return URLDecoder.decode(text.replace("+", "%2B"), UTF_8);
   }
 
-  /** With stringtype=unspecified, the server converts text to the type of the column. */
+  /**
+   * The JDBC URL. It defaults to stringtype=unspecified, so that the server converts text to the
+   * type of the column.
+   */
   String jdbcUrl() {
     Map<String, String> all = new TreeMap<>(parameters);
     all.putIfAbsent("stringtype", "unspecified");

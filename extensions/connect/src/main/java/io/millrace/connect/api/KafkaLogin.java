@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates the settings of Millrace's client, which has more defaults and short forms, for
- * Kafka's.
+ * Translates Millrace's client settings into Kafka's. Millrace's client has defaults and short
+ * forms that Kafka's lacks.
  */
 public final class KafkaLogin {
   private static final String SECURITY = "org.apache.kafka.common.security.";

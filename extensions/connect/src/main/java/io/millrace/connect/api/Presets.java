@@ -59,13 +59,15 @@ public final class Presets {
     config.put("slot.name", slotName(name));
     config.put("publication.name", slotName(name));
     config.put("publication.autocreate.mode", "filtered");
-    // Without a schema, nobody could read the defaults: Base64, and days or microseconds.
+    // The default encodings are unreadable without a schema: Base64 for decimals, and counts of
+    // days or microseconds for times.
     config.put("decimal.handling.mode", "string");
     config.put("time.precision.mode", "isostring");
-    // Otherwise the slot of a quiet table keeps the log of all the others.
+    // Without heartbeats, the slot of an idle table does not advance, and PostgreSQL keeps the WAL
+    // of all other tables.
     config.put("heartbeat.interval.ms", "10000");
     config.put("poll.interval.ms", "10");
-    // During its own retries, a task shows RUNNING. The worker restarts it instead.
+    // A task shows RUNNING while Debezium retries. Let it fail instead, and the worker restarts it.
     config.put("errors.max.retries", "0");
     if (rows) {
       config.put("transforms", "row");
@@ -80,7 +82,11 @@ public final class Presets {
     return table.contains(".") ? table : "public." + table;
   }
 
-  /** PostgreSQL allows 63 of [a-z0-9_]. Two connectors on one slot would each miss changes. */
+  /**
+   * The name of a connector's replication slot. PostgreSQL allows up to 63 characters from
+   * [a-z0-9_]. An altered name gets a hash, because two connectors that shared a slot would each
+   * miss changes.
+   */
   static String slotName(String connector) {
     String safe = connector.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9_]", "_");
     String shortened = safe.substring(0, Math.min(safe.length(), 45));

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /** Starts and stops a distributed Kafka Connect worker. */
 public final class ApacheRuntime implements ConnectRuntime {
   /**
-   * Jersey warns about Connect's own routes at each start. The field keeps the logger and its
-   * level.
+   * Jersey warns about Connect's own routes at each start. This reference keeps the logger from
+   * being garbage collected, which would reset its level.
    */
   private static final java.util.logging.Logger JERSEY =
       java.util.logging.Logger.getLogger("org.glassfish.jersey");
@@ -36,7 +36,8 @@ public final class ApacheRuntime implements ConnectRuntime {
   public void join(WorkerSettings settings, Keyring keyring, KnownSecrets secrets)
       throws IOException, InterruptedException {
     JERSEY.setLevel(java.util.logging.Level.SEVERE);
-    // The command handles signals, and its hook would turn a fatal error into a clean stop.
+    // The command handles signals itself. Halt on a fatal error, because the command's shutdown
+    // hook would report a clean stop.
     Exit.setShutdownHookAdder((name, hook) -> {});
     Exit.setExitProcedure((code, message) -> Runtime.getRuntime().halt(1));
     System.getProperties()

@@ -8,10 +8,11 @@ import org.apache.kafka.connect.runtime.isolation.Plugins;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the worker gives to the classes that Connect creates by name. There is one per process.
+ * The worker's state, for the classes that Connect instantiates by reflection. There is one per
+ * process.
  *
  * @param plugins null until Connect has started
- * @param pluginStamp of the plugins that are loaded
+ * @param pluginStamp the fingerprint of the loaded plugins
  */
 record Host(
     WorkerSettings settings,

@@ -11,8 +11,8 @@ import org.apache.kafka.connect.storage.Converter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The default for keys: a JSON object, or else text. Connect's JSON converter fails on a key such
- * as alice.
+ * The default key converter, which treats a key as a JSON object or else as text. Connect's JSON
+ * converter fails on a plain key such as {@code alice}.
  */
 public final class JsonKeys implements Converter {
   private final JsonConverter json = new JsonConverter();

@@ -32,8 +32,8 @@ public final class JsonRows implements Converter {
   private List<String> required = List.of();
 
   /**
-   * The setting "required" lists fields. A record without one fails here, where it can become a
-   * dead letter.
+   * Reads the setting "required", a list of field names. A record that lacks one of them fails in
+   * the converter, so that it can go to the dead letter topic.
    */
   @Override
   public void configure(Map<String, ?> configs, boolean isKey) {

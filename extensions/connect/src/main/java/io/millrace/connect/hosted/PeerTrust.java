@@ -22,7 +22,10 @@ final class PeerTrust extends TrustManagerFactorySpi implements X509TrustManager
     this.peers = peers;
   }
 
-  /** Connect's settings can choose a trust manager only by the name of its algorithm. */
+  /**
+   * Registers this class through a security provider, because Connect's settings can select a trust
+   * manager only by its algorithm name.
+   */
   static void register(Peers peers) {
     Security.addProvider(new Registration(new PeerTrust(peers)));
   }

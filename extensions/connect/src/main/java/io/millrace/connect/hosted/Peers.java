@@ -66,7 +66,10 @@ final class Peers {
     }
   }
 
-  /** Waits a little for the keys, so that the first tasks can log in. */
+  /**
+   * Publishes this worker's public key, and waits briefly for the encryption keys, which the first
+   * tasks need for their passwords.
+   */
   void join() throws InterruptedException {
     log.start();
     writeMissing();
@@ -86,7 +89,7 @@ final class Peers {
 
   boolean isWorker(PublicKey key) {
     if (!keyring.isWorker(key)) {
-      await(log.readToEnd()); // it may just have joined
+      await(log.readToEnd()); // the worker may have just joined
     }
     return keyring.isWorker(key);
   }

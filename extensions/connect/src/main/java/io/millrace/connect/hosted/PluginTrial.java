@@ -47,7 +47,7 @@ public final class PluginTrial implements PluginCheck {
       List<String> classes = new ArrayList<>();
       for (Class<? extends Connector> type : List.of(SourceConnector.class, SinkConnector.class)) {
         for (Connector connector : ServiceLoader.load(type, loader)) {
-          // These load further classes, and so find missing libraries.
+          // These calls load more classes, which reveals missing libraries.
           connector.config();
           connector.taskClass();
           classes.add(connector.getClass().getName());
@@ -61,7 +61,10 @@ public final class PluginTrial implements PluginCheck {
     }
   }
 
-  /** Reading all classes takes seconds, so the result is saved as service files for the worker. */
+  /**
+   * Finds plugins by scanning all classes. That takes seconds, so the result is saved as service
+   * files for the worker.
+   */
   private static List<String> scan(PluginSource source) throws IOException {
     Map<PluginType, List<String>> found = new TreeMap<>();
     new ReflectionScanner()
@@ -83,7 +86,7 @@ public final class PluginTrial implements PluginCheck {
             Files.newOutputStream(source.location().resolve("millrace-services.jar")))) {
       for (Map.Entry<PluginType, List<String>> type : found.entrySet()) {
         ZipEntry entry = new ZipEntry("META-INF/services/" + type.getKey().superClass().getName());
-        entry.setTime(0); // the same plugin gets the same checksums
+        entry.setTime(0); // keeps the checksums reproducible
         jar.putNextEntry(entry);
         jar.write(String.join("\n", type.getValue()).getBytes(UTF_8));
       }

@@ -100,7 +100,8 @@ final class Archives {
   }
 
   /**
-   * Returns false for a directory, and for the ._ files of macOS, which would be taken for jars.
+   * Extracts one entry, and returns false if it is skipped. It skips directories and the ._ files
+   * of macOS, which would be mistaken for jars.
    */
   private boolean write(String name, InputStream content) throws IOException {
     Path file = target.resolve(name).normalize();
@@ -127,7 +128,7 @@ final class Archives {
     return true;
   }
 
-  /** Writes a tar.gz file of directories, which are given by their names in it. */
+  /** Packs directories into a tar.gz file. The map's keys are their names in the archive. */
   static void pack(Map<String, Path> directories, Path archive) throws IOException {
     try (TarArchiveOutputStream tar =
         new TarArchiveOutputStream(

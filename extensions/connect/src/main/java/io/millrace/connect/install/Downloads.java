@@ -52,7 +52,7 @@ public final class Downloads {
   }
 
   /**
-   * A jar and what it needs at run time, or an archive alone.
+   * Downloads a jar with its runtime dependencies, or a single archive.
    *
    * @param excluded GROUP:ARTIFACT of dependencies to leave out
    */
@@ -72,7 +72,10 @@ public final class Downloads {
     }
   }
 
-  /** The resolver's innermost exception names the file, the repository and what went wrong. */
+  /**
+   * The message of the innermost transfer exception, which names the file, the repository and the
+   * problem.
+   */
   private static String reason(RepositoryException failure) {
     Throwable reason = failure;
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -101,7 +104,7 @@ public final class Downloads {
     }
   }
 
-  /** An installed Maven can have settings for all users. */
+  /** The Maven installation on the PATH, which may have global settings; null if there is none. */
   private static @Nullable Path mavenHome() throws IOException {
     for (String directory : System.getenv().getOrDefault("PATH", "").split(File.pathSeparator)) {
       Path mvn = Path.of(directory, "mvn");
@@ -150,7 +153,10 @@ public final class Downloads {
         .setTransferListener(new Progress());
   }
 
-  /** The resolver checks only what it downloads, and Maven keeps a file whose checksum is wrong. */
+  /**
+   * Verifies a file in the local repository. The resolver checks only what it downloads, and Maven
+   * keeps a file whose checksum is wrong.
+   */
   private static void checkLocalCopy(Path file) throws IOException {
     Path checksum = Path.of(file + ".sha1");
     if (Files.exists(checksum)

@@ -35,7 +35,7 @@ public final class Installer implements AutoCloseable {
   /** The top directory in an archive of {@link #pack}. */
   private static final String PACKAGE = "millrace-connect";
 
-  /** {@link RuntimeLoader} takes these from Millrace. */
+  /** Libraries that are not downloaded, because {@link RuntimeLoader} uses Millrace's copies. */
   private static final List<String> IN_MILLRACE =
       List.of("org.slf4j:*", "com.github.luben:*", "at.yawk.lz4:*", "org.xerial.snappy:*");
 
@@ -109,7 +109,9 @@ public final class Installer implements AutoCloseable {
         : List.of(checkAndPublish(staged, nameOf(file)));
   }
 
-  /** Without the version, so that a newer archive replaces the plugin. */
+  /**
+   * The plugin name for a file. It omits the version, so that a newer archive replaces the plugin.
+   */
   static String nameOf(Path file) {
     return file.getFileName()
         .toString()
@@ -193,7 +195,10 @@ public final class Installer implements AutoCloseable {
     delete(staging.resolve("replaced"));
   }
 
-  /** Puts back what an installation had moved aside when it was interrupted. */
+  /**
+   * Restores the directories that an interrupted installation had moved aside, and deletes the
+   * staging directory.
+   */
   private void cleanUp() throws IOException {
     for (File old :
         Objects.requireNonNullElse(staging.resolve("replaced").toFile().listFiles(), new File[0])) {

@@ -26,9 +26,11 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
 
-/** A worker's key pair, which stays the same, and its certificate, which follows its address. */
+/**
+ * A worker's permanent key pair, and its certificate, which is reissued for the current address.
+ */
 final class Identity {
-  /** The format needs a password. What protects the file is its permissions. */
+  /** PKCS12 requires a password. The file is protected by its permissions instead. */
   static final String STORE_PASSWORD = "millrace";
 
   private static final String ALIAS = "worker";
@@ -68,7 +70,10 @@ final class Identity {
     return generator.generateKeyPair();
   }
 
-  /** Other workers check only the key, but Jetty refuses requests for a host that is not listed. */
+  /**
+   * Creates a self-signed certificate. Other workers check only its key, but Jetty refuses requests
+   * for a host that it does not list.
+   */
   private static X509Certificate certificate(KeyPair keys, String host)
       throws IOException, GeneralSecurityException, OperatorCreationException {
     X500Principal name = new X500Principal("CN=Millrace Connect worker");

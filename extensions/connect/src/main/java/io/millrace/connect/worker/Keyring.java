@@ -38,7 +38,8 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>Ids are hashes of the keys, so workers that start at the same time cannot overwrite each
- * other. Reading the topic reveals no secret; writing to it makes one a worker (decision 341).
+ * other. Reading the topic reveals no secret; anyone who can write to it can join as a worker
+ * (decision 341).
  */
 public final class Keyring {
   private static final Logger LOG = LoggerFactory.getLogger(Keyring.class);
@@ -82,7 +83,8 @@ public final class Keyring {
   }
 
   /**
-   * The records that this worker should write: its public key, and its keys for all who lack them.
+   * The records that this worker should write: its public key, and the AES keys for each worker
+   * that lacks them.
    */
   public synchronized Map<String, byte[]> missingRecords() throws GeneralSecurityException {
     Map<String, byte[]> missing = new LinkedHashMap<>();

@@ -9,7 +9,7 @@ import java.util.Set;
  * The passwords that a worker has decrypted, to hide them where a plugin quotes one. Thread-safe.
  */
 public final class KnownSecrets {
-  /** Hiding shorter ones would make all messages unreadable. */
+  /** Shorter passwords are not hidden, because that would make all messages unreadable. */
   private static final int LENGTH_MIN = 4;
 
   private static final int COUNT_MAX = 10_000;

@@ -7,14 +7,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when to restart failed tasks: after 5 seconds, and then twice as late each time, up to a
- * minute.
+ * Decides when to restart failed tasks. The delay starts at 5 seconds and doubles each time, up to
+ * a minute.
  */
 final class RestartSchedule {
   private static final long FIRST_SECONDS = 5;
   private static final long LONGEST_SECONDS = 60;
 
-  /** A task that fails a while after each start must not begin with the shortest delay again. */
+  /**
+   * How long a task must go without failing before its backoff is reset. This keeps the delay
+   * growing for a task that fails shortly after each start.
+   */
   private static final long FORGET_SECONDS = 300;
 
   private final Map<String, History> histories = new HashMap<>();
@@ -25,7 +28,10 @@ final class RestartSchedule {
     @Nullable Long due;
   }
 
-  /** Takes the tasks that are failed at this second, and returns those to restart. */
+  /**
+   * Records which tasks are currently failed, and returns those that are due for a restart. Times
+   * are in seconds.
+   */
   Set<String> due(Set<String> failed, long now) {
     histories.values().removeIf(history -> now - history.lastFailed > FORGET_SECONDS);
     failed.forEach(

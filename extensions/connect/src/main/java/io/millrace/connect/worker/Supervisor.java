@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restarts what has failed on this worker, and leaves the rest to the others.
+ * Restarts the failed connectors and tasks of this worker. Each worker supervises its own.
  *
- * <p>Debezium's tasks hide that their database is down: a source starts and shows RUNNING, and a
- * sink fails for another reason. So the connection is tested whenever such a task changes its
+ * <p>Debezium's tasks do not report that their database is down: a source starts and shows RUNNING,
+ * and a sink fails for another reason. So the connection is tested whenever such a task changes its
  * state, and before it is restarted.
  */
 final class Supervisor {
@@ -73,7 +73,8 @@ final class Supervisor {
 
   private void restart(Part part) {
     LOG.warn("restarting {}, which failed with {}", part.title(), part.cause());
-    // Connect leaves it FAILED until it runs, so a slow start would be interrupted again and again.
+    // Connect reports FAILED until the task runs. Without this, a task that starts slowly would be
+    // restarted again and again.
     runtime.markRestarting(part);
     lastStates.remove(part.title());
     try {

@@ -102,7 +102,10 @@ public final class Worker {
     return true;
   }
 
-  /** False while an installation is still running, so that several plugins cause one restart. */
+  /**
+   * Whether the plugins differ from the loaded ones. False while an installation is running, so
+   * that installing several plugins causes only one restart.
+   */
   private boolean havePluginsChanged(String loaded) throws IOException {
     if (directory.pluginStamp().equals(loaded)) {
       return false;

@@ -34,7 +34,7 @@ public record WorkerSettings(
     String host,
     Map<String, String> login,
     Map<String, String> overrides) {
-  /** The name under which the check of other workers' certificates is registered. */
+  /** The algorithm name of the trust manager that checks other workers' certificates. */
   public static final String PEER_TRUST = "MillraceWorkers";
 
   private static final Pattern FIXED =
@@ -144,7 +144,7 @@ public record WorkerSettings(
     Map<String, String> defaults = new TreeMap<>();
     file.forEach((key, value) -> defaults.put((String) key, (String) value));
     if (overrides.containsKey("value.converter")) {
-      // Whoever names a converter expects its usual defaults.
+      // A user who chooses a converter expects its own defaults, not ours.
       defaults.keySet().removeIf(key -> key.startsWith("value.converter."));
     }
     return defaults;

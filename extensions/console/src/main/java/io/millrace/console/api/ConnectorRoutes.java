@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 
-/** The connectors of Kafka Connect. Changes need a worker's login, which nodes do not have. */
+/** Read-only routes for connectors. Changes need a worker's login, which nodes do not have. */
 final class ConnectorRoutes {
   record Config(Map<String, String> settings) {}
 

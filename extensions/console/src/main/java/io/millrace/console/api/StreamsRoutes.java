@@ -9,7 +9,7 @@ import io.millrace.console.http.Request;
 import io.millrace.console.http.Router;
 import java.util.List;
 
-/** Kafka Streams applications. */
+/** The routes for Kafka Streams applications. */
 final class StreamsRoutes {
   record Topology(List<StreamsDescription.Subtopology> subtopologies) {}
 

@@ -17,8 +17,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest value of each key in a topic. It continues where the last call ended, because a topic
- * can hold days of old values before it is compacted. Any thread.
+ * The latest value of each key in a topic. Each read continues where the last one ended, because a
+ * topic can hold days of old values before it is compacted. Any thread.
  */
 final class CompactedTopic {
   /** Bounds the memory. Each entry and each field counts with an estimate of its overhead. */
@@ -28,7 +28,10 @@ final class CompactedTopic {
   private static final int RECORDS_PER_READ = 5_000;
   private static final long READ_MILLIS = 5_000;
 
-  /** After a longer pause, compaction could have removed a tombstone that was not read. */
+  /**
+   * After this long without a read, the topic is read from the start again, because compaction
+   * could have removed a tombstone that was not read.
+   */
   private static final long FRESH_MILLIS = 600_000;
 
   private final String topic;

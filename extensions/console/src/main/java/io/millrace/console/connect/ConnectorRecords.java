@@ -109,7 +109,10 @@ final class ConnectorRecords {
     return all;
   }
 
-  /** A worker that is killed leaves its last status behind. */
+  /**
+   * Builds a task from its last status. The stored state is ignored if no worker is running,
+   * because a killed worker cannot update it.
+   */
   private static Connector.Task task(int id, Map<String, String> status, boolean hasWorkers) {
     String error = status.getOrDefault("error", "");
     return new Connector.Task(

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the connectors of workers whose topics are named as by {@code millrace connect start}:
- * after their group. Any thread.
+ * Finds the connectors of workers whose topics are named after their group, as {@code millrace
+ * connect start} names them. Any thread.
  */
 public final class Connectors {
   private static final String STATUS = "-status";
@@ -26,12 +26,13 @@ public final class Connectors {
   private static final String OFFSETS = "-offsets";
   private static final int CACHED_TOPICS = 6;
 
-  /**
-   * Shared by all users, so each use checks the permission. The least recently used comes first.
-   */
+  /** An LRU cache. All users share it, so permissions are checked on each access. */
   private final Map<Uuid, CompactedTopic> cache = new LinkedHashMap<>(16, 0.75f, true);
 
-  /** Goes by topics, because the group itself is removed some time after its last worker stops. */
+  /**
+   * Finds the worker groups by their topics, because a group itself is removed some time after its
+   * last worker stops.
+   */
   public List<String> groups(Caller caller) {
     return caller.admin().listTopics().join().stream()
         .map(TopicListing::name)

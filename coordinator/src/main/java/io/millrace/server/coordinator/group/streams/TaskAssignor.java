@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Standby tasks are in other processes than the active task and each other. If there are too
  *       few processes, there are fewer standby tasks. Those of one process are spread over all
  *       other threads, so that these share its work when it stops.
- *   <li>With {@link Priority#STATE}, the first rule gives way where it would cause a restore.
+ *   <li>With {@link Priority#STATE}, the load may stay uneven if balancing it would cause a
+ *       restore.
  * </ul>
  */
 final class TaskAssignor {
@@ -57,11 +58,16 @@ final class TaskAssignor {
     }
   }
 
-  /** What decides when an even load would take a task away from its state. */
+  /** Which goal wins when balancing the load would move a task away from its state. */
   enum Priority {
-    /** For members that have joined, which would otherwise get no work. */
+    /**
+     * Balances the load. Used when members have joined, because they would otherwise get no work.
+     */
     BALANCE,
-    /** Tasks with state stay in their thread or, if that has left, go to a standby's thread. */
+    /**
+     * Stateful tasks stay on their thread. If it has left, they move to a thread that has their
+     * standby.
+     */
     STATE
   }
 
@@ -216,8 +222,9 @@ final class TaskAssignor {
   }
 
   /**
-   * Only the thread that has a standby task can make it active without closing it. Another thread
-   * of the same process would have to restore a store that is kept in memory.
+   * Assigns open tasks to the threads that have their standbys. Only the thread that has a standby
+   * task can make it active without closing it. Another thread of the same process would have to
+   * restore a store that is kept in memory.
    */
   private void promoteStandbys(Set<Task> open, Predicate<Worker> mayTake) {
     Map<Task, List<Worker>> standbys = new TreeMap<>();
@@ -323,7 +330,8 @@ final class TaskAssignor {
     }
     BiPredicate<Worker, Task> fits =
         (worker, task) -> worker.total() < quota && isBelowShare(worker, owner(task));
-    // The threads of a process leave one by one, so the standby tasks may be needed in a moment.
+    // With STATE, standbys stay where they are. The threads of a process leave one by one, so more
+    // standbys may be needed in a moment.
     BiPredicate<Worker, Task> stays = priority == Priority.STATE ? (worker, task) -> true : fits;
     // First prefer threads that have the state, from a standby task or a former active task.
     for (Worker worker : workers.values()) {
@@ -378,8 +386,8 @@ final class TaskAssignor {
   }
 
   /**
-   * Of the processes that do not have the task yet, the thread that would take over the least from
-   * the task's owner, and then the one with the fewest tasks.
+   * Chooses a thread for a standby, in a process that does not have the task yet. It prefers the
+   * thread with the fewest standbys for the task's owner, and then the one with the fewest tasks.
    */
   private Worker leastLoadedWithout(Task task) {
     List<ProcessState> taken = placesOf(task);

@@ -43,7 +43,9 @@ public interface SourceLog {
   /** Threads that may wait for the disk. They reject tasks when too many wait. */
   Executor readers();
 
-  /** The same for a read from an offset on, which may have to wait for remote storage. */
+  /**
+   * Like {@link #readers()}, for a read at this offset, which may have to wait for remote storage.
+   */
   default Executor readers(long offset) {
     return readers();
   }
@@ -52,8 +54,8 @@ public interface SourceLog {
   LogRead read(long offset, int maxBytes, boolean committed);
 
   /**
-   * The same, but fails with {@code OFFSET_MOVED_TO_TIERED_STORAGE} instead of waiting for remote
-   * storage.
+   * Like {@link #read}, but fails with {@code OFFSET_MOVED_TO_TIERED_STORAGE} instead of waiting
+   * for remote storage.
    */
   default LogRead readLocal(long offset, int maxBytes, boolean committed) {
     return read(offset, maxBytes, committed);
