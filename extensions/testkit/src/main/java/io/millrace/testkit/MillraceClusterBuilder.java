@@ -34,7 +34,8 @@ public final class MillraceClusterBuilder {
           "log.cleaner.dedupe.buffer.size", "2097152",
           "num.network.threads", "1",
           // Leaders move only when the test says so.
-          "auto.leader.rebalance.enable", "false");
+          "auto.leader.rebalance.enable", "false",
+          "slow.broker.detection.enable", "false");
 
   private record Topic(String name, int partitions, Map<String, String> configs) {}
 
