@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.millrace.concurrent.Clock;
 import io.millrace.metadata.MetadataNode;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.server.config.Endpoint;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.coordinator.group.GroupCoordinator;
@@ -106,7 +107,11 @@ public final class Node implements AutoCloseable {
 
   /** The newest metadata of this node. */
   public MetadataImage image() {
-    return metadata().client().image();
+    return metadataClient().image();
+  }
+
+  public MetadataClient metadataClient() {
+    return metadata.client();
   }
 
   public MetadataNode metadata() {

@@ -15,7 +15,12 @@ public interface NodeProgress {
    *
    * @param forOthers whether the node cannot be ready until other nodes are started
    */
-  default void waiting(String forWhat, boolean forOthers) {}
+  default void waiting(String forWhat, boolean forOthers) {
+    waiting(forWhat);
+  }
+
+  /** The same, for a listener that needs only the text. */
+  default void waiting(String forWhat) {}
 
   /** Clients can use the node. */
   default void ready(Node node) {}

@@ -32,6 +32,26 @@ public record ConnectionConfig(
     }
   }
 
+  /** Without TLS or a login. */
+  public ConnectionConfig(
+      String clientId,
+      Duration connectTimeout,
+      int maxInFlight,
+      FrameLimits limits,
+      boolean shareFrames,
+      String softwareName,
+      String softwareVersion) {
+    this(
+        clientId,
+        connectTimeout,
+        maxInFlight,
+        limits,
+        shareFrames,
+        softwareName,
+        softwareVersion,
+        ConnectionSecurity.NONE);
+  }
+
   /**
    * Ten seconds, five requests in flight, frames as large as Kafka's brokers send, no frames
    * shared.
@@ -44,8 +64,7 @@ public record ConnectionConfig(
         FrameLimits.DEFAULT.withMaxFrameBytes(Integer.MAX_VALUE - 8),
         false,
         "millrace",
-        "1.0.0",
-        ConnectionSecurity.NONE);
+        "1.0.0");
   }
 
   public ConnectionConfig withConnectTimeout(Duration timeout) {

@@ -261,6 +261,16 @@ class TopicOperationsTest {
         .allMatch(name -> CreateTopics.collision(names, name) == null);
   }
 
+  @Test
+  void name_collidesWithExistingTopicsAndWithOtherNewOnes() {
+    MetadataImage image = created(three, new NewTopic("a.b", 1, 1));
+    List<String> alsoNew = List.of("c_d");
+
+    assertThat(CreateTopics.collision(image, alsoNew, "a_b")).isEqualTo("a.b");
+    assertThat(CreateTopics.collision(image, alsoNew, "c.d")).isEqualTo("c_d");
+    assertThat(CreateTopics.collision(image, alsoNew, "c_d")).isNull();
+  }
+
   private MetadataImage created(MetadataImage image, NewTopic... topics) {
     ControlDecision<CreateTopics.Response> decision =
         decide(image, new CreateTopics(List.of(topics), false));

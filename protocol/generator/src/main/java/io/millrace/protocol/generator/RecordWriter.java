@@ -27,7 +27,7 @@ final class RecordWriter {
     comment();
     open();
     constructor();
-    constructorWithoutOwnFields();
+    struct.fields().stream().filter(Field::isOwn).forEach(this::constructorBefore);
     builderMethods();
     if (top && schema.isResponse()) {
       throttled();
@@ -108,17 +108,16 @@ final class RecordWriter {
     out.line("}");
   }
 
-  /** Programs that call a constructor keep working when the struct gets fields of our own. */
-  private void constructorWithoutOwnFields() {
-    List<Field> kafkas = struct.fields().stream().filter(field -> !field.isOwn()).toList();
-    if (kafkas.size() == struct.fields().size()) {
-      return;
-    }
+  /**
+   * Programs that call a constructor keep working when the struct gets another field of our own.
+   */
+  private void constructorBefore(Field added) {
+    List<Field> earlier = struct.fields().subList(0, struct.fields().indexOf(added));
     List<String> parameters =
-        kafkas.stream().map(field -> Names.declaredType(field) + " " + field.name()).toList();
+        earlier.stream().map(field -> Names.declaredType(field) + " " + field.name()).toList();
     List<String> arguments =
         struct.fields().stream()
-            .map(field -> field.isOwn() ? field.defaultValue() : field.name())
+            .map(field -> earlier.contains(field) ? field.name() : field.defaultValue())
             .toList();
     out.line("");
     out.line("public " + struct.name() + "(" + String.join(", ", parameters) + ") {");

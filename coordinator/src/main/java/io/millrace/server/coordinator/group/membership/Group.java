@@ -55,7 +55,9 @@ public interface Group {
   long emptySince();
 
   /** Null if this coordinator has seen none. */
-  @Nullable Rebalance lastRebalance();
+  default @Nullable Rebalance lastRebalance() {
+    return null;
+  }
 
   /** The estimated heap of what the group keeps besides the values of its records. */
   default long unstoredBytes() {
