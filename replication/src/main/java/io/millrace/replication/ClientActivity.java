@@ -2,12 +2,18 @@ package io.millrace.replication;
 
 import io.millrace.concurrent.Clock;
 
-/** Whether clients use the replicas of this broker, so that a move could delay them. Any thread. */
+/**
+ * Tracks whether clients are using this broker's replicas, in which case a move could delay them.
+ * Any thread.
+ */
 public final class ClientActivity {
 
   private static final long IDLE_AFTER_NANOS = 500_000_000;
 
-  /** Keeps threads from writing to the same cache line for each request. */
+  /**
+   * The minimum time between updates, so that threads do not write to the same cache line for each
+   * request.
+   */
   private static final long PRECISION_NANOS = 10_000_000;
 
   private final Clock clock;
@@ -20,7 +26,7 @@ public final class ClientActivity {
     this.lastNanos = clock.monotonicNanos();
   }
 
-  /** A consumer has read records, or an in-sync replica has stored some. */
+  /** Called when a consumer has read records, or an in-sync replica has stored some. */
   void note() {
     long now = clock.monotonicNanos();
     if (now - lastNanos > PRECISION_NANOS) {

@@ -281,7 +281,8 @@ final class DirectoryMoves {
   /** Empties the copy and begins at the start of the log. */
   private void restart(Move move) {
     long start = move.from.logStartOffset();
-    // The last batch of a producer may be only in remote storage, and it may still be sent again.
+    // Copy the producer snapshot, because a producer may retry a batch that is only in remote
+    // storage.
     CompletableFuture<byte[]> producers =
         move.from.config().tier().enabled()
             ? CompletableFuture.supplyAsync(

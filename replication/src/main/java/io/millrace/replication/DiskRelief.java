@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps disks from filling up with records that remote storage has too. When less than a tenth of a
+ * Keeps disks from filling up with records that are already uploaded. When less than a tenth of a
  * disk is free, uploaded segments are removed before their local retention ends, from the replicas
  * that have the most of them.
  */

@@ -34,7 +34,10 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
 
   private static final Logger LOG = LoggerFactory.getLogger(FollowerPartition.class);
 
-  /** The fetcher's other partitions wait for this one, so it waits only briefly for the store. */
+  /**
+   * How long to wait for the object store. It is short, because the fetcher's other partitions wait
+   * too.
+   */
   private static final long STORE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final PartitionLog log;

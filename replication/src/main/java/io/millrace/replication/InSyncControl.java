@@ -109,7 +109,10 @@ final class InSyncControl {
     dropSlowFollowers();
   }
 
-  /** Proposes to go on without the followers on slow brokers, as far as the partition can. */
+  /**
+   * Proposes removing the followers on slow brokers from the ISR, as far as {@code
+   * min.insync.replicas} allows.
+   */
   void dropSlowFollowers() {
     if (isr.isProposed() || leader.isClosed() || accepted().stream().noneMatch(this::isAvoided)) {
       return;

@@ -160,7 +160,10 @@ final class LeaderPartition implements PartitionRole {
     };
   }
 
-  /** If the append loop hangs on its disk, this role outlives its epoch while heartbeats go on. */
+  /**
+   * Whether this broker is slow and the partition has a newer leader epoch. If the append loop
+   * hangs on its disk, it cannot end this role, although the broker's heartbeats continue.
+   */
   private boolean isReplacedAsSlow() {
     MetadataImage image = context.image().get();
     if (!image.isSlow(context.nodeId())) {

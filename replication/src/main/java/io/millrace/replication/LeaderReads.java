@@ -24,7 +24,7 @@ final class LeaderReads {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeaderReads.class);
 
-  // The timestamps with which ListOffsets asks for the borders of the tiers.
+  // The special timestamps with which ListOffsets asks for the boundaries of the tiers.
   private static final long EARLIEST_LOCAL_TIMESTAMP = -4;
   private static final long LAST_UPLOADED_TIMESTAMP = -5;
   private static final long FIRST_TO_UPLOAD_TIMESTAMP = -6;

@@ -9,9 +9,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /**
- * The states of a partition that wait for its append loop. Each upload makes a new one, which would
- * fill the queue of a loop whose disk hangs. So states of one partition epoch share a task.
- * Thread-safe.
+ * Partition states that are waiting for the append loop. States with the same partition epoch share
+ * one task, because each upload creates a state, and these would fill the queue of a loop whose
+ * disk hangs. Thread-safe.
  */
 final class QueuedStates {
   private final Map<Integer, PartitionImage> byPartitionEpoch = new TreeMap<>();

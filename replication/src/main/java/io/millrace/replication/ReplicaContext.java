@@ -77,7 +77,7 @@ public record ReplicaContext(
         TierContext.NONE);
   }
 
-  /** The constructor of release bea99cb. */
+  /** Kept for compatibility with release bea99cb. */
   public ReplicaContext(
       int nodeId,
       Clock clock,

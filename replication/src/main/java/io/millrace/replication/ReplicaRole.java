@@ -54,7 +54,10 @@ final class ReplicaRole {
   /** The newest applied state that has a leader; null before the first. */
   private volatile @Nullable PartitionImage lastWithLeader;
 
-  /** The state in which this replica will lead, once its log continues the uploaded records. */
+  /**
+   * The partition state with which this replica will become leader, once its log lines up with the
+   * end of the uploaded records.
+   */
   private @Nullable PartitionImage waitingToLead;
 
   private int partitionEpoch = -1;

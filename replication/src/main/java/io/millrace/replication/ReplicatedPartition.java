@@ -526,9 +526,12 @@ public final class ReplicatedPartition {
     states.submit(state, loop, newest -> role.apply(newest, onRole));
   }
 
-  /** A broker was marked as slow. */
+  /**
+   * Removes slow followers from the ISR if this replica leads. Called when a broker is marked as
+   * slow.
+   */
   void dropSlowFollowers() {
-    boolean unused = // the next check of the lag does it too
+    boolean unused = // if the queue is full, the next lag check drops them
         loop.tryExecute(
             () -> {
               if (role.now() instanceof LeaderPartition leader) {

@@ -6,7 +6,7 @@ import io.millrace.replication.tier.Leadership;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Shows a leader's role to the remote tier. */
+/** Adapts a {@link LeaderPartition} to the {@link Leadership} interface of the remote tier. */
 record TierLeadership(ReplicaRole role, LeaderPartition leader, Clock clock) implements Leadership {
   private static final long MARKER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 

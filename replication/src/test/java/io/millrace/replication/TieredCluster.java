@@ -274,7 +274,7 @@ final class TieredCluster implements AutoCloseable {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** It fetches only during {@link #catchUp}. */
+  /** A broker that fetches only during {@link #catchUp}. */
   final class Broker implements FetcherSource, LeaderEndpoint {
     final SimulatedStorage disk = new SimulatedStorage("disk");
     final SimulatedStorage spareDisk = new SimulatedStorage("spare");

@@ -9,7 +9,7 @@ import io.millrace.server.storage.StorageRequests;
 import io.millrace.server.storage.StorageUpkeep;
 import org.jspecify.annotations.Nullable;
 
-/** Connects the object store with a broker that has started: backups, restore and metrics. */
+/** Sets up backups, restore and the object store's metrics after the broker has started. */
 final class BackupService implements NodeService {
   private final NodeContext context;
   private final @Nullable ClusterStore store;

@@ -99,7 +99,7 @@ final class ListenerService implements NodeService {
     return Objects.requireNonNull(netty, "the ports are not bound");
   }
 
-  /** Puts something in front of the handlers. Must be called before {@link #dispatchTo}. */
+  /** Adds an interceptor in front of the handlers. Must be called before {@link #dispatchTo}. */
   void intercept(UnaryOperator<RequestProcessor> interceptor) {
     interceptors = interceptors.andThen(interceptor);
   }

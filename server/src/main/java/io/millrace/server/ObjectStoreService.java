@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens the object store before the broker starts, and closes it after the broker has stopped. */
 final class ObjectStoreService implements NodeService {
-  /** With its header, an array of a full MiB would take two regions of the garbage collector. */
+  /**
+   * Just under 1 MiB, because an array of a full MiB plus its header would take two regions of the
+   * garbage collector.
+   */
   private static final int CHUNK_BYTES = (1 << 20) - 64;
 
   private final NodeContext context;

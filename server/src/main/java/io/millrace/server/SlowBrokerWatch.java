@@ -58,7 +58,7 @@ final class SlowBrokerWatch implements PeerWatch.Network {
     metrics.add(
         out -> {
           MetadataImage image = metadata.image();
-          // With zeros for this broker, so that the series exist in a healthy cluster.
+          // Always include this broker, so that the series exist, with zeros, in a healthy cluster.
           Set<Integer> brokers = new TreeSet<>(image.slowBrokers().keySet());
           brokers.add(nodeId);
           for (int id : brokers) {
@@ -74,8 +74,9 @@ final class SlowBrokerWatch implements PeerWatch.Network {
   }
 
   /**
-   * Requests that wait for a hung disk cannot be answered, and block the answers behind them. A
-   * closed connection sends their clients to the new leaders without waiting for a timeout.
+   * Closes all connections when this broker loses a leadership because its disk hangs. Requests
+   * that wait for the disk block the responses behind them, so clients would otherwise find the new
+   * leaders only after a timeout.
    */
   static ImageListener disconnectWhenDiskHangs(int nodeId, NettyServer server) {
     return (delta, image) -> {

@@ -9,8 +9,9 @@ import io.millrace.metadata.request.ReportPeers;
 
 /**
  * Lets a voter start an election when the brokers agree that the node of the active controller does
- * not answer. Writes wait for its successor, and the quorum's own timeout can take seconds more.
- * Brokers send their reports to all voters when the controller is silent.
+ * not answer. Writes are blocked until there is a new controller, and the quorum's own election
+ * timeout can take seconds longer. Brokers send their reports to all voters when the controller is
+ * silent.
  */
 @ConfinedTo("the controller loop, while that controller is not active")
 final class FrozenController {

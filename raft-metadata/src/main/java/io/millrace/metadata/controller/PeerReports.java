@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The recent reports of brokers about each other, and what they agree on. */
 @ConfinedTo("the controller loop")
 final class PeerReports {
-  /** Brokers repeat their reports every second. */
+  /** How long a report stays valid. Brokers repeat their reports every second. */
   private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private record Received(ReportPeers report, long nanos) {}
@@ -33,8 +33,8 @@ final class PeerReports {
   }
 
   /**
-   * Why a broker is slow, if most of its observers say so; otherwise null. One is never enough,
-   * because the fault could be its own.
+   * Why a broker is slow, if most of its observers say so; otherwise null. At least two must agree,
+   * because a single observer could itself be at fault.
    */
   @Nullable Slowness agreedSlowness(int broker, List<Integer> observers) {
     List<Slowness> found =
@@ -42,7 +42,7 @@ final class PeerReports {
     return found.size() >= 2 && 2 * found.size() > observers.size() ? found.get(0) : null;
   }
 
-  /** Whether most of the observers that report find that a slow broker has not recovered. */
+  /** Whether a majority of the reporting observers say that a slow broker has not recovered. */
   boolean isUnsteady(int broker, List<Integer> observers) {
     List<ReportPeers> reports = of(observers);
     return 2 * reports.stream().filter(one -> one.unsteady().contains(broker)).count()

@@ -4,8 +4,8 @@ import io.millrace.concurrent.ConfinedTo;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How long a slow broker must be steady before it is used again. The time doubles whenever it is
- * slow again soon after its return, so a fault that comes and goes does not keep moving leaders.
+ * How long a slow broker must perform normally before it is used again. The time doubles whenever
+ * it is slow again soon after its return, so an intermittent fault does not keep moving leaders.
  */
 @ConfinedTo("the controller loop")
 final class Probation {
@@ -21,7 +21,10 @@ final class Probation {
     steadySince = now;
   }
 
-  /** Takes note of the state of a marked broker. Returns whether it has been steady long enough. */
+  /**
+   * Records whether a slow broker currently performs normally. Returns whether its probation is
+   * over.
+   */
   boolean observe(boolean steady, long now) {
     if (ended) {
       boolean relapse = now - endedAt < LONGEST_NANOS;

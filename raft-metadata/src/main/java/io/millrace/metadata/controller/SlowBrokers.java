@@ -110,7 +110,8 @@ final class SlowBrokers {
     } else if (!recovered.isEmpty()) {
       release(recovered.get(0), isEnabled(image) ? "it has recovered" : "detection is off");
     } else if (!marked.isEmpty() && image.revision() != electedAtRevision) {
-      // Any change can give a slow broker a partition, or give one of its partitions a successor.
+      // Check after every metadata change, because it may make a slow broker a leader, or add an
+      // in-sync replica that can take over from one.
       write(
           "avoid slow leaders",
           current -> Elections.awayFrom(current, current::isSlow, ELECTIONS_PER_WRITE),
@@ -158,7 +159,10 @@ final class SlowBrokers {
     return ring.observersOf(broker).stream().filter(id -> !marked.contains(id)).toList();
   }
 
-  /** This waits for no write, because a controller whose disk hangs cannot commit any. */
+  /**
+   * Hands over the quorum's leadership if this node is slow. It does not wait for the mark to be
+   * written, because a controller whose disk hangs cannot commit anything.
+   */
   private void handOverIfSlow(Set<Integer> marked, Set<Integer> found, long now) {
     Set<Integer> slow = new HashSet<>(marked);
     slow.addAll(found);
@@ -213,7 +217,10 @@ final class SlowBrokers {
     return new BrokerSessions.Owner(id, broker == null ? -1 : broker.epoch());
   }
 
-  /** If the write fails, the next check decides again. */
+  /**
+   * Writes the changes, and runs {@code onChange} if there were any. If the write fails, the next
+   * check decides again.
+   */
   private void write(
       String name, Function<MetadataImage, List<MetadataChange>> decide, Runnable onChange) {
     writing =

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param shuttingDown true from the start of a controlled shutdown
  * @param storage the state of its disks
  * @param membership whether its share of the partitions is changing
- * @param slowMark null if there is none; {@link MetadataImage#isSlow} says whether it counts
+ * @param slowMark null if the broker is not marked as slow; {@link MetadataImage#isSlow} says
+ *     whether the mark is still valid
  */
 public record BrokerImage(
     int id,

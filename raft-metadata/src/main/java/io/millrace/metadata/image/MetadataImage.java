@@ -66,7 +66,7 @@ public record MetadataImage(
   /** How long a broker may be down before its replicas are rebuilt on others; 0 for no limit. */
   public static final String HEAL_AFTER = "replica.heal.after.ms";
 
-  /** Whether the cluster moves work away from slow brokers. */
+  /** The config key that turns the detection of slow brokers on or off. */
   public static final String SLOW_DETECTION = "slow.broker.detection.enable";
 
   /** Whether a replica outside the ISR may lead the topic if no in-sync replica is alive. */
@@ -91,7 +91,10 @@ public record MetadataImage(
     return mark != null && mark.term() == term ? mark.slowness() : null;
   }
 
-  /** Whether the broker should lead, and be in an ISR, only where a partition needs it. */
+  /**
+   * Whether the broker is marked as slow. It should then be a leader or an ISR member only where a
+   * partition needs it.
+   */
   public boolean isSlow(int broker) {
     return slowness(broker) != null;
   }

@@ -5,8 +5,8 @@ package io.millrace.metadata.image;
  * so this has the same size however many there are.
  *
  * @param sequence grows by one with each manifest, and when tiering ends
- * @param manifest its name in the store; empty if there is none
- * @param startOffset where the partition starts, in whichever tier; -1 if it is not tiered
+ * @param manifest the manifest's name in the store; empty if there is none
+ * @param startOffset where the partition starts, counting both tiers; -1 if it is not tiered
  * @param endOffset one past the last uploaded record. It can be below the start
  * @param lastEpoch the leader epoch that wrote that record, or -1
  * @param bytes the size of the manifest's segments
@@ -29,7 +29,7 @@ public record RemoteLog(
     return Math.max(startOffset, endOffset);
   }
 
-  /** The same without the records before an offset. The start never moves back. */
+  /** A copy with the start advanced to this offset. The start never moves back. */
   public RemoteLog startingAt(long offset) {
     return new RemoteLog(
         sequence, manifest, Math.max(startOffset, offset), endOffset, lastEpoch, bytes);

@@ -5,8 +5,8 @@ import java.util.Locale;
 /**
  * Why a broker is much slower than its peers.
  *
- * @param delayMillis how long it takes
- * @param usualMillis how long its peers take
+ * @param delayMillis the broker's measured delay
+ * @param usualMillis the usual delay of its peers
  * @param directory the log directory; empty if the cause is not a disk
  */
 public record Slowness(Cause cause, long delayMillis, long usualMillis, String directory) {

@@ -23,7 +23,10 @@ public final class Memberships {
             : put(broker, Membership.JOINING));
   }
 
-  /** Lets the brokers that are down get their share of new partitions when they are back. */
+  /**
+   * Marks the brokers that are down as joining, so that they get their share of new partitions when
+   * they return.
+   */
   public static List<MetadataChange> passedOver(MetadataImage image) {
     List<MetadataChange> changes = new ArrayList<>();
     for (BrokerImage broker : image.cluster().brokers().values()) {

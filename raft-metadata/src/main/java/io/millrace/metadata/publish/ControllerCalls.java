@@ -112,7 +112,7 @@ final class ControllerCalls {
     if (request instanceof Heartbeat) {
       searchLater(call, SEARCH_NANOS);
     } else if (request instanceof ReportPeers report && !report.slow().isEmpty()) {
-      searchLater(call, RETRY_NANOS); // the slow node may be the controller's
+      searchLater(call, RETRY_NANOS); // the slow node may be the active controller
     }
     return call.answer;
   }

@@ -62,7 +62,10 @@ final class HandOver {
     return ended;
   }
 
-  /** As {@link #begin}, for a voter that is slow and keeps running. None of these takes over. */
+  /**
+   * Like {@link #begin}, for a voter that is slow but keeps running. None of the slow nodes is
+   * chosen as its successor.
+   */
   CompletableFuture<Void> beginAvoiding(Set<Integer> slowNodes) {
     avoided = Set.copyOf(slowNodes);
     return begin();

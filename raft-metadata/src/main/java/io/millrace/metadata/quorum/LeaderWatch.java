@@ -113,7 +113,10 @@ final class LeaderWatch implements AutoCloseable {
     }
   }
 
-  /** Other nodes agree that this leader does not answer. Its process may still be alive. */
+  /**
+   * Schedules an election, because other nodes agree that this leader does not answer. Its process
+   * may still be alive.
+   */
   void frozen(int leader) {
     Raft running = raft;
     if (running != null

@@ -183,7 +183,8 @@ public final class ImageReplay {
 
   private void setSlowMark(int id, @Nullable SlowMark mark, long revision) {
     BrokerImage broker = brokers.get(id);
-    // A controller of an older version keeps the key when the broker restarts or is removed.
+    // Ignore stale marks. A controller of an older version does not delete the key when the broker
+    // restarts or is removed.
     if (broker != null && revision > broker.epoch()) {
       touchedBrokers.add(id);
       brokers = brokers.with(id, broker.withSlowMark(mark));

@@ -10,16 +10,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records who this cluster is in its object store. The first request gives the cluster a random id,
- * because {@code cluster.id} can be configured and so need not be unique. Neither the id nor the
- * marker ever changes.
+ * Records in the metadata how this cluster identifies itself in its object store. The first request
+ * gives the cluster a random id, because {@code cluster.id} can be configured and so need not be
+ * unique. Neither the id nor the marker ever changes.
  *
  * <p>Every request writes, so the sender's image is up to date when it gets the answer.
  *
  * @param marker the key of the object that proves ownership of the prefix; empty if there is none
  *     yet
- * @param outdated whether the store has turned out to be newer than this metadata. That is
- *     permanent
+ * @param outdated whether the store has turned out to be newer than this metadata. Once set, it is
+ *     never cleared
  */
 public record ClaimStorage(String marker, boolean outdated) implements ControllerRequest<Result> {
   private static final String OUTDATED = "remote.storage.owner.outdated";

@@ -12,8 +12,8 @@ import io.millrace.protocol.Uuid;
  * A leader publishes a manifest, moves the start of a tiered partition, or ends its tiering. This
  * is where former leaders are fenced, so the store needs no conditional writes. Safe to repeat.
  *
- * @param wanted replaces the present state if it has the next sequence. With an earlier one, only
- *     its start counts
+ * @param wanted replaces the current state if it has the next sequence number. If it has an earlier
+ *     one, only its start offset is applied
  */
 public record CommitRemoteLog(
     int brokerId, Uuid topicId, int partition, int leaderEpoch, RemoteLog wanted)

@@ -227,7 +227,8 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
 
   /** A topic whose metrics would have the same name, because '.' becomes '_' there; or null. */
   public static @Nullable String collision(PersistentMap<String, Uuid> names, String name) {
-    // Tries both characters at each place, but goes on only where some topic begins like that.
+    // Try both '.' and '_' at each separator, and keep only the prefixes that some topic starts
+    // with.
     String[] parts = name.split("[._]", -1);
     List<String> spellings = List.of(parts[0]);
     for (int i = 1; i < parts.length; i++) {
@@ -244,7 +245,7 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
         .orElse(null);
   }
 
-  /** The same for the topics of an image and further names. */
+  /** Looks for a colliding name among the topics of an image and {@code alsoNew}. */
   public static @Nullable String collision(
       MetadataImage image, Iterable<String> alsoNew, String name) {
     PersistentMap<String, Uuid> names = image.topics().idsByName();

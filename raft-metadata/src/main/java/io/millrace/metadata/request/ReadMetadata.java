@@ -31,7 +31,10 @@ public record ReadMetadata(String prefix, long historyAfter, String from)
   /** About how much text a response has. */
   private static final int ENOUGH_CHARS = 1 << 20;
 
-  /** The same for a caller that reads page by page, and may stop after any of them. */
+  /**
+   * About how much text a response has if the caller reads page by page, and may stop after any
+   * page.
+   */
   private static final int PAGE_CHARS = 64 << 10;
 
   private static final String TOPICS = "/topics/";

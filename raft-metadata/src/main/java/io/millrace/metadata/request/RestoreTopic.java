@@ -26,13 +26,16 @@ public record RestoreTopic(
     implements ControllerRequest<Result> {
 
   /**
-   * @param leaderEpoch that of the last leader that uploaded
+   * @param leaderEpoch the epoch of the last leader that uploaded
    */
   public record Uploaded(RemoteLog log, int leaderEpoch) {}
 
   private static final String FIRST_PRODUCER_ID = "remote.storage.first.producer.id";
 
-  /** Lower ids may be in restored records, even if a broker was given them before the restore. */
+  /**
+   * The lowest producer id that is safe to use after a restore. Lower ids may occur in restored
+   * records, even if they were allocated to a broker before the restore.
+   */
   public static long firstProducerId(MetadataImage image) {
     String first = image.configs().get(ConfigResource.BROKER_DEFAULT, FIRST_PRODUCER_ID);
     return first == null ? 0 : Long.parseLong(first);

@@ -33,7 +33,10 @@ final class Tiering {
     return configs;
   }
 
-  /** What must be written together with a tiered topic. */
+  /**
+   * The change that enables the tiered storage feature, if it is still off. It must be written
+   * together with a tiered topic.
+   */
   static List<MetadataChange> turnOn(MetadataImage image) {
     return Feature.TIERED_STORAGE.level(image) > 0
         ? List.of()
@@ -57,7 +60,10 @@ final class Tiering {
     return check(image, context, topic, before, after);
   }
 
-  /** Checks a topic's own configs together. Each of them is valid by itself. */
+  /**
+   * Checks that a topic's own configs are consistent with each other. Each value has already been
+   * validated.
+   */
   static Result check(
       MetadataImage image,
       DecisionContext context,

@@ -3,9 +3,14 @@ package io.millrace.replication.health;
 import io.millrace.log.DiskDelay;
 import java.util.concurrent.TimeUnit;
 
-/** What one broker has measured of another, or of itself, with one entry for each round. */
+/**
+ * The delays that a broker has measured for a peer or for itself, with one entry per probe round.
+ */
 final class BrokerDelays {
-  /** Not a round number, so that probes do not always miss a stall that repeats on a timer. */
+  /**
+   * The probe interval. It avoids a round figure, so that probes do not keep missing a periodic
+   * stall.
+   */
   static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(210);
 
   private final Delays answers = new Delays();
@@ -26,7 +31,10 @@ final class BrokerDelays {
     }
   }
 
-  /** Silence is counted in rounds, so a pause of the observer does not add to it. */
+  /**
+   * Records a round without an answer. Silence is counted in rounds rather than clock time, so a
+   * pause of the observer does not add to it.
+   */
   void silent(long distanceNanos) {
     rounds++;
     silentNanos += ROUND_NANOS;

@@ -25,10 +25,10 @@ import java.util.function.Supplier;
 public final class PeerWatch {
   private static final int ROUNDS_PER_REPORT = 5;
 
-  /** With fewer, nobody can tell whether the observer or the other one is at fault. */
+  /** With fewer brokers, it is impossible to tell whether the observer or its peer is at fault. */
   private static final int MIN_BROKERS = 3;
 
-  /** The way to other nodes. No method may block. */
+  /** Sends probes and reports to other nodes. No method may block. */
   public interface Network {
     /** Asks a broker for its {@link PeerWatch#ownDisk}. Completes on any thread. */
     CompletableFuture<DiskDelay> probe(int broker);
@@ -85,7 +85,7 @@ public final class PeerWatch {
     closed = true;
   }
 
-  /** The answer to a probe. Any thread. */
+  /** The latest delay of this broker's disks, which it returns to probes. Any thread. */
   public DiskDelay ownDisk() {
     return ownDisk;
   }
@@ -143,7 +143,8 @@ public final class PeerWatch {
         }
       }
     }
-    // Writes wait for news to arrive, so it is sent in every round, and withdrawn at once.
+    // Producers are delayed until the controller learns of a slow broker. So report a new finding
+    // in every round, and withdraw it as soon as it ends.
     if (!slow.isEmpty() || hadNews || (anyMarked && own.rounds() % ROUNDS_PER_REPORT == 0)) {
       network.report(slow, unsteady);
     }

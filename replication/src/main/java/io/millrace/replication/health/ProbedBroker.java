@@ -11,7 +11,10 @@ import java.util.function.Supplier;
 final class ProbedBroker {
   private record Answer(long nanos, DiskDelay disk) {}
 
-  /** A refused connection says nothing about speed, and the controller finds dead brokers. */
+  /**
+   * A failed probe, which counts as no measurement. A refused connection says nothing about speed,
+   * and the controller detects dead brokers itself.
+   */
   private static final Answer FAILED = new Answer(Delays.UNKNOWN, DiskDelay.NONE);
 
   private final long epoch;
@@ -20,7 +23,10 @@ final class ProbedBroker {
   private final BrokerDelays delays = new BrokerDelays();
   private CompletableFuture<Answer> answer = CompletableFuture.completedFuture(FAILED);
 
-  /** The fastest answer so far. It is subtracted, because a distant broker is not a slow one. */
+  /**
+   * The shortest round trip so far. It is subtracted from each measurement, so that a distant
+   * broker does not look slow.
+   */
   private long distanceNanos = Long.MAX_VALUE;
 
   ProbedBroker(long epoch, Clock clock, Supplier<CompletableFuture<DiskDelay>> probe) {

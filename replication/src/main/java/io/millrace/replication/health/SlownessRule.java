@@ -6,18 +6,20 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares a broker with its peers. A delay counts only if it is long in itself and many times the
- * usual one, which is the median of the peers. Pure.
+ * Compares a broker with its peers. A delay counts only if it exceeds both a fixed threshold and a
+ * multiple of the peers' median. Pure.
  *
  * @param peers the observer and the other brokers that it probes, except those marked as slow
  */
 record SlownessRule(BrokerDelays broker, List<BrokerDelays> peers) {
   static final long HARMLESS_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /** A process that has just started is slow for a while. */
+  /** The first rounds are ignored, because a process that has just started is slow for a while. */
   private static final int WARM_UP_ROUNDS = 48;
 
-  /** A pause of one second is shorter. */
+  /**
+   * How many unanswered rounds count as a stall. This is enough to tolerate a pause of one second.
+   */
   private static final int SILENT_ROUNDS = 6;
 
   private static final int HUNG_ROUNDS = 14;
@@ -25,10 +27,16 @@ record SlownessRule(BrokerDelays broker, List<BrokerDelays> peers) {
 
   private static final Limit SLOW = new Limit(Delays.ROUNDS, 80, HARMLESS_NANOS, 10);
 
-  /** Stricter than {@link #SLOW}, so that a broker near that limit does not come and go. */
+  /**
+   * The limit for recovery. It is stricter than {@link #SLOW}, so that a broker near that limit
+   * does not flap.
+   */
   private static final Limit UNSTEADY = new Limit(30, 90, HARMLESS_NANOS / 2, 5);
 
-  /** A percentile of some rounds must stay below the floor, or below a multiple of the usual. */
+  /**
+   * Over the last {@code rounds}, this percentile of the delays must stay below the floor, or below
+   * {@code factor} times the peers' delay.
+   */
   private record Limit(int rounds, int percentile, long floorNanos, int factor) {}
 
   /** Why the broker is slow; null if it is not. */
@@ -72,15 +80,18 @@ record SlownessRule(BrokerDelays broker, List<BrokerDelays> peers) {
     if (delays.countAtLeast(limit.floorNanos, rounds) < needed) {
       return null;
     }
-    // Peers that slow down together cross the limit a few rounds apart. Their higher percentile
-    // rises first, so the broker that happens to be ahead does not stand out.
+    // Compare with a higher percentile of the peers, which rises sooner. When all brokers slow down
+    // together, they cross the limit a few rounds apart, and the first one must not look slow.
     long usual = usual(cause, (100 + limit.percentile) / 2, rounds);
     return usual >= 0 && delays.countAtLeast(limit.factor * usual, rounds) >= needed
         ? slowness(cause, delays.percentile(limit.percentile, rounds), usual)
         : null;
   }
 
-  /** The upper median, so that half of the peers being slow makes that the usual speed. */
+  /**
+   * The median of this percentile over the peers. It is the upper median, so if half of the peers
+   * are slow, their delay counts as normal.
+   */
   private long usual(Slowness.Cause cause, int percentile, int rounds) {
     long[] known =
         peers.stream()

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 public final class SlowReplicaRule {
   private SlowReplicaRule() {}
 
-  /** Whether a move needs this replica in the set, and waits for none but slow ones. */
+  /**
+   * Whether a move needs this replica in the ISR, and all target replicas that are still missing
+   * are slow.
+   */
   public static boolean holdsUp(
       @Nullable Reassignment move, int replica, List<Integer> isr, IntPredicate slow) {
     return move != null
@@ -21,7 +24,7 @@ public final class SlowReplicaRule {
         && move.target().stream().allMatch(id -> isr.contains(id) || slow.test(id));
   }
 
-  /** The set without the slow followers that it can spare. */
+  /** The ISR after removing as many slow followers as {@code minInSync} allows. */
   public static List<Integer> shrink(
       List<Integer> isr, int leader, int minInSync, IntPredicate slow) {
     List<Integer> rest = new ArrayList<>(isr);

@@ -11,9 +11,10 @@ import java.util.List;
  * What a replica needs to continue after the uploaded records without having them.
  *
  * @param epochs where each leader epoch ends among these records, the oldest first
- * @param producers their snapshot at the end; empty before the first upload
+ * @param producers the producer snapshot at the end offset; empty before the first upload
  * @param aborting the producers whose transaction is open at the end and was aborted later. All
- *     others that are open there were committed, because only decided records are uploaded
+ *     others that are open there were committed, because only records below the last stable offset
+ *     are uploaded
  */
 @SuppressWarnings("ArrayRecordComponent") // never changed or compared
 record EndState(

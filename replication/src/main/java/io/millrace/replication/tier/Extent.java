@@ -9,7 +9,7 @@ import java.util.List;
  * An entry of a manifest: one uploaded segment, or a page that lists many.
  *
  * @param maxTimestamp the largest timestamp of its records, or -1
- * @param newestMs what retention takes as the time of its newest record
+ * @param newestMs the time of its newest record, for the purpose of retention
  */
 record Extent(
     String name,
@@ -35,7 +35,7 @@ record Extent(
     return extents.stream().mapToLong(Extent::bytes).sum();
   }
 
-  /** Those of a sorted list that end after an offset. */
+  /** The extents of a sorted list that end after an offset. */
   static List<Extent> from(List<Extent> extents, long offset) {
     int first = 0;
     while (first < extents.size() && extents.get(first).endOffset <= offset) {

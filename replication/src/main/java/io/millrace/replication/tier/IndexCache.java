@@ -11,10 +11,13 @@ import java.util.concurrent.CompletableFuture;
  * Thread-safe.
  */
 final class IndexCache {
-  /** Parsed objects take about twice their stored size, plus this. */
+  /** The overhead per entry. A parsed object takes about twice its stored size in addition. */
   private static final int ENTRY_BYTES = 512;
 
-  /** A read needs a manifest, a page and an index at once, however large they are. */
+  /**
+   * This many entries are kept regardless of their size, because a read needs a manifest, a page
+   * and an index at once.
+   */
   private static final int MIN_ENTRIES = 3;
 
   private record Entry(Object value, long bytes) {}
@@ -28,7 +31,7 @@ final class IndexCache {
     this.capacityBytes = capacityBytes;
   }
 
-  /** Already complete if the object is cached. */
+  /** Downloads and parses an object. If it is cached, the future is already complete. */
   @SuppressWarnings("unchecked") // the suffix of a key determines its type
   <T> CompletableFuture<T> get(ObjectStore store, String key, ObjectFormat.Reader<T> reader) {
     CompletableFuture<T> result = new CompletableFuture<>();
@@ -79,7 +82,7 @@ final class IndexCache {
     usedBytes -= removed == null ? 0 : removed.bytes;
   }
 
-  /** Whether indexes may be loaded before they are needed, without displacing those in use. */
+  /** Whether there is room to prefetch indexes without evicting those in use. */
   boolean hasRoomAhead(SegmentIndex typical) {
     return 64L * (typical.blocks().size() + typical.aborted().size()) < capacityBytes / 16;
   }

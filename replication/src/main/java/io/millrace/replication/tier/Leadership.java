@@ -6,13 +6,16 @@ import io.millrace.log.TransactionMarker;
 public interface Leadership {
   int epoch();
 
-  /** Whether the role lasts and was confirmed recently. Any thread. */
+  /** Whether this replica is still the leader, and that was confirmed recently. Any thread. */
   boolean isHeld();
 
   /** Appends a marker without waiting for its commit. On the append loop. */
   void append(TransactionMarker marker);
 
-  /** Ends the work of a former leader early. Safety does not depend on it. */
+  /**
+   * Throws if the leadership may have ended, so that a former leader stops early. Safety does not
+   * depend on this check.
+   */
   default void require() {
     if (!isHeld()) {
       throw new IllegalStateException("leader epoch " + epoch() + " may have ended");

@@ -48,7 +48,8 @@ final class ManifestWriter {
   }
 
   /**
-   * If only the first of the segments can be uploaded, the manifest ends with those.
+   * Uploads the segments, and then the manifest. If a later segment fails, the manifest ends with
+   * those that were uploaded before it.
    *
    * @param onPartialFailure told why the others failed
    */
@@ -86,7 +87,8 @@ final class ManifestWriter {
   }
 
   /**
-   * A page that becomes the first entry is unpacked, so that its segments can expire one by one.
+   * Removes the expired entries. A page that becomes the first entry is unpacked, so that its
+   * segments can expire one by one.
    */
   private CompletableFuture<Void> dropExpired() {
     while (!extents.isEmpty() && extents.get(0).endOffset() <= startOffset) {
@@ -155,7 +157,10 @@ final class ManifestWriter {
     }
   }
 
-  /** The list is: the oldest segments, then pages, then the newest segments. */
+  /**
+   * Moves segments into a new page once there are enough. A manifest lists its oldest segments
+   * directly, then the pages, and then its newest segments.
+   */
   private CompletableFuture<Void> writePage() {
     int first = PAGE_SEGMENTS;
     for (int i = 0; i < extents.size(); i++) {

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * The frame of manifests, pages and indexes. The checksum also covers the key, so an object that
- * was replaced by another valid one counts as damaged.
+ * The common envelope of manifests, pages and indexes. The checksum also covers the key, so an
+ * object that was replaced by another valid one counts as damaged.
  *
  * <pre>
  *   version, 1 : int16 | content | crc32c of the key and all before : int32

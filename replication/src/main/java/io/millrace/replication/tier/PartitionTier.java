@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Connects a replica's log with the remote tier of its partition. Every replica has one, and it
  * does nothing unless the topic is or was tiered.
  *
- * <p>Uploaded records are final. A log that lacks them, or has others in their place, is emptied
- * and continues after them. That one rule serves new replicas, unclean elections and restored
- * clusters.
+ * <p>Uploaded records are final. A log that lacks them, or has different records at their offsets,
+ * is emptied and continues after them. This rule covers new replicas, unclean elections and
+ * restored clusters.
  */
 @SingleWriter
 public final class PartitionTier {
@@ -29,14 +29,17 @@ public final class PartitionTier {
   final TierErrors errors;
   final LongAdder uploadedBytes = new LongAdder();
 
-  /** Brings answers to the append loop. Only a few per partition can be outstanding. */
+  /** Runs callbacks on the append loop. Only a few per partition can be outstanding. */
   final Executor loop;
 
   private final Supplier<LogConfig> config;
   private final TieredReads reads;
   private volatile RemoteLog remote = RemoteLog.NONE;
 
-  /** A start that the controller has confirmed, but the metadata here may not show yet. */
+  /**
+   * A start offset that the controller has confirmed, but that this broker's metadata may not show
+   * yet.
+   */
   private volatile long deletedBefore;
 
   private volatile @Nullable Uploader uploader;
@@ -84,7 +87,8 @@ public final class PartitionTier {
 
   /** The first offset in either tier. */
   public long startOffset() {
-    long localStart = log.logStartOffset(); // first: it moves only after the remote end has
+    // Read the local start first, because it advances only after the remote end has.
+    long localStart = log.logStartOffset();
     RemoteLog now = remote;
     return now.hasRecords() ? Math.max(now.startOffset(), deletedBefore) : localStart;
   }
@@ -137,11 +141,11 @@ public final class PartitionTier {
     if (fetchOffset < localStart) {
       return fetchOffset < now.endOffset();
     }
-    if (lastEpoch < 0) { // a new replica saves the copy, unless the store is down
+    if (lastEpoch < 0) { // a new replica skips the uploaded records, unless the store is down
       Uploader running = uploader;
       return fetchOffset <= now.startOffset() && running != null && !running.isFailing();
     }
-    // The logs may diverge before this one starts, where it has no epochs to compare.
+    // The logs may diverge before the leader's local start, where it has no epochs to compare.
     return !inSync
         && lastEpoch != now.lastEpoch()
         && lastEpoch < log.localTier().epochAt(localStart);
@@ -163,7 +167,10 @@ public final class PartitionTier {
 
   // ---- append loop
 
-  /** Takes the state of the next image, and returns whether the start has moved. */
+  /**
+   * Applies the remote state from a new metadata image, and returns whether the start offset has
+   * moved.
+   */
   public boolean apply(RemoteLog next) {
     RemoteLog before = remote;
     if (next.equals(before)) {
@@ -178,7 +185,10 @@ public final class PartitionTier {
     return next.startOffset() != before.startOffset();
   }
 
-  /** Call this only if the log {@link #continuesUploaded}, and before it serves clients. */
+  /**
+   * Aligns the high watermark and the log start with the remote tier. Call this only if the log
+   * {@link #continuesUploaded}, and before it serves clients.
+   */
   public void prepareToLead() {
     if (remote.isActive()) {
       log.setHighWatermark(Math.min(remote.nextOffset(), log.durableEndOffset()));
@@ -215,7 +225,10 @@ public final class PartitionTier {
     }
   }
 
-  /** Commits a new start of both tiers. Needs no store. Completes on the append loop. */
+  /**
+   * Commits a new start offset for both tiers, without calling the object store. Completes on the
+   * append loop.
+   */
   public CompletableFuture<Void> deleteBefore(long offset, int leaderEpoch) {
     return context
         .committer

@@ -70,7 +70,7 @@ public final class RemoteObjects {
             });
   }
 
-  /** Fails if the store has a later commit, which means that the metadata have been set back. */
+  /** Fails if the store has a later commit, which means that the metadata have been rolled back. */
   CompletableFuture<Void> requireNoCommitAfter(long sequence) {
     String after = prefix + COMMITTED + String.format(Locale.ROOT, "%020d", sequence + 1);
     return store
@@ -115,7 +115,7 @@ public final class RemoteObjects {
     return name.isEmpty() ? List.of() : List.of(prefix + COMMITTED + name, manifestKey(name));
   }
 
-  /** For a page, this leaves out the segments that it lists. */
+  /** The keys of an extent's objects. For a page, this leaves out the segments that it lists. */
   List<String> keysOf(Extent extent) {
     return extent.isPage()
         ? List.of(pageKey(extent))

@@ -24,8 +24,8 @@ record RemoteRange(
   }
 
   /**
-   * The batches of the blocks before the first damaged one. If there are none, the cache forgets
-   * the object.
+   * Returns the batches up to the first damaged block. If there are none, the object is evicted
+   * from the cache.
    *
    * @throws UncheckedIOException if the first block is damaged
    */

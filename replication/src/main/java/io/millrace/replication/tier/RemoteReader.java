@@ -30,8 +30,8 @@ final class RemoteReader {
   private static final long BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /**
-   * A failed read. It is reported once. Clients repeat a failed fetch at once, so the next one
-   * waits for a new download instead.
+   * A failed read, which is reported to only one fetch. Clients retry at once, so the next fetch
+   * waits for a new download instead of failing too.
    */
   private record Failure(long offset, long nanos, Throwable cause, AtomicBoolean reported) {}
 
@@ -60,7 +60,9 @@ final class RemoteReader {
             .isPresent();
   }
 
-  /** The download goes on when the fetch that asked for it has ended. */
+  /**
+   * Loads records into the cache. The download continues even if the fetch that asked for it ends.
+   */
   CompletableFuture<Void> load(long offset, int maxBytes) {
     Failure recent = failedWithin(BACKOFF_NANOS, offset);
     if (recent != null) {
@@ -210,7 +212,8 @@ final class RemoteReader {
     if (size == 0) {
       return nothing(offset);
     }
-    // A small slice in a waiting response would keep a whole evicted download on the heap.
+    // Copy small slices. In a queued response, a slice would keep the whole download on the heap
+    // after its eviction.
     ByteBuffer selected = bytes.slice(start, size);
     return new LogRead.Data(
         size < MAX_READ_BYTES / 8 ? MemoryRecords.copyOf(selected) : MemoryRecords.wrap(selected),

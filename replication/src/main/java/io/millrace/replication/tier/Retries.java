@@ -1,6 +1,6 @@
 package io.millrace.replication.tier;
 
-/** Pauses work that keeps failing for a growing number of ticks. One thread changes it. */
+/** A backoff for work that keeps failing, counted in ticks. Only one thread changes it. */
 final class Retries {
   private static final long MAX_PAUSE_MS = 15_000;
 

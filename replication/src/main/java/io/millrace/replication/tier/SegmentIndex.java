@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /**
- * Divides an uploaded segment into blocks of whole batches. A block has its own checksum, because
- * that of a batch covers neither its offset nor its leader epoch.
+ * Divides an uploaded segment into blocks of whole batches. A block has its own checksum, because a
+ * batch's CRC covers neither its offset nor its leader epoch.
  *
  * @param aborted every aborted transaction with records in the segment, by its first offset. So a
  *     read needs neither later segments nor the local log
@@ -41,7 +41,10 @@ record SegmentIndex(List<Block> blocks, List<AbortedTransaction> aborted) {
     }
   }
 
-  /** The blocks from an offset on that fit into a size, and at least one if there are any. */
+  /**
+   * The blocks from an offset on that fit into {@code maxBytes}. The first one is included even if
+   * it is larger.
+   */
   List<Block> blocksFrom(long offset, int maxBytes) {
     int first = firstWhere(block -> block.endOffset > offset);
     if (first == blocks.size()) {

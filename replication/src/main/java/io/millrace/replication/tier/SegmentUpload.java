@@ -14,8 +14,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A local segment that is checked and indexed for its upload. The store reads it once more, and
- * gets only bytes that match the index, because the local copies are deleted afterwards.
+ * A local segment that has been verified and indexed for upload. Its bytes are checked against the
+ * index again when the store reads them, because the local copies are deleted afterwards.
  */
 final class SegmentUpload implements ObjectContent {
   private static final int BLOCK_BYTES = 64 << 10;
@@ -29,7 +29,7 @@ final class SegmentUpload implements ObjectContent {
   private @Nullable Block buffered;
 
   /**
-   * Reads the disk.
+   * Reads the segment from disk, verifies it and builds its index.
    *
    * @param from the end of the previous upload. It is inside the segment if another replica made it
    */

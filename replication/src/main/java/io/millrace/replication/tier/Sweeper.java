@@ -18,14 +18,17 @@ import java.util.concurrent.TimeUnit;
 /**
  * Deletes the objects of a partition that are no longer needed.
  *
- * <p>A manifest refers only to what its predecessor did, and to objects that were written for its
- * own sequence. So if a committed manifest does not refer to an object of its own or an earlier
- * sequence, no later one will. That stays true however late the deletion arrives, and whoever leads
- * by then.
+ * <p>A manifest refers only to objects of its predecessor, and to objects that were written for its
+ * own sequence number. So if a committed manifest does not refer to an object of its own or an
+ * earlier sequence, no later one will. That stays true however late the deletion arrives, and
+ * whoever leads by then.
  */
 @ConfinedTo("the append loop of the partition's log")
 final class Sweeper {
-  /** A write that timed out can create its object much later, and only a listing finds that. */
+  /**
+   * How often to list the partition's objects. A write that timed out can create its object much
+   * later, and only a listing finds that.
+   */
   private static final long LISTING_NANOS = TimeUnit.HOURS.toNanos(1);
 
   private static final int MAX_KEYS = 1000;
@@ -62,7 +65,10 @@ final class Sweeper {
     nextListingNanos = clock.monotonicNanos();
   }
 
-  /** Keeps it for a while, because a follower whose metadata lag behind may still ask for it. */
+  /**
+   * Schedules a replaced manifest for deletion. It is kept for a while, because a follower with
+   * stale metadata may still ask for it.
+   */
   void discardManifest(String name) {
     replaced.add(new Replaced(name, clock.monotonicNanos()));
   }
@@ -80,7 +86,8 @@ final class Sweeper {
   }
 
   /**
-   * @param committed a state that a restore would find, so that it needs no earlier one
+   * @param committed a state that is marked as committed in the store, so that a restore needs no
+   *     earlier manifest
    */
   CompletableFuture<Void> sweep(RemoteLog committed) {
     List<String> keys = List.copyOf(garbage);
@@ -119,7 +126,10 @@ final class Sweeper {
             loop);
   }
 
-  /** Fails if a page cannot be read, whatever the error: its segments must not look unused. */
+  /**
+   * The listed keys that are safe to delete. Fails if a page cannot be read for any reason, because
+   * its segments would otherwise look unused.
+   */
   private CompletableFuture<List<String>> unused(
       List<ListedObject> listed, long sequence, Manifest manifest) {
     List<String> candidates =

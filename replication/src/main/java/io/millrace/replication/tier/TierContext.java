@@ -33,7 +33,10 @@ public final class TierContext {
       return Math.max(1, Math.min(intervalMs, maxLagMs / 4));
     }
 
-    /** Leaves time to notice the age, to flush the segment and to upload it. */
+    /**
+     * The age at which the active segment is rolled. It leaves time to notice, flush and upload the
+     * segment within the maximum lag.
+     */
     long rollAgeMs() {
       return maxLagMs - Math.max(3 * tickMs(), maxLagMs / 10);
     }
@@ -41,7 +44,10 @@ public final class TierContext {
 
   /** Sends a leader's change to the controller. */
   public interface Committer {
-    /** Fails if the controller refuses or does not answer. The change may be made all the same. */
+    /**
+     * Fails if the controller refuses or does not answer. The change may still take effect after a
+     * failure.
+     */
     CompletableFuture<Void> commit(TopicPartitionId id, int leaderEpoch, RemoteLog wanted);
   }
 
@@ -55,7 +61,7 @@ public final class TierContext {
   private final SplittableRandom random;
 
   /**
-   * @param uploaders makes the threads that may wait for one disk
+   * @param uploaders creates the upload threads of one log directory, which may block on its disk
    * @param readers threads that may wait for the store
    */
   public TierContext(
@@ -75,7 +81,8 @@ public final class TierContext {
   }
 
   /**
-   * Each log directory has its own, so that a disk that hangs cannot stop the uploads of others.
+   * The upload slots of a log directory. Each directory has its own, so that a hung disk cannot
+   * stop uploads from the others.
    */
   synchronized UploadSlots slotsOf(EventLoop appendLoop) {
     return slots.computeIfAbsent(appendLoop, directory -> new UploadSlots(uploaders.get()));

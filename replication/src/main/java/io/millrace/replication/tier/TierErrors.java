@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts a partition's failures with the store, and logs one a minute. Thread-safe. */
+/** Counts a partition's object store errors, and logs at most one per minute. Thread-safe. */
 final class TierErrors {
   private static final Logger LOG = LoggerFactory.getLogger(TierErrors.class);
   private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -32,7 +32,8 @@ final class TierErrors {
 
   synchronized void uploadFailed(Throwable failure) {
     if (StoreException.of(failure).kind() == StoreException.Kind.RESTORING) {
-      return; // expected in every restore; the node's backup jobs report one that has stopped
+      // This is expected during a restore. The node's backup jobs report a restore that is stuck.
+      return;
     }
     uploads++;
     note("update", failure);

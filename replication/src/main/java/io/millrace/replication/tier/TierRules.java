@@ -18,8 +18,8 @@ record TierRules(LogConfig config, List<LocalSegment> local, long settledEnd, lo
   private static final long BYTES_PER_MANIFEST = 256 << 20;
 
   /**
-   * Where the partition starts after retention. Only committed uploads count as its size, and no
-   * record counts twice.
+   * The partition's start offset after retention. The remote size includes only committed uploads,
+   * and records that are in both tiers count once.
    *
    * @param unfinishedFrom the first record that a queue may still need
    */

@@ -46,12 +46,18 @@ public final class TieredReads {
     return isRemote(offset) ? remote.load(offset, maxBytes) : log.load(offset, maxBytes);
   }
 
-  /** The threads that may wait for an offset. A slow store must not occupy those of the disk. */
+  /**
+   * The executor for blocking reads at an offset. Remote reads have their own, so that a slow store
+   * cannot occupy the disk's reader threads.
+   */
   public Executor readers(long offset) {
     return isRemote(offset) ? tier.context.readers : log.readers();
   }
 
-  /** Never waits for the store: uploaded records are returned only after {@link #load}. */
+  /**
+   * Reads without waiting for the store. Remote records are returned only after {@link #load} has
+   * cached them.
+   */
   public LogRead read(
       long offset, int maxBytes, long upToOffset, boolean minOneBatch, boolean committed) {
     long from = offset;
@@ -63,7 +69,8 @@ public final class TieredReads {
       if (!isRemote(from)) {
         return local;
       }
-      // Checked afterwards, because a read skips a segment that is removed meanwhile.
+      // The tier is checked after the local read, because that read skips a segment that is removed
+      // meanwhile.
       local.asRecords().release();
       long localStart = log.logStartOffset();
       LogRead uploaded = remote.read(from, maxBytes, minOneBatch, committed);
@@ -74,7 +81,7 @@ public final class TieredReads {
     }
   }
 
-  /** Waits for the store, so it belongs on the {@link #readers}. */
+  /** Reads from either tier. This can block on the store, so call it on the {@link #readers}. */
   public LogRead readAtRandom(long offset, int maxBytes, boolean committed) {
     LogRead local = log.readAtRandom(offset, maxBytes, committed);
     if (!isRemote(offset)) {
@@ -87,13 +94,16 @@ public final class TieredReads {
   }
 
   /**
-   * A search waits for the store, so it belongs on the {@link #readers} of the start offset.
+   * Searches both tiers. This can block on the store, so call it on the {@link #readers} of the
+   * start offset.
    *
    * @throws LogStorageException if a tier cannot be read
    */
   public @Nullable TimestampOffset offsetForTimestamp(long timestamp) {
     TimestampOffset local = log.offsetForTimestamp(timestamp);
-    long localStart = log.logStartOffset(); // afterwards, so that no segment is missed by both
+    // Read the local start after the local search, so that the remote search covers any segment
+    // that was removed meanwhile.
+    long localStart = log.logStartOffset();
     long start = startOffset();
     if (start >= localStart) {
       return local;
@@ -126,8 +136,8 @@ public final class TieredReads {
   }
 
   /**
-   * The log takes its own start for the end of all earlier epochs. That is an upper bound, which is
-   * also the answer until the manifest is loaded.
+   * Where an epoch ends, in either tier. For epochs before the local log, the exact end is in the
+   * manifest. Until that is loaded, this returns the local start, which is an upper bound.
    */
   public EpochEnd endOffsetForEpoch(int epoch) {
     EpochEnd end = log.endOffsetForEpoch(epoch);

@@ -7,8 +7,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Limits how many partitions of a log directory work on the store at once, and with that their
- * memory. The others take turns. Thread-safe.
+ * Limits how many partitions of a log directory use the store at once, which also bounds their
+ * memory. The others wait for their turn. Thread-safe.
  */
 final class UploadSlots {
   private static final int SLOTS = 8;
@@ -21,7 +21,7 @@ final class UploadSlots {
     this.threads = threads;
   }
 
-  /** Where uploads wait for the disk of this directory. */
+  /** The threads on which uploads read from this directory's disk. */
   Executor threads() {
     return threads;
   }

@@ -61,7 +61,10 @@ final class Uploader {
   private boolean urgent;
   private boolean closed;
 
-  /** Until then, ticks do not need the manifest, which may have left the cache. */
+  /**
+   * Until this time, ticks skip the retention check unless there is other work. The check needs the
+   * manifest, which may have been evicted from the cache.
+   */
   private long idleUntilMs;
 
   Uploader(PartitionTier tier, Leadership leadership) {
@@ -98,7 +101,8 @@ final class Uploader {
   }
 
   private void tick() {
-    // Up to a quarter early, so that the partitions of a node spread out.
+    // Add jitter of up to a quarter of the interval, so that a node's partitions do not all tick at
+    // once.
     long nanos = TimeUnit.MILLISECONDS.toNanos(context.settings.tickMs());
     timer =
         log.appendLoop()
@@ -171,7 +175,7 @@ final class Uploader {
       if (proposal.wanted.isActive() == config.tier().enabled()) {
         return commit(proposal.wanted);
       }
-      proposal = null; // the controller refuses it
+      proposal = null; // tiering was turned on or off, so the controller would refuse it
     }
     if (!config.tier().enabled() && remote.isActive()) {
       return propose(new Proposal(remote.ended(), null));
@@ -252,8 +256,8 @@ final class Uploader {
   }
 
   /**
-   * After a restore or an unclean election, the marker of an uploaded transaction can be lost. Its
-   * coordinator will not send it again.
+   * Rewrites the missing markers of uploaded transactions. A restore or an unclean election can
+   * lose a marker, and the coordinator will not send it again.
    */
   private void endLostTransactions(EndState end) {
     if (log.lastStableOffset() > end.offset()) {
@@ -261,7 +265,7 @@ final class Uploader {
     }
     for (ProducerState producer : log.producers()) {
       if (producer.transactionStart() >= 0 && producer.transactionStart() < end.offset()) {
-        idleUntilMs = 0; // the append can be refused
+        idleUntilMs = 0; // check again at the next tick, because the append can be refused
         leadership.append(
             new TransactionMarker(
                 producer.producerId(),
@@ -289,7 +293,7 @@ final class Uploader {
             plan.previous,
             remote.sequence() + 1,
             plan.startOffset);
-    // While the store is down, each attempt would read many segments in vain.
+    // After a failure, try only one segment, to avoid reading many while the store is down.
     List<LocalSegment> segments = isFailing() ? plan.due.stream().limit(1).toList() : plan.due;
     return writer
         .write(segments, tier.errors::uploadFailed)

@@ -130,7 +130,7 @@ final class SimulatedCluster implements AutoCloseable {
     finish();
   }
 
-  /** Starts the nodes and their load, for a test that makes its own faults. */
+  /** Starts the nodes and their load, for a test that injects its own faults. */
   void startWithoutFaults() {
     quorum.foul = false;
     nodes.values().forEach(SimulatedNode::start);
@@ -149,9 +149,7 @@ final class SimulatedCluster implements AutoCloseable {
     return fate;
   }
 
-  /**
-   * Like {@link #run} with a tiered topic. Returns how many records only the store has in the end.
-   */
+  /** Like {@link #run} with a tiered topic. Returns how many records end up only in the store. */
   long runTiered() {
     SimulatedStore remote = new SimulatedStore(time, random);
     store = remote;

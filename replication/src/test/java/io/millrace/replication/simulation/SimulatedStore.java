@@ -82,7 +82,7 @@ final class SimulatedStore {
     objects.scheduleWith(Runnable::run);
   }
 
-  /** How far a restore would reach. */
+  /** The end offset that a restore would recover. */
   long restorableEnd(Uuid topicId, int partition) {
     return new RemoteObjects(objects, topicId, partition)
         .latest()

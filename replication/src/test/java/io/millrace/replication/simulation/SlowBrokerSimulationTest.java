@@ -46,7 +46,8 @@ class SlowBrokerSimulationTest {
                     case HUNG_DISK -> 5 * SECOND;
                     case SLOW_ANSWERS, SLOW_DISK -> 15 * SECOND;
                   });
-          // A frozen broker would soon be fenced. The others must stay out beyond a probation.
+          // Check a frozen broker before it is fenced. With the other faults, check that the broker
+          // stays marked for longer than a probation.
           cluster.time().runFor(cause == Cause.NO_ANSWER ? 150 * MILLI : 12 * SECOND);
 
           assertThat(image.get().slowBrokers().values())
@@ -56,7 +57,7 @@ class SlowBrokerSimulationTest {
             assertThat(state.leader()).isNotEqualTo(sick);
             if (state.replicas().size() > SimulatedCluster.MIN_IN_SYNC) {
               assertThat(state.isr()).doesNotContain(sick).hasSizeGreaterThanOrEqualTo(2);
-            } else if (cause != Cause.HUNG_DISK) { // that one exceeds replica.lag.time.max.ms
+            } else if (cause != Cause.HUNG_DISK) { // a hung disk exceeds replica.lag.time.max.ms
               assertThat(state.isr()).hasSize(SimulatedCluster.MIN_IN_SYNC);
             }
           }
@@ -173,7 +174,7 @@ class SlowBrokerSimulationTest {
     }
   }
 
-  /** Returns what ends the fault. */
+  /** Injects a fault into a broker, and returns an action that removes it. */
   private static Runnable afflict(SimulatedCluster cluster, int id, Cause cause) {
     SimulatedNode node = cluster.node(id);
     Pause pause = cause == Cause.HUNG_DISK ? node.hungDisk : cluster.network().pauseOf(id);
@@ -216,7 +217,9 @@ class SlowBrokerSimulationTest {
     return cluster.node(1).metadata().image().revision();
   }
 
-  /** Ends with the checks of all simulations: nothing acknowledged is lost, and the logs agree. */
+  /**
+   * Runs a scenario, and then the usual checks: no acknowledged record is lost, and the logs agree.
+   */
   private static void simulate(int oneSeedIn, Consumer<SimulatedCluster> scenario) {
     for (long seed : Seeds.oneIn(oneSeedIn)) {
       try (SimulatedCluster cluster = new SimulatedCluster(seed, false)) {

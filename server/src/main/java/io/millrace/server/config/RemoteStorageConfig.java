@@ -142,7 +142,7 @@ public record RemoteStorageConfig(
   /** The URL without a final slash, or null if it does not have this form. */
   private static @Nullable String url(String key, String text, String form) {
     if (text.contains("@") && !text.startsWith("file:")) {
-      // The usual message would repeat the secret.
+      // The usual error message would quote the URL, including the secret.
       throw new ConfigException(
           key
               + " must not contain credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY instead");

@@ -80,7 +80,10 @@ public final class BudgetedMetadata implements MetadataClient {
     }
   }
 
-  /** Gives the limit in partitions where it can, because that is what the user has asked for. */
+  /**
+   * The error message for a request that does not fit. If the request adds partitions, it states
+   * the limit in partitions rather than bytes.
+   */
   static String refusal(HeapBudget budget, long bytes, long partitions) {
     String cause = budget.refusal("delete unused topics, configs and ACLs, add brokers");
     if (partitions == 0) {

@@ -23,7 +23,7 @@ import java.util.zip.GZIPOutputStream;
  * cluster/groups/GENERATION/PARTITION.LEADER_EPOCH    a {@link SavedGroups}
  * </pre>
  *
- * A newer writer's name sorts later, so a late write of a former one never replaces its backup. The
+ * Newer backups have names that sort later, so a delayed write never replaces a newer backup. The
  * records are compressed with gzip, whose checksum reveals damage.
  */
 final class BackupObjects {

@@ -12,7 +12,7 @@ public interface ClusterMetadata {
 
   MetadataImage image();
 
-  /** Returns when {@link #image} has the change. */
+  /** Sends a request to the controller, and waits until {@link #image} includes the change. */
   <R extends ControllerResponse> R send(ControllerRequest<R> request) throws IOException;
 
   static ClusterMetadata of(MetadataClient client) {

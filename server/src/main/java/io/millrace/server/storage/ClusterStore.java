@@ -9,7 +9,8 @@ import io.millrace.store.PooledStore;
  * A broker's connection to the object store of its cluster.
  *
  * @param objects refuses to write or delete unless the cluster owns the prefix
- * @param leaseMs how long a proof of ownership holds, and how often the owner shows that it runs
+ * @param leaseMs how long an ownership check stays valid, and how often the owner writes a
+ *     heartbeat
  */
 public record ClusterStore(
     PooledStore objects, Ownership ownership, ClusterMetadata metadata, long leaseMs) {

@@ -51,7 +51,8 @@ final class GroupBackup {
     if (listed.errorCode() != ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code()) {
       require(listed.errorCode());
     }
-    // The list silently lacks the groups of a partition that came or went meanwhile.
+    // Skip partitions that were loaded or unloaded meanwhile, because their groups may be missing
+    // from the list.
     epochs.entrySet().retainAll(loadedPartitions().entrySet());
     Map<Integer, List<ListedGroup>> byPartition =
         listed.groups().stream()
@@ -77,7 +78,7 @@ final class GroupBackup {
   private void save(int partition, String key, SavedGroups saved) throws IOException {
     byte[] bytes = BackupObjects.encode(saved);
     Written next = new Written(key, UUID.nameUUIDFromBytes(bytes));
-    // Forgotten first, because a write that fails may still take effect.
+    // Remove the entry before writing, because a write that fails may still take effect.
     if (!next.equals(written.remove(partition))) {
       Blocking.await(store.objects().put(key, ObjectContent.of(bytes)));
     }

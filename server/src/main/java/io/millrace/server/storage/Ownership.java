@@ -49,7 +49,10 @@ public final class Ownership implements PooledStore.WriteGuard {
   private boolean comparedRevisions;
   private long leaseEndNanos;
 
-  /** Kept for a short time, so that waiting writes do not each ask a store that is down. */
+  /**
+   * The last failed check. It is cached briefly, so that queued writes do not each call a store
+   * that is down.
+   */
   private @Nullable IOException refusal;
 
   public Ownership(Bucket bucket, ClusterMetadata metadata, Clock clock, long leaseMs) {
@@ -118,7 +121,10 @@ public final class Ownership implements PooledStore.WriteGuard {
     leaseEndNanos = clock.monotonicNanos();
   }
 
-  /** Returns the end of the lease, which counts from before the question. */
+  /**
+   * Checks that no other cluster has taken over, and returns the end of the new lease. The lease is
+   * measured from before the call to the store.
+   */
   private long renewLease(Marker ours) throws IOException {
     long asked = clock.monotonicNanos();
     String later = String.format(Locale.ROOT, "%s%06d", MARKERS, ours.generation() + 1);
@@ -163,11 +169,14 @@ public final class Ownership implements PooledStore.WriteGuard {
     return ours;
   }
 
-  /** A cluster whose disks were set back would take all newer objects for orphans. */
+  /**
+   * Marks this cluster as outdated if the store has seen a later metadata revision. A cluster whose
+   * disks were rolled back would otherwise delete all newer objects as orphans.
+   */
   private void compareRevisions(int generation) throws IOException {
     long stored = StoreHeartbeat.revision(bucket, generation);
     if (stored > metadata.image().revision()) {
-      metadata.send(new ClaimStorage("")); // it may be only this broker's image that is old
+      metadata.send(new ClaimStorage("")); // refreshes this broker's image, which may be stale
       if (stored > metadata.image().revision()) {
         metadata.send(new ClaimStorage("", true));
       }
@@ -175,7 +184,8 @@ public final class Ownership implements PooledStore.WriteGuard {
   }
 
   private void claim() throws IOException {
-    // In this order, because another broker of this cluster may claim and upload in between.
+    // List the topics before the markers, because another broker of this cluster may claim the
+    // prefix and upload in between.
     boolean hasTopics = !bucket.list("topics/", "").isEmpty();
     if (markers().isEmpty()) {
       if (hasTopics) {
@@ -198,7 +208,10 @@ public final class Ownership implements PooledStore.WriteGuard {
     metadata.send(new ClaimStorage(ours.key()));
   }
 
-  /** The random part exposes brokers of one cluster that were given different stores. */
+  /**
+   * Writes an ownership marker. Its key has a random part, which reveals when brokers of one
+   * cluster are configured with different stores.
+   */
   private void mark(int generation) throws IOException {
     String key =
         String.format(Locale.ROOT, "%s%06d.%s.%s", MARKERS, generation, id(), UUID.randomUUID());

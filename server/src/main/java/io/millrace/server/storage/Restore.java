@@ -64,7 +64,10 @@ public record Restore(ClusterStore store, Map<String, String> fileDefaults) {
     return BackupObjects.read(store.objects(), keys.get(keys.size() - 1), SavedCluster.class);
   }
 
-  /** Watches for a change instead of comparing times, because the clocks may differ. */
+  /**
+   * Fails if the old cluster still writes heartbeats. It watches for a change instead of comparing
+   * timestamps, because the clocks may differ.
+   */
   private void refuseIfRunning(SavedCluster saved) throws IOException, InterruptedException {
     String first = StoreHeartbeat.read(store.objects());
     for (int i = 0; i < MISSED_HEARTBEATS; i++) {
@@ -78,7 +81,10 @@ public record Restore(ClusterStore store, Map<String, String> fileDefaults) {
     }
   }
 
-  /** The offsets in the next object. Those of a later generation come later, and so they win. */
+  /**
+   * The offsets in the next backup object. Later generations are returned last, so their offsets
+   * overwrite earlier ones.
+   */
   private RestoreResult offsets(String after) throws IOException {
     Optional<String> next =
         BackupObjects.latestOfGroups(BackupObjects.keys(store.objects(), BackupObjects.GROUPS))

@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The topics and configs of a cluster, as its backup has them. Components may only be appended.
+ * The backup of a cluster's topics and configs. Components may only be appended.
  *
- * @param configs those that do not belong to a topic or to one broker
+ * @param configs the configs that do not belong to a topic or to one broker
  * @param fileDefaults the topic defaults in the file of the broker that wrote the backup
  * @param hadAccessRules whether there were users or ACLs, which stay out of the bucket
  * @param leaseMs see {@link ClusterStore#leaseMs}
@@ -73,7 +73,10 @@ public record SavedCluster(
         leaseMs);
   }
 
-  /** Such as feature levels and throttles of moves, which do not apply to a new cluster. */
+  /**
+   * Whether a config is internal state that does not apply to a new cluster, such as a feature
+   * level or a replication throttle.
+   */
   private static boolean isStateOfTheCluster(String name) {
     ConfigKey<?> key = DynamicBrokerConfigs.find(name);
     return key == null || DynamicBrokerConfigs.ONLY_DYNAMIC.contains(key);

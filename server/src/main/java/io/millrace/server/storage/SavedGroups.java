@@ -4,8 +4,7 @@ import io.millrace.protocol.Uuid;
 import java.util.List;
 
 /**
- * The groups of one partition of the offsets topic, as the backup has them. Components may only be
- * appended.
+ * The backup of the groups in one partition of the offsets topic. Components may only be appended.
  *
  * @param shareGroups only their names, so that a restore can say whose progress is lost
  */

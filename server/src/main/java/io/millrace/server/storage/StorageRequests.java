@@ -81,7 +81,7 @@ public final class StorageRequests implements RequestProcessor {
     if (refusal != null) {
       return DescribeLogDirsResponse.builder().errorCode(refusal.code()).build();
     }
-    // An error names the bucket and the server.
+    // Error messages reveal the bucket and the server, so they need a permission on the cluster.
     boolean seesErrors = permissions.allows(AclOperation.DESCRIBE, Resource.CLUSTER);
     List<TieredPartition> led = new ArrayList<>();
     for (ReplicatedPartition replica : replicas.partitions()) {
@@ -112,7 +112,7 @@ public final class StorageRequests implements RequestProcessor {
 
   private CompletableFuture<RestoreResult> restore(
       RequestContext context, RestoreStep step, boolean dryRun) {
-    // Whoever has this permission can grant all others.
+    // Alter on the cluster is enough, because a user who has it can grant all other permissions.
     Result refusal = permissionsOf(context).check(AclOperation.ALTER, Resource.CLUSTER);
     if (refusal != null) {
       return CompletableFuture.completedFuture(failed(refusal.error(), refusal.message()));

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the backups and the sweep, from the first tiered topic on. Each broker saves its own groups.
- * The active broker with the lowest id does the rest, and the next one also saves topics and
- * heartbeats, in case the first cannot reach the store. All jobs may run on several brokers at
+ * Runs the backups and the sweep once the cluster has had a tiered topic. Each broker saves its own
+ * groups. The active broker with the lowest id does the rest, and the next one also saves topics
+ * and heartbeats, in case the first cannot reach the store. All jobs may run on several brokers at
  * once.
  */
 public final class StorageUpkeep implements AutoCloseable {

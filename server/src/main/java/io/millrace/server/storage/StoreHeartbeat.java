@@ -14,8 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A small object that the owner of a store keeps rewriting, to show that it runs and how far its
- * metadata is.
+ * A small object that the owner of a store keeps rewriting. It shows that the cluster is running,
+ * and holds its metadata revision.
  */
 final class StoreHeartbeat {
   private static final String KEY = "cluster/heartbeat";
@@ -43,7 +43,10 @@ final class StoreHeartbeat {
     return textOrEmpty(() -> Blocking.await(store.getAll(KEY, MAX_BYTES)));
   }
 
-  /** -1 unless the owner of this generation wrote the last heartbeat. */
+  /**
+   * The metadata revision in the last heartbeat; -1 if the owner of this generation did not write
+   * it.
+   */
   static long revision(Bucket bucket, int generation) throws IOException {
     Matcher found =
         Pattern.compile("generation=" + generation + " revision=(\\d{1,18}) ")

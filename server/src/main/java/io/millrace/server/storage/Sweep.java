@@ -63,7 +63,8 @@ record Sweep(ClusterStore store, Clock clock) {
     if (deleted.isEmpty()) {
       return;
     }
-    // An old image lacks new topics too. After a write, it has all that existed at the listing.
+    // A topic may be missing only because the image is stale. After a write, the image has every
+    // topic that existed at the time of the listing.
     store.metadata().send(new ClaimStorage(""));
     deleted.removeIf(this::exists);
     for (Uuid id : deleted) {
@@ -89,7 +90,10 @@ record Sweep(ClusterStore store, Clock clock) {
     return removed;
   }
 
-  /** The offsets from before a restore stay until this cluster has saved all of its own. */
+  /**
+   * Deletes superseded offset backups. Those from before a restore stay until this cluster has
+   * saved all of its own.
+   */
   private void removeReplacedOffsets(int generation) throws IOException {
     List<String> all = BackupObjects.keys(store.objects(), BackupObjects.GROUPS);
     Set<String> kept = new HashSet<>(BackupObjects.latestOfGroups(all));

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Saves the topics and configs when they have changed. One thread at a time. */
 final class TopicBackup {
-  /** The one before the latest remains in case the latest is damaged. */
+  /** How many backups to keep. The previous one is a fallback in case the latest is damaged. */
   private static final int KEPT = 2;
 
   private final ClusterStore store;
@@ -31,7 +31,8 @@ final class TopicBackup {
       return;
     }
     SavedCluster current = SavedCluster.of(image, fileDefaults, store.leaseMs());
-    // When the brokers have changed, another one may have had this job in between.
+    // Also save when the brokers have changed, because another broker may have written a backup in
+    // between.
     if (!current.equals(saved) || !image.cluster().equals(brokersWhenSaved)) {
       List<String> keys = BackupObjects.keys(store.objects(), BackupObjects.TOPICS);
       saved = null; // a write that fails may still take effect

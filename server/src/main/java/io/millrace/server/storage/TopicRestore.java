@@ -35,7 +35,8 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the topics and configs of a backup, and reports what came back. Used once, by one thread.
+ * Creates the topics and configs of a backup, and reports what was restored. Used once, by one
+ * thread.
  */
 final class TopicRestore {
   private static final int PARTITIONS_AT_ONCE = 16;
@@ -75,7 +76,7 @@ final class TopicRestore {
     }
   }
 
-  /** Finds the usual obstacles before anything is changed. */
+  /** Checks for the common reasons why a restore fails, before anything is changed. */
   void checkFit() throws IOException {
     MetadataImage image = store.metadata().image();
     if (!unknownIds.isEmpty()) {
@@ -121,7 +122,8 @@ final class TopicRestore {
 
   RestoreResult run() throws IOException {
     checkFit();
-    // First, because the cluster's defaults decide how long the topics keep their records.
+    // Restore the configs first, because the cluster's defaults decide how long topics keep their
+    // records.
     for (SavedCluster.Configs configs : saved.configs()) {
       restore(configs);
     }
@@ -217,7 +219,8 @@ final class TopicRestore {
   }
 
   /**
-   * Not as configs of the topics, because a queue with its own retention drops unfinished messages.
+   * The cluster-wide defaults that preserve the old retention and cleanup policy. They are not set
+   * on the topics, because a queue with its own retention drops unfinished messages.
    */
   private SavedCluster.Configs protectiveDefaults() {
     Map<String, String> configs = new TreeMap<>();

@@ -21,7 +21,7 @@ import io.millrace.store.Bucket;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** The metadata of a cluster, whose broker sees the controller's topics only after a write. */
+/** Fake cluster metadata, in which the broker's image is stale until its next write. */
 final class FakeCluster implements ClusterMetadata {
   static final long LEASE_MS = 5_000;
 

@@ -138,7 +138,10 @@ final class ConnectStartCommand implements Callable<Integer> {
     return daemon ? startInBackground(settings.directory()) : run(settings, secrets);
   }
 
-  /** This also tests the login, with quicker and clearer errors than Connect has. */
+  /**
+   * Finds the address at which other workers can reach this one. This also tests the login, with
+   * quicker and clearer errors than Connect's.
+   */
   private String findHost() throws IOException {
     try (Admin admin = cluster.admin();
         DatagramSocket route = new DatagramSocket()) {

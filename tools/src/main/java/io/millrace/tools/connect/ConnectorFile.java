@@ -38,7 +38,7 @@ record ConnectorFile(Map<String, String> config, String state) {
     String text = textOf(file);
     Map<String, String> config = new TreeMap<>();
     if (!Pattern.compile("\\s*[{\\[/]").matcher(text).lookingAt()) {
-      // Connect trims values too, but they may be encrypted by then.
+      // Trim values here, because Connect cannot trim them once they are encrypted.
       SettingsFile.parse(file, text)
           .forEach((key, value) -> config.put((String) key, ((String) value).trim()));
       return checked(file, config, "RUNNING");
@@ -92,7 +92,7 @@ record ConnectorFile(Map<String, String> config, String state) {
     try {
       return JSON.readTree(text);
     } catch (JsonProcessingException e) {
-      // The parser's message can quote a password.
+      // Omit the parser's message, because it can quote a password.
       JsonLocation at = e.getLocation();
       throw CommandFailure.usage(
           file

@@ -67,7 +67,7 @@ final class ConnectorsCreateCommand implements Callable<Integer> {
     ConnectorFile given =
         file == null ? new ConnectorFile(Map.of(), "RUNNING") : ConnectorFile.read(file);
     String name = (argument != null ? argument : given.config().getOrDefault("name", "")).strip();
-    // Connect accepts more, but its own server then refuses the URLs of the connector.
+    // Connect accepts other names too, but its REST server then rejects the connector's URLs.
     if (!name.matches("(?!\\.+$)[^/\\\\%;\\p{Cc}]{1,200}")) {
       throw CommandFailure.usage(
           "the connector's name is '"

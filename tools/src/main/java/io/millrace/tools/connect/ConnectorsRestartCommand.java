@@ -27,7 +27,8 @@ final class ConnectorsRestartCommand extends OneConnectorCommand {
     String target = WaitOption.targetOf(api, name);
     ConnectorStatus status = status(api);
     if (status.connector().isFailed()) {
-      // This reports a config that cannot be resolved. The call below would leave it RESTARTING.
+      // Restart the connector alone first, which reports a config that cannot be resolved. The call
+      // below would just leave it RESTARTING.
       api.restart(status.connector());
     }
     api.restartWithTasks(name, onlyFailed);

@@ -68,7 +68,7 @@ final class ConnectorsUpdateCommand extends OneConnectorCommand {
     }
     String target = WaitOption.targetOf(api, name);
     if (status(api).tasks().stream().anyMatch(ConnectorStatus.Part::isFailed)) {
-      // Otherwise a task would show its old failure for as long as it takes to start.
+      // Stop the connector first, or a task would show its old failure until it has started.
       whileStopped(api, () -> api.update(name, config));
     } else {
       api.update(name, config);

@@ -10,7 +10,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** A command about a connector that exists. */
+/** The base class of commands that work on an existing connector. */
 abstract class OneConnectorCommand implements Callable<Integer> {
   private static final long STOP_SECONDS = 60;
 
@@ -27,7 +27,7 @@ abstract class OneConnectorCommand implements Callable<Integer> {
 
   abstract int run(ConnectApi api) throws IOException, InterruptedException;
 
-  /** Removes the tasks, makes a change, and puts the connector back into its state. */
+  /** Stops the connector, makes a change, and returns the connector to its previous state. */
   final void whileStopped(ConnectApi api, Runnable change) throws InterruptedException {
     String before = WaitOption.targetOf(api, name);
     api.stop(name);

@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 
 /** The flags that replace a config file for the most common connectors. */
 final class PresetOptions {
-  /** Each kind of connector, with the flags that it needs and, with "?", those that it accepts. */
+  /** The flags for each kind of connector. Optional ones end in "?". */
   private static final Map<String, List<String>> KINDS =
       new TreeMap<>(
           Map.of(
@@ -151,8 +151,8 @@ final class PresetOptions {
   }
 
   /**
-   * MirrorMaker's validation does not connect, and nothing there stops it from copying a topic into
-   * itself.
+   * Builds a mirror's config after checking that the source is reachable and is another cluster.
+   * MirrorMaker checks neither, and would copy a topic into itself.
    */
   private Map<String, String> mirror(String name, String address, ConnectApi api)
       throws IOException {

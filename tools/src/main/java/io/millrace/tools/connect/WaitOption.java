@@ -14,8 +14,8 @@ import picocli.CommandLine.Option;
 /** Waits until a change has reached the tasks of a connector, and reports their state. */
 final class WaitOption {
   /**
-   * Connect does not say which config a status belongs to, and many tasks fail at their first
-   * record.
+   * How long a state must last before it is reported. Connect does not say which config a status
+   * belongs to, and many tasks fail at their first record.
    */
   private static final long STABLE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -29,7 +29,7 @@ final class WaitOption {
   private Optional<ConnectorStatus> last = Optional.empty();
   private long changedAt;
 
-  /** Returns the exit code. */
+  /** Waits for the wanted state, prints the result, and returns the exit code. */
   int await(ConnectApi api, String name, String wanted, Console console)
       throws InterruptedException {
     if (seconds <= 0) {

@@ -12,9 +12,15 @@ import io.millrace.tools.logging.LogSettings;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
-/** A log like that of a node, with passwords hidden, because plugins quote their settings. */
+/**
+ * The worker's log layout. It is that of a node, but hides passwords, because plugins log their
+ * settings.
+ */
 final class WorkerLog extends LayoutBase<ILoggingEvent> {
-  /** Warnings at each normal start, and at each check of a connector whose plugin is missing. */
+  /**
+   * Warnings to suppress. Connect logs them at each normal start, and at each check of a connector
+   * whose plugin is missing.
+   */
   private static final List<String> NOISE =
       List.of("Catching up to assignment's config offset", "Unable to retrieve connector type");
 
@@ -31,7 +37,8 @@ final class WorkerLog extends LayoutBase<ILoggingEvent> {
     LogSettings.node("INFO", settings.file()).apply();
     Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
     root.setLevel(Level.toLevel(settings.level()));
-    // Below this level, they log each request of the worker's own checks, or even its content.
+    // Below WARN, these loggers record every request of the worker's own checks, or even its
+    // content.
     for (String noisy :
         List.of("org.eclipse.jetty", "org.apache.http", "org.apache.kafka.connect.runtime.rest")) {
       root.getLoggerContext().getLogger(noisy).setLevel(Level.WARN);

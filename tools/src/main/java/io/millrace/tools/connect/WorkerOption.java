@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The worker that a command is about, which is known by its directory. */
+/** Selects a worker by its directory. */
 final class WorkerOption {
   @Option(
       names = "--dir",
@@ -32,7 +32,7 @@ final class WorkerOption {
     return "millrace " + words + (path == null ? "" : " --dir " + ShellWord.of(path.toString()));
   }
 
-  /** Empty unless its process is running. */
+  /** The worker's state; empty if its process is not running. */
   Optional<NodeState> running() throws IOException {
     return NodeState.read(directory().stateFile()).filter(state -> state.process().isPresent());
   }
@@ -61,7 +61,10 @@ final class WorkerOption {
     return ConnectApi.of(directory());
   }
 
-  /** Without its brokers, a worker goes on reporting the last states that it knew. */
+  /**
+   * Returns the API after a health check, because a worker that has lost its brokers keeps
+   * reporting stale states.
+   */
   ConnectApi readyApi() throws IOException {
     ConnectApi api = api();
     Optional<String> problem = api.healthProblem();
@@ -74,7 +77,7 @@ final class WorkerOption {
     return api;
   }
 
-  /** The same, and checks that a connector exists. */
+  /** Like {@link #readyApi}, and also checks that the connector exists. */
   ConnectApi apiWith(String connector) throws IOException {
     ConnectApi api = readyApi();
     if (!api.names().contains(connector)) {

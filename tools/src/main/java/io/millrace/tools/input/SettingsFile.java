@@ -36,12 +36,12 @@ public final class SettingsFile {
     return parse(TextFiles.readSettings(file, warnings), warnings);
   }
 
-  /** The first half of {@link #read}, for a file that may have another format. */
+  /** Reads a settings file without parsing it, because it may have another format. */
   public static String text(Path file) throws IOException {
     return TextFiles.readSettings(file, warning -> warn(file + ": " + warning));
   }
 
-  /** The second half. */
+  /** Parses the result of {@link #text} as properties. */
   public static Properties parse(Path file, String text) throws IOException {
     return parse(text, warning -> warn(file + ": " + warning));
   }

@@ -37,7 +37,10 @@ final class BucketCheck {
     this.bucket = bucket;
   }
 
-  /** Goes on after a refusal, so that one run names all missing permissions that it can. */
+  /**
+   * Runs the checks. It continues after a refusal, so that one run finds as many missing
+   * permissions as possible.
+   */
   List<Outcome> run() {
     boolean written = attempt("write", () -> bucket.put(key, ObjectContent.of(CONTENT)));
     if (!written && unreachable) {

@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 
 /** Writes the files of a new project, from the resources next to this class. */
 record ProjectTemplate(String applicationId, String javaPackage, String bootstrapServers) {
-  /** The JDK has this list in java.compiler, a module that a runtime can lack. */
+  /**
+   * Words that a package name must not use. The JDK has this list in java.compiler, a module that a
+   * runtime can lack.
+   */
   private static final Pattern RESERVED =
       Pattern.compile(
           "^java\\b|\\b(abstract|assert|boolean|break|byte|case|catch|char|class|const|continue|default|do|double"
@@ -23,7 +26,8 @@ record ProjectTemplate(String applicationId, String javaPackage, String bootstra
               + "|interface|long|native|new|null|package|private|protected|public|return|short|static"
               + "|strictfp|super|switch|synchronized|this|throw|throws|transient|true|try|void|volatile|while)\\b");
 
-  // The values go into XML, Java, properties and topic names without escaping.
+  // Validation is strict, because the values go into XML, Java, properties and topic names without
+  // escaping.
   ProjectTemplate {
     if (!applicationId.matches("\\p{Alnum}[\\w.-]{0,99}")) {
       throw new CommandFailure(

@@ -73,8 +73,8 @@ record ResetPlan(
               + "', because a group coordinator does not answer",
           "Try again, or name the topics with --internal-topics.");
     }
-    // A member can declare any topic as internal, and the user of this command may have more
-    // rights.
+    // Check the names too. A member can declare any topic as internal, and could otherwise get a
+    // user with more permissions to delete it.
     return topics(application, Role::isInternal).stream()
         .filter(topic -> StreamsTopics.hasInternalName(application.id(), topic))
         .toList();
@@ -101,8 +101,9 @@ record ResetPlan(
   }
 
   /**
-   * The offsets come first, including those that stay the same: the coordinator refuses them if an
-   * instance has started meanwhile, and then nothing is deleted. Every step can be repeated.
+   * Commits the offsets, even unchanged ones, and then deletes the topics. If an instance has
+   * started meanwhile, the coordinator refuses the commit, and nothing is deleted. Every step can
+   * be repeated.
    */
   void execute(Admin admin, ClusterOptions cluster) {
     Map<TopicPartition, OffsetAndMetadata> commits = new HashMap<>();

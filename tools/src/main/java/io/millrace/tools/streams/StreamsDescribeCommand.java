@@ -75,7 +75,10 @@ final class StreamsDescribeCommand implements Callable<Integer> {
     return table;
   }
 
-  /** The first part of a UUID is enough to find the instance in the table above. */
+  /**
+   * Shortens UUIDs to their first part, which is enough to find an instance in the table of
+   * instances.
+   */
   private static String shortIds(String ids) {
     return ids.replaceAll("(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}", "");
   }

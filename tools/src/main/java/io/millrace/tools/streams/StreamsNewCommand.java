@@ -72,7 +72,7 @@ final class StreamsNewCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  /** The launcher knows where the jar is, and builds it in a source checkout. */
+  /** The test kit's jar. The launcher passes its path, and builds it first in a source checkout. */
   private static Path testKit() {
     Path jar = Path.of(System.getProperty("millrace.testkit", "millrace-testkit.jar"));
     if (!Files.isRegularFile(jar)) {

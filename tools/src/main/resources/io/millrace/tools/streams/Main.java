@@ -66,7 +66,7 @@ public final class Main {
     return settings;
   }
 
-  /** Kafka Streams creates only its internal topics. */
+  /** Creates the input and output topics, because Kafka Streams creates only its internal ones. */
   static void createTopics(Properties settings) throws IOException, InterruptedException {
     var options = new ListTopicsOptions().timeoutMs(15_000);
     try (Admin admin = Admin.create(settings)) {

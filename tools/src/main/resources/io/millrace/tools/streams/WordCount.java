@@ -26,7 +26,8 @@ final class WordCount {
   static Topology topology() {
     Serde<String> text = Serdes.String();
     StreamsBuilder builder = new StreamsBuilder();
-    // Internal topics are named after "words" and "counts", so the state survives added steps.
+    // The names "words" and "counts" determine the internal topics, so the state is kept when you
+    // add steps.
     builder.stream(INPUT, Consumed.with(text, text))
         .flatMapValues(WordCount::words, Named.as("split"))
         .groupBy((key, word) -> word, Grouped.with("words", text, text))

@@ -46,7 +46,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Real nodes on SeaweedFS behind a faulty proxy if that is installed, and otherwise on a directory.
+ * Tests restores with real nodes. The store is SeaweedFS behind a faulty proxy, or a directory if
+ * SeaweedFS is not installed.
  */
 @Timeout(600)
 class RestoreIT {
@@ -177,7 +178,8 @@ class RestoreIT {
         () -> succeed(first, "storage restore --dry-run").contains(" 10 "));
     assertThat(first.run("storage restore").err()).contains("needs a new cluster");
 
-    // With these, it waits 15 seconds for a heartbeat, which is enough on a busy machine.
+    // With these settings, a restore waits 15 seconds for a heartbeat, which is enough on a busy
+    // machine.
     CommandNode second =
         clusterWithOrders(
             Map.of(

@@ -63,7 +63,7 @@ final class ConnectWorker implements AutoCloseable {
     return Files.readString(directory.resolve("output.log"));
   }
 
-  /** Spaces separate the words of the command. */
+  /** Runs a command for this worker. {@code command} is split at spaces. */
   Ended run(String command, Object... arguments) {
     return CommandNode.execute(
         Stream.of(command.split(" "), arguments, new Object[] {"--dir", directory})

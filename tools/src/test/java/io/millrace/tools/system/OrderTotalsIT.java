@@ -95,7 +95,8 @@ class OrderTotalsIT {
               return true;
             });
       }
-      // The application would absorb a repeated change, so the totals cannot show one.
+      // Look for duplicates in the topic itself, because a repeated change would not affect the
+      // totals.
       String changes =
           shell(
               "./millrace consume shop.public.orders --from-beginning --exit-at-end --isolation-level read_committed");
@@ -122,7 +123,7 @@ class OrderTotalsIT {
     }
   }
 
-  /** Closing it is a kill -9. */
+  /** Starts the application. Closing the result kills it with SIGKILL. */
   private static ExampleProgram startApplication() throws IOException {
     return ExampleProgram.start("order-totals", directory, cluster.bootstrap());
   }
@@ -140,7 +141,7 @@ class OrderTotalsIT {
         });
   }
 
-  /** Returns whether one was running. */
+  /** Kills the worker, and returns whether it was running. */
   private static boolean killWorker() throws Exception {
     Matcher pid =
         Pattern.compile("\"pid\":(\\d+)")

@@ -26,7 +26,7 @@ final class Postgres implements AutoCloseable {
 
   private Postgres(Path programs) throws IOException {
     this.programs = programs;
-    // Not in the test's directory, which another user cannot enter.
+    // The server may run as another user, who cannot enter the test's directory.
     this.directory = Files.createTempDirectory("postgres");
   }
 
@@ -108,7 +108,10 @@ final class Postgres implements AutoCloseable {
         "-h 127.0.0.1 -k '' -c wal_level=logical -c fsync=off -p " + port);
   }
 
-  /** PostgreSQL refuses to run as root. */
+  /**
+   * Runs a PostgreSQL program. Under root it switches to the user postgres, because PostgreSQL
+   * refuses to run as root.
+   */
   private void control(String program, String... arguments) throws IOException {
     List<String> command =
         new ArrayList<>(IS_ROOT ? List.of("runuser", "-u", "postgres", "--") : List.of());

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One test for both cases, because brokers are judged only after they have run for a while. */
+/**
+ * Tests the detection of slow brokers on real nodes. Both cases share one test, because detection
+ * starts only after the brokers have run for a while.
+ */
 @Timeout(300)
 class SlowBrokerIT {
   private static final String TOPIC = "orders";

@@ -52,7 +52,7 @@ final class StreamsInstance implements AutoCloseable, StateRestoreListener {
     streams.start();
   }
 
-  /** Empty until all of them run. */
+  /** The ids of the active tasks; empty until all of them are running. */
   List<String> activeTasks() {
     if (streams.state() != KafkaStreams.State.RUNNING) {
       return List.of();
@@ -63,7 +63,7 @@ final class StreamsInstance implements AutoCloseable, StateRestoreListener {
         .toList();
   }
 
-  /** How many partitions of stores have read their whole changelog, which has this length. */
+  /** How many store partitions have caught up with a changelog that ends at this offset. */
   long storesAt(long offset) {
     return streams.allLocalStorePartitionLags().values().stream()
         .flatMap(store -> store.values().stream())

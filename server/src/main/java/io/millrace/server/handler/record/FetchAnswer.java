@@ -48,7 +48,7 @@ final class FetchAnswer {
   /** Whether to tell a follower that clients do not use this broker at the moment. */
   private static boolean isIdle(List<FetchAttempt.Outcome> outcomes) {
     for (FetchAttempt.Outcome outcome : outcomes) {
-      // A consumer never gets the flag, because its read of records has ended the idle time.
+      // A consumer never gets the flag, because its own read has just marked the broker as busy.
       if (outcome.partition() != null && outcome.hasRecords()) {
         return outcome.partition().isBrokerIdle();
       }

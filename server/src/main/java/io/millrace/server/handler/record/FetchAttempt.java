@@ -107,10 +107,16 @@ final class FetchAttempt {
 
   private long loadingBytes;
 
-  /** Counted apart, so that a slow store does not keep records on disk from being loaded. */
+  /**
+   * The bytes being loaded from remote storage. They are counted separately, so that a slow store
+   * does not hold up loads from disk.
+   */
   private long downloadingBytes;
 
-  /** Keeps one fetch from filling the queue of a directory's readers. */
+  /**
+   * The minimum size assumed for a log, so that one fetch cannot fill the read queue of a directory
+   * with small loads.
+   */
   private static final int MIN_LOAD_BYTES = 128 << 10;
 
   /** How long the throttled partitions of the last read must wait; the shortest of them. */
@@ -403,7 +409,7 @@ final class FetchAttempt {
     if (remote) {
       downloadingBytes += bytes;
     } else {
-      // Small logs count for less, or reading thousands of them would take hundreds of fetches.
+      // Count a small log by its size, or reading thousands of them would take hundreds of fetches.
       loadingBytes +=
           (int) Math.min(bytes, Math.max(MIN_LOAD_BYTES, partition.log().sizeInBytes()));
     }

@@ -82,7 +82,7 @@ final class ListOffsetsHandler implements RequestHandler<ListOffsetsRequest> {
       return failed(found.error());
     }
     boolean unsupported = time < EARLIEST_PENDING_UPLOAD || version < firstVersionOf(time);
-    if (unsupported) { // only the leader may say so
+    if (unsupported) { // leadership errors take precedence over UNSUPPORTED_VERSION
       OffsetLookup end =
           partition.lookupOffset(LATEST, isolation(request), wanted.currentLeaderEpoch());
       return end.error() == ErrorCode.NONE
