@@ -1,6 +1,11 @@
 package io.millrace.bench;
 
+import io.millrace.bench.cluster.Kafka;
+import io.millrace.bench.cluster.Millrace;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -29,6 +34,16 @@ public final class Bench {
 
   public static void main(String[] args) {
     System.exit(new CommandLine(new Bench()).execute(args));
+  }
+
+  /** The Millrace of this repository. */
+  static Millrace millrace(Map<String, String> settings) {
+    return new Millrace("Millrace", home().resolve("millrace"), settings);
+  }
+
+  /** The Kafka that {@code bench/run} has downloaded. */
+  static Kafka kafka(Map<String, String> settings) throws IOException {
+    return new Kafka(Files.readString(home().resolve("bench/kafka/target/class-path")), settings);
   }
 
   /** The root of the repository. */

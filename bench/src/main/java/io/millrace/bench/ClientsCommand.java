@@ -7,11 +7,8 @@ import io.millrace.bench.client.Shape;
 import io.millrace.bench.client.Traffic;
 import io.millrace.bench.cluster.Cluster;
 import io.millrace.bench.cluster.Distribution;
-import io.millrace.bench.cluster.Kafka;
-import io.millrace.bench.cluster.Millrace;
 import io.millrace.bench.report.Comparison;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -114,9 +111,8 @@ final class ClientsCommand implements Callable<Integer> {
 
   private Distribution broker() throws IOException {
     return kafka
-        ? new Kafka(
-            Files.readString(Bench.home().resolve("bench/kafka/target/class-path")),
+        ? Bench.kafka(
             Map.of("log.segment.delete.delay.ms", "100", "log.initial.task.delay.ms", "0"))
-        : new Millrace("Millrace", Bench.home().resolve("millrace"), Map.of());
+        : Bench.millrace(Map.of());
   }
 }

@@ -1,7 +1,6 @@
 package io.millrace.bench;
 
 import io.millrace.bench.cluster.Distribution;
-import io.millrace.bench.cluster.Kafka;
 import io.millrace.bench.cluster.Millrace;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,16 +68,14 @@ final class CompareCommand implements Callable<Integer> {
         Scenario.ALL.stream()
             .filter(scenario -> names.isEmpty() || names.contains(scenario.name()))
             .toList();
-    var millrace = new Millrace("Millrace", Bench.home().resolve("millrace"), settings);
+    var millrace = Bench.millrace(settings);
     System.out.print(series.compare(millrace, baseline(), chosen).table());
     return 0;
   }
 
   private Distribution baseline() throws IOException {
     if (launcher == null) {
-      return new Kafka(
-          Files.readString(Bench.home().resolve("bench/kafka/target/class-path")),
-          baselineSettings);
+      return Bench.kafka(baselineSettings);
     }
     if (!Files.isRegularFile(launcher)) {
       throw new ParameterException(

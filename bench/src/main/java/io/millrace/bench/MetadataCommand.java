@@ -1,7 +1,6 @@
 package io.millrace.bench;
 
 import io.millrace.bench.cluster.Cluster;
-import io.millrace.bench.cluster.Millrace;
 import io.millrace.bench.metadata.EtcdStore;
 import io.millrace.bench.metadata.MillraceStore;
 import io.millrace.bench.metadata.Store;
@@ -44,7 +43,7 @@ final class MetadataCommand implements Callable<Integer> {
           etcd + " is not a program. On Debian, install etcd-server and name /usr/bin/etcd.");
     }
     var results = new Comparison("Millrace", "the other");
-    var millrace = new Millrace("Millrace", Bench.home().resolve("millrace"), Map.of());
+    var millrace = Bench.millrace(Map.of());
     try (Store store = new MillraceStore(new Cluster(millrace, 3, series.out))) {
       var ours = new StoreLoad(store);
       compare(

@@ -1,7 +1,6 @@
 package io.millrace.bench;
 
 import io.millrace.bench.cluster.Cluster;
-import io.millrace.bench.cluster.Millrace;
 import io.millrace.bench.report.Comparison;
 import io.millrace.bench.report.Figure;
 import io.millrace.bench.workload.ManyPartitions;
@@ -57,7 +56,7 @@ final class PartitionsCommand implements Callable<Integer> {
   }
 
   private List<Figure> measure(int partitions) throws Exception {
-    var millrace = new Millrace("Millrace", Bench.home().resolve("millrace"), Map.of());
+    var millrace = Bench.millrace(Map.of());
     try (var cluster = new Cluster(millrace, 1, out)) {
       cluster.format();
       cluster.start();

@@ -1,13 +1,12 @@
 package io.millrace.bench;
 
-import io.millrace.bench.cluster.Kafka;
-import io.millrace.bench.cluster.Millrace;
 import io.millrace.bench.pipeline.Pipeline;
 import io.millrace.bench.pipeline.Shop;
 import io.millrace.bench.workload.Workload;
+import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -66,16 +65,13 @@ final class PipelineCommand implements Callable<Integer> {
           spec.commandLine(),
           "Expected postgresql://USER@HOST:PORT/DATABASE, and at least one node.");
     }
+    series.check();
     Map<String, String> replicas = Map.of("default.replication.factor", Integer.toString(nodes));
-    var millrace = new Millrace("Millrace", Bench.home().resolve("millrace"), replicas);
-    var kafka =
-        new Kafka(
-            Files.readString(Bench.home().resolve("bench/kafka/target/class-path")), replicas);
+    var millrace = Bench.millrace(replicas);
+    var kafka = Bench.kafka(replicas);
     Pipeline.compile(Bench.home());
-    try (var ours =
-            new Pipeline(Bench.home(), series.out, new Shop(server, passwordFile), jvmOptions);
-        var theirs =
-            new Pipeline(Bench.home(), series.out, new Shop(server, passwordFile), jvmOptions)) {
+    try (var ours = pipeline();
+        var theirs = pipeline()) {
       Workload orders =
           (cluster, length) ->
               (cluster.distribution().equals(millrace) ? ours : theirs).run(cluster, length);
@@ -85,5 +81,9 @@ final class PipelineCommand implements Callable<Integer> {
               .table());
     }
     return 0;
+  }
+
+  private Pipeline pipeline() throws IOException, SQLException {
+    return new Pipeline(Bench.home(), series.out, new Shop(server, passwordFile), jvmOptions);
   }
 }
