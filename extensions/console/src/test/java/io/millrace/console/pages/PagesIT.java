@@ -10,35 +10,18 @@ import io.millrace.console.api.SampleCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** What a user does in the console, in Chromium against three nodes. */
-class PagesIT {
+class PagesIT extends SamplePages {
   private static final String MARKUP = "<b id=markup>a/b</b>?#%";
 
-  @TempDir private static Path directory;
-  @AutoClose private static Browser browser;
-  @AutoClose private static SampleCluster cluster;
-
   @BeforeAll
-  static void start() {
-    browser = new Browser(directory);
-    cluster = new SampleCluster(directory);
+  void createOrders() {
     cluster.createTopic("orders", 3, 120);
-  }
-
-  @AfterEach
-  void noConsoleErrors() {
-    browser.finishTest();
-  }
-
-  private static Browser open(String page) {
-    return browser.open(cluster.api().port(), page);
   }
 
   @Test

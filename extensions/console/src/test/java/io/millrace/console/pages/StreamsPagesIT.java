@@ -4,8 +4,6 @@ import static io.millrace.console.HttpNodes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.ProducerRecord;
-import io.millrace.console.api.SampleCluster;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
 import org.apache.kafka.common.serialization.Serdes;
@@ -16,32 +14,14 @@ import org.apache.kafka.streams.kstream.Grouped;
 import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.kstream.Named;
 import org.apache.kafka.streams.state.BuiltInDslStoreSuppliers;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The pages and the API for Kafka Streams applications and connectors. */
-class StreamsPagesIT {
-  @TempDir private static Path directory;
-  @AutoClose private static Browser browser;
-  @AutoClose private static SampleCluster cluster;
-
+class StreamsPagesIT extends SamplePages {
   @BeforeAll
-  static void start() {
-    browser = new Browser(directory);
-    cluster = new SampleCluster(directory);
+  void createOrders() {
     cluster.createTopic("orders", 2, 20);
-  }
-
-  @AfterEach
-  void noConsoleErrors() {
-    browser.finishTest();
-  }
-
-  private static Browser open(String page) {
-    return browser.open(cluster.api().port(), page);
   }
 
   @Test
@@ -139,7 +119,7 @@ class StreamsPagesIT {
     cluster.api().call(404, "GET", "/connectors/etl/shop-1", "");
   }
 
-  private static void write(String topic, String key, String json) {
+  private void write(String topic, String key, String json) {
     cluster.send(ProducerRecord.of("etl-" + topic, key, json.replace('\'', '"')));
   }
 }
