@@ -8,8 +8,10 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.Charset;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Iterator;
@@ -21,6 +23,7 @@ import java.util.zip.CheckedInputStream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
@@ -70,8 +73,17 @@ final class Archives {
     }
   }
 
+  /** Windows writes names in its own code page, and other systems in UTF-8, often unmarked. */
+  static ZipFile openZip(Path archive) throws IOException {
+    try {
+      return new ZipFile(archive.toFile());
+    } catch (ZipException e) {
+      return new ZipFile(archive.toFile(), Charset.forName("IBM437"));
+    }
+  }
+
   private void unzip(Path archive) throws IOException {
-    try (ZipFile zip = new ZipFile(archive.toFile())) {
+    try (ZipFile zip = openZip(archive)) {
       for (Iterator<? extends ZipEntry> entries = zip.stream().iterator(); entries.hasNext(); ) {
         ZipEntry entry = entries.next();
         try (CheckedInputStream content =
@@ -104,11 +116,14 @@ final class Archives {
    * of macOS, which would be mistaken for jars.
    */
   private boolean write(String name, InputStream content) throws IOException {
-    Path file = target.resolve(name).normalize();
+    if (name.endsWith("/")) {
+      return false;
+    }
+    Path file = resolve(name).normalize();
     if (!file.startsWith(target)) {
       throw new IOException(name + " would be written outside the plugin's directory");
     }
-    if (name.endsWith("/") || file.getFileName().toString().startsWith("._")) {
+    if (file.getFileName().toString().startsWith("._")) {
       return false;
     }
     if (++files > FILES_MAX) {
@@ -126,6 +141,15 @@ final class Archives {
       }
     }
     return true;
+  }
+
+  /** Without a UTF-8 locale, Java cannot create a file with an accent in its name. */
+  private Path resolve(String name) {
+    try {
+      return target.resolve(name);
+    } catch (InvalidPathException e) {
+      return target.resolve(name.replaceAll("\\P{ASCII}", "_"));
+    }
   }
 
   /** Packs directories into a tar.gz file. The map's keys are their names in the archive. */

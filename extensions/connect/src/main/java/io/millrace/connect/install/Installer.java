@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.zip.ZipException;
 import org.apache.commons.io.file.PathUtils;
 import org.eclipse.aether.artifact.Artifact;
 import org.eclipse.aether.artifact.DefaultArtifact;
@@ -100,6 +101,7 @@ public final class Installer implements AutoCloseable {
               + KnownPlugin.shortNames());
     }
     if (source.toLowerCase(Locale.ROOT).endsWith(".jar")) {
+      checkJar(file);
       Files.copy(file, staged.resolve(file.getFileName()));
     } else {
       Archives.unpack(file, staged, Archives.BYTES_MAX);
@@ -109,12 +111,25 @@ public final class Installer implements AutoCloseable {
         : List.of(checkAndPublish(staged, nameOf(file)));
   }
 
+  /** A class loader would take a damaged jar for an empty one. */
+  static void checkJar(Path file) throws IOException {
+    try {
+      Archives.openZip(file).close();
+    } catch (ZipException e) {
+      throw new ConnectFailure(
+          nameOf(file) + " was not installed: " + file + " is not a complete jar",
+          "Download or build it again.");
+    }
+  }
+
   /**
-   * The plugin name for a file. It omits the version, so that a newer archive replaces the plugin.
+   * The plugin name for a file. It omits the version and a browser's "(1)", so that a newer archive
+   * replaces the plugin.
    */
   static String nameOf(Path file) {
     return file.getFileName()
         .toString()
+        .replaceFirst("(?<=.) ?\\(\\d+\\)(?=\\.)", "")
         .replaceFirst("(?i)(?<=.)(-v?\\d+\\..*|\\.(jar|zip|tgz|tar|tar\\.gz))$", "")
         .replaceAll("^\\.|[^\\w.-]", "_");
   }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -63,6 +65,22 @@ class ArchivesTest {
   }
 
   @Test
+  void zipWithARootEntryAndNamesInAWindowsCodePage_isUnpacked() throws IOException {
+    unpack(zip(Charset.forName("IBM437"), "/", "a.jar", "Lizenz-für.txt"));
+    assertThat(Archives.filesIn(directory.resolve("plugin")))
+        .hasSize(2)
+        .contains(directory.resolve("plugin/a.jar"));
+  }
+
+  @Test
+  void jarThatEndsEarly_isCalledIncomplete() throws IOException {
+    Path jar = zip("A.class");
+    Installer.checkJar(jar);
+    Files.write(jar, Arrays.copyOf(Files.readAllBytes(jar), 50));
+    assertThatThrownBy(() -> Installer.checkJar(jar)).hasMessageContaining("not a complete jar");
+  }
+
+  @Test
   void archiveThatEndsEarly_isRefusedAtAnyLength() throws IOException {
     Path zip = zip("a.jar");
     Path tar = directory.resolve("plugin.tgz");
@@ -81,6 +99,8 @@ class ArchivesTest {
   @CsvSource({
     "acme-s3-10.5.1.zip,acme-s3",
     "my sink.TAR.GZ,my_sink",
+    "sink (1).zip,sink",
+    "sink.tar(2).gz,sink",
     "...zip,_.",
     "a-3.6.0.Final-plugin.tar.gz,a"
   })
@@ -93,8 +113,12 @@ class ArchivesTest {
   }
 
   private Path zip(String... names) throws IOException {
+    return zip(StandardCharsets.UTF_8, names);
+  }
+
+  private Path zip(Charset charset, String... names) throws IOException {
     Path archive = directory.resolve("plugin.zip");
-    try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive))) {
+    try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(archive), charset)) {
       for (String name : names) {
         zip.putNextEntry(new ZipEntry(name));
         zip.write(new byte[100]);
