@@ -46,10 +46,7 @@ final class ConnectorsOffsetsCommand extends OneConnectorCommand {
     if ((reset && file != null) || (execute && !changes)) {
       throw CommandFailure.usage("give either --reset or --file");
     }
-    JsonNode wanted = file == null ? null : ConnectorFile.readJson(file);
-    if (wanted != null && wanted.path("offsets").isEmpty()) {
-      throw CommandFailure.usage(file + " has no \"offsets\"; to see the format, use --json");
-    }
+    JsonNode wanted = file == null ? null : read(file);
     JsonNode shown = wanted == null ? api.offsets(name) : wanted;
     if (execute) {
       whileStopped(api, () -> api.alterOffsets(name, wanted));
@@ -63,6 +60,31 @@ final class ConnectorsOffsetsCommand extends OneConnectorCommand {
               : "These offsets would be " + verb + ". To do it, add --execute.");
     }
     return ExitCode.OK;
+  }
+
+  /** Checks the format, so that a wrong file fails in the preview and stops no connector. */
+  static JsonNode read(Path file) throws IOException {
+    JsonNode root = ConnectorFile.readJson(file);
+    JsonNode offsets = root.path("offsets");
+    if (!offsets.isArray()
+        || offsets.isEmpty()
+        || !offsets.valueStream().allMatch(ConnectorsOffsetsCommand::isEntry)) {
+      throw CommandFailure.usage(
+          file
+              + " must look like {\"offsets\": [{\"partition\": {...}, \"offset\": {...}}]}; for an example, use --json");
+    }
+    return root;
+  }
+
+  /** A null offset removes the partition's offset, and a source may have a null partition. */
+  private static boolean isEntry(JsonNode entry) {
+    return entry.isObject()
+        && entry
+            .propertyStream()
+            .allMatch(
+                field ->
+                    field.getKey().matches("partition|offset")
+                        && (field.getValue().isObject() || field.getValue().isNull()));
   }
 
   private void print(JsonNode offsets) {

@@ -58,6 +58,18 @@ class ConnectorInputTest {
     assertThat(ended.code()).isEqualTo(code);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"[]", "{'a': 1}", "[7]", "[{'partition': 0, 'offset': 7}]", "[{'ofset': {}}]"})
+  void offsetsInAnotherFormat_areRefusedWithTheRightOne(String offsets) throws IOException {
+    Path file =
+        Files.writeString(
+            directory.resolve("offsets"), ("{'offsets': " + offsets + "}").replace('\'', '"'));
+
+    assertThatThrownBy(() -> ConnectorsOffsetsCommand.read(file))
+        .hasMessageContaining("must look like");
+  }
+
   private Map<String, String> read(String text) throws IOException {
     return ConnectorFile.read(Files.writeString(directory.resolve("config"), text)).config();
   }
