@@ -65,6 +65,9 @@ final class ConfigOptions {
                   : TextFiles.firstLine(passwordFile)));
     }
     Map<String, String> prepared = ConfigCheck.prepare(api, name, config);
+    for (String warning : TableCheck.warnings(api, prepared)) {
+      console.err().println("millrace: warning: " + Table.printable(warning));
+    }
     if (dryRun && console.json()) {
       console.printJson(ConfigCheck.shown(prepared));
     } else if (dryRun) {

@@ -129,6 +129,24 @@ class ConnectIT {
   }
 
   @Test
+  void mistypedTable_isNamedBeforeAnythingIsCreated() throws IOException {
+    try (Postgres database = Postgres.start()) {
+      database.sql("CREATE TABLE orders (id int PRIMARY KEY)");
+      for (String kind : List.of("--from-postgres", "--dry-run --topic shop --to-jdbc")) {
+        Ended ended =
+            worker.run(
+                "connectors create shop --table ordres " + kind,
+                database.url(),
+                "--password-file",
+                database.passwordFile());
+
+        assertThat(ended.err()).contains("ordres (did you mean public.orders?)");
+      }
+      assertThat(worker.ok("connectors list")).contains("No connectors");
+    }
+  }
+
+  @Test
   void databaseThatIsDown_isReported_andNoChangeIsLostOrRepeated() throws IOException {
     try (Postgres database = Postgres.start()) {
       database.sql(
@@ -211,6 +229,19 @@ class ConnectIT {
     worker.ok("connectors resume again");
 
     await(() -> records("shop-again"), "one\none\n");
+  }
+
+  @Test
+  void offsets_areSetFromAnEditedCopyOfTheirJson() throws IOException {
+    worker.ok(
+        "connectors create back --wait-s 0 --topic shop-back --from-file",
+        file("back.txt", "one\ntwo\n"));
+    await(() -> worker.ok("connectors offsets back").contains("position=8"), true);
+    String edited = worker.ok("connectors offsets back --json").replace(":8}", ":4}");
+
+    worker.ok("connectors offsets back --execute --file", file("offsets.json", edited));
+
+    await(() -> records("shop-back"), "one\ntwo\ntwo\n");
   }
 
   @Test

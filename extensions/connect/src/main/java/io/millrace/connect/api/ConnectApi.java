@@ -148,6 +148,13 @@ public final class ConnectApi {
         : problems;
   }
 
+  /** The tables in the database of a config, as SCHEMA.TABLE. Empty if the worker cannot tell. */
+  public Optional<List<String>> tables(Map<String, String> config) {
+    return Optional.of(send("POST", "/millrace/tables", config).body().path("tables"))
+        .filter(JsonNode::isArray)
+        .map(tables -> tables.valueStream().map(JsonNode::asText).toList());
+  }
+
   /** Why one of Debezium's connectors cannot use its database; empty for other connectors. */
   public Optional<String> databaseProblem(String name) {
     Map<String, String> config = config(name);

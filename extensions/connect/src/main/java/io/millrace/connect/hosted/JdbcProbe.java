@@ -1,44 +1,107 @@
 package io.millrace.connect.hosted;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.millrace.connect.api.Presets;
+import java.net.URLEncoder;
+import java.sql.Connection;
 import java.sql.Driver;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.ServiceLoader;
 import org.apache.kafka.common.config.ConfigTransformer;
 
-/**
- * Logs in to the database of a JDBC sink. The sink's own validation does not, and its tasks report
- * a wrong password as "Unable to determine Dialect".
- */
+/** Logs in to the database of a JDBC sink or a PostgreSQL source, with the plugin's driver. */
 final class JdbcProbe {
-  private JdbcProbe() {}
+  private static final int TABLES_MAX = 100_000;
 
-  /** Empty if the login works, or if it depends on another config provider. */
-  static Optional<String> problem(Map<String, String> stored, ClassLoader plugin) {
+  /** Unlike information_schema, this includes the tables that the user may not read. */
+  private static final String TABLES =
+      "SELECT nspname || '.' || relname FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace"
+          + " WHERE relkind IN ('r', 'p', 'v', 'm', 'f') LIMIT "
+          + TABLES_MAX;
+
+  private final ClassLoader plugin;
+  private final String url;
+  private final Properties login = new Properties();
+
+  JdbcProbe(Class<?> connector, Map<String, String> stored) {
+    plugin = connector.getClassLoader();
     Map<String, String> config =
         new ConfigTransformer(Map.of("millrace", new WorkerValues())).transform(stored).data();
-    String url = config.getOrDefault("connection.url", "");
-    Properties login = new Properties();
-    login.setProperty("user", config.getOrDefault("connection.username", ""));
-    login.setProperty("password", config.getOrDefault("connection.password", ""));
-    if ((url + login.values()).contains("${")) {
-      return Optional.empty();
+    if (connector.getName().equals(Presets.POSTGRES)) {
+      config.forEach(
+          (key, value) -> {
+            if (key.startsWith("database.") || key.startsWith("driver.")) {
+              login.setProperty(key.substring(key.indexOf('.') + 1), value);
+            }
+          });
+      url =
+          "jdbc:postgresql://%s:%s/%s"
+              .formatted(
+                  login.getProperty("hostname"),
+                  login.getProperty("port", "5432"),
+                  URLEncoder.encode(login.getProperty("dbname", ""), UTF_8));
+    } else {
+      url = config.getOrDefault("connection.url", "");
+      login.setProperty("user", config.getOrDefault("connection.username", ""));
+      login.setProperty("password", config.getOrDefault("connection.password", ""));
     }
+  }
+
+  /**
+   * Empty if the login works, or if it depends on another config provider. The sink's own
+   * validation does not log in, and its tasks report a wrong password as "Unable to determine
+   * Dialect".
+   */
+  Optional<String> problem() {
     try {
-      for (Driver driver : ServiceLoader.load(Driver.class, plugin)) {
-        if (driver.acceptsURL(url)) {
-          driver.connect(url, login).close();
-          return Optional.empty();
-        }
+      if (isResolved()) {
+        connect().close();
       }
-      return Optional.of(
-          "no driver accepts '"
-              + url
-              + "'; check it, or add the driver's jar to the plugin's directory");
+      return Optional.empty();
     } catch (SQLException e) {
       return Optional.of(String.valueOf(e.getMessage()));
     }
+  }
+
+  /** Empty unless this is PostgreSQL and all its tables can be listed. */
+  Optional<List<String>> tables() {
+    if (!isResolved() || !url.startsWith("jdbc:postgresql:")) {
+      return Optional.empty();
+    }
+    try (Connection connection = connect();
+        Statement query = connection.createStatement();
+        ResultSet rows = query.executeQuery(TABLES)) {
+      List<String> tables = new ArrayList<>();
+      while (rows.next()) {
+        tables.add(rows.getString(1));
+      }
+      return tables.size() < TABLES_MAX ? Optional.of(tables) : Optional.empty();
+    } catch (SQLException e) {
+      return Optional.empty(); // the validation reports a login that fails
+    }
+  }
+
+  private boolean isResolved() {
+    return !(url + login.values()).contains("${");
+  }
+
+  private Connection connect() throws SQLException {
+    for (Driver driver : ServiceLoader.load(Driver.class, plugin)) {
+      if (driver.acceptsURL(url)) {
+        return driver.connect(url, login);
+      }
+    }
+    throw new SQLException(
+        "no driver accepts '"
+            + url
+            + "'; check it, or add the driver's jar to the plugin's directory");
   }
 }

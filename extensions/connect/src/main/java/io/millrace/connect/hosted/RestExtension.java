@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.millrace.connect.ConnectDirectory;
+import io.millrace.connect.api.ConfigCheck;
 import io.millrace.connect.api.ConnectApi;
 import io.millrace.connect.api.Presets;
 import jakarta.ws.rs.GET;
@@ -96,12 +97,24 @@ public final class RestExtension implements ConnectRestExtension {
     @POST
     @Path("/jdbc-problems")
     public List<String> jdbcProblems(Map<String, String> config) {
-      Host host = Host.current();
-      ClassLoader plugin =
-          requireNonNull(host.plugins(), "the worker is starting")
-              .connectorClass(Presets.JDBC)
-              .getClassLoader();
-      return JdbcProbe.problem(config, plugin).map(host.secrets()::hide).stream().toList();
+      return probe(Presets.JDBC, config).problem().map(Host.current().secrets()::hide).stream()
+          .toList();
+    }
+
+    @POST
+    @Path("/tables")
+    public Map<String, List<String>> tables(Map<String, String> config) {
+      return probe(config.getOrDefault(ConfigCheck.CLASS, ""), config)
+          .tables()
+          .map(tables -> Map.of("tables", tables))
+          .orElse(Map.of());
+    }
+
+    private static JdbcProbe probe(String connectorClass, Map<String, String> config) {
+      return new JdbcProbe(
+          requireNonNull(Host.current().plugins(), "the worker is starting")
+              .connectorClass(connectorClass),
+          config);
     }
 
     @POST
