@@ -107,7 +107,7 @@ def run(arguments: argparse.Namespace, output: Path) -> bool:
     wait_until("the topic is created", lambda: workload.try_create_topic(configs))
     faults = [name for name in FAULTS if name.startswith(tuple(arguments.faults) or "")] * arguments.rounds
     recovered = False
-    workload.start()
+    workload.start(tiering.PRODUCER_SETTINGS if arguments.tiered else {})
     try:
         inject(faults, nodes, workload, Random(arguments.seed))
         recovered = True

@@ -2,7 +2,15 @@
 
 from pathlib import Path
 
-TOPIC_CONFIGS = {"remote.storage.enable": "true", "segment.bytes": "65536", "local.retention.ms": "1"}
+TOPIC_CONFIGS = {
+    "remote.storage.enable": "true",
+    "segment.bytes": "393216",  # just enough for the largest record
+    "segment.ms": "1000",
+    "local.retention.ms": "1",
+}
+
+# A batch that exceeds a segment is refused. librdkafka then starts a new epoch, so its retries are stored twice.
+PRODUCER_SETTINGS = {"batch.size": "32768"}
 
 
 def node_settings(output: Path) -> list[str]:

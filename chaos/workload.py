@@ -39,8 +39,8 @@ class Workload:
             return bool(failure.args[0].code() == KafkaError.TOPIC_ALREADY_EXISTS)
         return True
 
-    def start(self) -> None:
-        self._running = ThreadPoolExecutor(1).submit(self._run)
+    def start(self, producer_settings: dict[str, str]) -> None:
+        self._running = ThreadPoolExecutor(1).submit(self._run, producer_settings)
 
     def stop(self) -> None:
         self._stopping.set()
@@ -69,8 +69,9 @@ class Workload:
         wait_until("the topic is read to its end", reached_the_end)
         consumer.close()
 
-    def _run(self) -> None:
-        producer = Producer({**self._config, "enable.idempotence": True, "request.timeout.ms": 5_000})
+    def _run(self, producer_settings: dict[str, str]) -> None:
+        settings = {"enable.idempotence": True, "request.timeout.ms": 5_000, **producer_settings}
+        producer = Producer({**self._config, **settings})
         consumer = self._consumer()
         while not self._stopping.is_set():
             number = self.history.sent
@@ -85,6 +86,8 @@ class Workload:
     def _delivered(self, error: KafkaError | None, message: Message) -> None:
         if error is None:
             self.history.acknowledged.append(_record(message))
+        else:
+            logging.getLogger("producer").warning("a record for partition %s failed: %s", message.partition(), error)
 
     def _partitions(self) -> list[PartitionMetadata]:
         try:
