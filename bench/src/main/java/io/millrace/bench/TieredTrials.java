@@ -26,7 +26,6 @@ import java.util.stream.LongStream;
 /** Starts the store and two nodes, and runs the comparisons of {@link TieredCommand}. */
 record TieredTrials(Series series, int historyMib, int delayMs) {
   private static final int DOWNLOAD_THREADS = 8;
-  private static final int RANGE_BYTES = 4 << 20;
   private static final String PREFIX = "bench";
 
   enum Subject {
@@ -106,24 +105,16 @@ record TieredTrials(Series series, int historyMib, int delayMs) {
               .filter(object -> object.key().endsWith(".log"))
               .toList();
       series.alternate(
-          "cold read, beside a parallel download",
+          "cold read, beside a download in ranges of 4 MiB",
           series.warmUp,
-          length -> passes(length, proxy, () -> history.readHistory(Map.of())),
-          length -> passes(length, proxy, () -> download(bucket, segments)),
+          length -> passes(length, proxy, history::readHistory),
+          length -> passes(length, proxy, () -> download(bucket, segments, 4 << 20)),
           results);
-      var largeFetches =
-          Map.of(
-              "max.partition.fetch.bytes",
-              RANGE_BYTES,
-              "receive.buffer.bytes",
-              -1,
-              "max.poll.records",
-              5000);
       series.alternate(
-          "the same with fetches of 4 MiB",
+          "cold read, beside a download in ranges of 8 MiB",
           0,
-          length -> passes(length, proxy, () -> history.readHistory(largeFetches)),
-          length -> passes(length, proxy, () -> download(bucket, segments)),
+          length -> passes(length, proxy, history::readHistory),
+          length -> passes(length, proxy, () -> download(bucket, segments, 8 << 20)),
           results);
     }
   }
@@ -141,11 +132,11 @@ record TieredTrials(Series series, int historyMib, int delayMs) {
         Figure.cost("requests per GiB", (proxy.requests() - requests) / (bytes / (1 << 30))));
   }
 
-  private static long download(Bucket bucket, List<ListedObject> objects) throws Exception {
+  private static long download(Bucket bucket, List<ListedObject> objects, int rangeBytes)
+      throws Exception {
     List<Callable<Integer>> ranges = new ArrayList<>();
     for (ListedObject object : objects) {
-      LongStream.iterate(
-              0, position -> position < object.size(), position -> position + RANGE_BYTES)
+      LongStream.iterate(0, position -> position < object.size(), position -> position + rangeBytes)
           .forEach(
               position ->
                   ranges.add(
@@ -154,7 +145,7 @@ record TieredTrials(Series series, int historyMib, int delayMs) {
                               .get(
                                   object.key(),
                                   position,
-                                  (int) Math.min(RANGE_BYTES, object.size() - position))
+                                  (int) Math.min(rangeBytes, object.size() - position))
                               .remaining()));
     }
     ExecutorService threads = Executors.newFixedThreadPool(DOWNLOAD_THREADS);

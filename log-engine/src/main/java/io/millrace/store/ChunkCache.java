@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 public final class ChunkCache {
   static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final int CHUNKS_PER_DOWNLOAD = 4;
-  private static final int CHUNKS_AHEAD = 32;
+  private static final int CHUNKS_AHEAD = 48;
+
+  /** A wide read-ahead is divided into this many downloads, because each costs CPU and money. */
+  private static final int DOWNLOADS_AHEAD = 6;
 
   /** Bounds the bookkeeping when objects are tiny. */
   private static final int MAX_DOWNLOADS = 4096;
@@ -160,7 +163,7 @@ public final class ChunkCache {
   }
 
   private synchronized List<Download> reserveAhead(List<ObjectRef> objects, long position) {
-    // Divide half of the cache among the readers for read-ahead, so that the first ones do not take
+    // Divide part of the cache among the readers for read-ahead, so that the first ones do not take
     // all of it.
     long readers =
         leastRecentFirst.stream()
@@ -170,13 +173,15 @@ public final class ChunkCache {
                 .distinct()
                 .count()
             + 1;
-    long window = Math.min((long) CHUNKS_AHEAD * chunkBytes, capacityBytes / 2 / readers);
+    long share = readers == 1 ? capacityBytes / 4 * 3 : capacityBytes / 2 / readers;
+    long window = Math.min((long) CHUNKS_AHEAD * chunkBytes, share);
+    long maxChunks = Math.max(CHUNKS_PER_DOWNLOAD, window / chunkBytes / DOWNLOADS_AHEAD);
     List<Download> wanted = new ArrayList<>();
     List<Download> reserved = new ArrayList<>();
     long from = position;
     for (ObjectRef object : objects) {
       while (from < object.size()) {
-        Download part = downloadAt(object, from, object.size());
+        Download part = downloadAt(object, from, object.size(), maxChunks);
         window -= Math.max(part.end() - from, chunkBytes);
         if (window < 0) {
           return reserved;
@@ -202,20 +207,20 @@ public final class ChunkCache {
   private List<Download> cover(ObjectRef object, long position, long end) {
     List<Download> parts = new ArrayList<>(2);
     for (long from = position; from < end; ) {
-      Download part = downloadAt(object, from, end);
+      Download part = downloadAt(object, from, end, CHUNKS_PER_DOWNLOAD);
       parts.add(part);
       from = part.end();
     }
     return parts;
   }
 
-  private Download downloadAt(ObjectRef object, long position, long wantedEnd) {
+  private Download downloadAt(ObjectRef object, long position, long wantedEnd, long maxChunks) {
     long start = position - position % chunkBytes;
     Download known = chunks.get(new Chunk(object, start));
     if (known != null) {
       return known;
     }
-    long limit = Math.min(wantedEnd, start + (long) CHUNKS_PER_DOWNLOAD * chunkBytes);
+    long limit = Math.min(wantedEnd, start + maxChunks * chunkBytes);
     long end = start + chunkBytes;
     while (end < limit && !chunks.containsKey(new Chunk(object, end))) {
       end += chunkBytes;

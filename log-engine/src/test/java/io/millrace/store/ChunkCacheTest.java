@@ -83,6 +83,20 @@ class ChunkCacheTest {
   }
 
   @Test
+  void singleReader_getsLargerDownloads_andLeavesRoomForAnother() {
+    ChunkCache large = new ChunkCache(store, clock, 64 * CHUNK, CHUNK);
+    store.faults((operation, key) -> MemoryStore.Fault.HOLD);
+
+    large.readAhead(List.of(object("a", 100 * CHUNK)), 0);
+
+    assertThat(large.usedBytes()).isEqualTo(48 * CHUNK);
+    assertThat(store.count(Operation.GET)).isEqualTo(6);
+    var other = large.load(object("b", 16 * CHUNK), 0, 16 * CHUNK);
+    store.release();
+    assertThat(other).isCompleted();
+  }
+
+  @Test
   void invalidatedObject_isDownloadedAgain() {
     ObjectRef object = object("a", 3);
     cache.read(object, 0, 3).join();

@@ -65,9 +65,9 @@ public record TieredTopic(
   /**
    * Reads all records that exist only in the object store, and returns the size of their values.
    */
-  public long readHistory(Map<String, ?> settings) throws Exception {
+  public long readHistory() throws Exception {
     long records = offset(OffsetSpec.earliestLocal());
-    try (var consumer = clients.consumer(settings)) {
+    try (var consumer = clients.consumer(Map.of())) {
       consumer.assign(List.of(partition));
       consumer.seek(partition, 0);
       while (consumer.position(partition) < records) {
