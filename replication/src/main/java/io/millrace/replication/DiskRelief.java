@@ -19,6 +19,8 @@ import java.util.concurrent.TimeUnit;
 @ConfinedTo("the loop passed to the constructor")
 public final class DiskRelief {
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long QUICK_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final int QUICK_LOOKS = 40;
   private static final double LOW_FREE_SHARE = 0.10;
   private static final double WANTED_FREE_SHARE = 0.15;
 
@@ -27,6 +29,11 @@ public final class DiskRelief {
   private final LogManager logs;
   private final PartitionRegistry registry;
   private final EventLoop loop;
+
+  /**
+   * A full directory reopens with so little space that its followers can fill it within a second.
+   */
+  private int quickLooksLeft;
 
   public DiskRelief(LogManager logs, PartitionRegistry registry, EventLoop loop) {
     this.logs = logs;
@@ -38,13 +45,20 @@ public final class DiskRelief {
   public void start() {
     loop.schedule(
         () -> {
-          start();
-          logs.directories().forEach(this::relieve);
+          quickLooksLeft = Math.max(0, quickLooksLeft - 1);
+          try {
+            logs.directories().forEach(this::relieve);
+          } finally {
+            start();
+          }
         },
-        LOOK_NANOS);
+        quickLooksLeft > 0 ? QUICK_LOOK_NANOS : LOOK_NANOS);
   }
 
   private void relieve(DirectoryStatus directory) {
+    if (directory.full()) {
+      quickLooksLeft = QUICK_LOOKS;
+    }
     if (!directory.isOnline()
         || directory.usableBytes() < 0
         || directory.usableBytes() >= directory.totalBytes() * LOW_FREE_SHARE) {

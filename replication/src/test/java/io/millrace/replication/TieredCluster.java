@@ -328,6 +328,12 @@ final class TieredCluster implements AutoCloseable {
       return Objects.requireNonNull(registry.partition(ID.topicId(), 0));
     }
 
+    /** Does what {@link StorageKeeper} does when a full disk has space again. */
+    void reopenDisk() {
+      assertThat(logs.directories().get(0).hasRoomAgain()).isTrue();
+      await(logs.reopen(disk.describe()).thenCompose(done -> registry.reopen()));
+    }
+
     void moveToSpareDisk() {
       PartitionLog before = replica().log();
       await(registry.moveTo(ID.topic(), 0, spareDisk.describe()));

@@ -232,6 +232,32 @@ class TieredPartitionTest {
   }
 
   @Test
+  void diskThatWasFull_dropsUploadedSegmentsOnceItHasSomeSpace() throws IOException {
+    cluster.configure("local.retention.bytes=-1", "file.delete.delay.ms=60000");
+    cluster.produce("a", 101);
+    cluster.pass(5);
+    SimulatedStorage disk = cluster.broker(1).disk;
+    try (LogFile other = disk.open("other-data", true)) {
+      other.write(ByteBuffer.allocate(2_500_000), 0);
+    }
+    long used = disk.usedBytes();
+    disk.limitBytes(used);
+    cluster.pass(5);
+    assertThat(cluster.leader().log().isOffline()).isTrue();
+
+    cluster.elect(2);
+    disk.limitBytes(used + used / 15);
+    cluster.broker(1).reopenDisk();
+    cluster.elect(1);
+    cluster.loop.advanceMillis(100);
+
+    assertThat(cluster.status().localStartOffset()).isEqualTo(100);
+    cluster.pass(2);
+    assertThat(disk.openFiles()).as("open files, which keep their space").isLessThan(10);
+    assertThat(cluster.consumeAll()).isEqualTo(names("a", 0, 101));
+  }
+
+  @Test
   void diskThatFills_dropsUploadedSegmentsOnly() throws IOException {
     cluster.configure("local.retention.bytes=-1", "file.delete.delay.ms=60000");
     cluster.produce("a", 401);

@@ -45,6 +45,11 @@ final class DirectoryRuntime implements LogHost {
 
   private static final long JOURNAL_ERASURE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+  /**
+   * Short, because a segment that the reopened directory deletes takes space while it is open here.
+   */
+  private static final long MAX_CLOSE_DELAY_MS = 500;
+
   private final LogStorage storage;
   private final EventLoop appendLoop;
   private final EventLoop flushLoop;
@@ -478,7 +483,8 @@ final class DirectoryRuntime implements LogHost {
           catalog.copies().forEach(SegmentedLog::dropTail);
         },
         0);
-    disk.runLater(this::closeFiles, config.defaults().fileDeleteDelayMs());
+    disk.runLater(
+        this::closeFiles, Math.min(config.defaults().fileDeleteDelayMs(), MAX_CLOSE_DELAY_MS));
   }
 
   private void closeFiles() throws IOException {
