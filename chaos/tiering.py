@@ -2,6 +2,8 @@
 
 from pathlib import Path
 
+from confluent_kafka import libversion
+
 TOPIC_CONFIGS = {
     "remote.storage.enable": "true",
     "segment.bytes": "393216",  # just enough for the largest record
@@ -11,6 +13,10 @@ TOPIC_CONFIGS = {
 
 # A batch that exceeds a segment is refused. librdkafka then starts a new epoch, so its retries are stored twice.
 PRODUCER_SETTINGS = {"batch.size": "32768"}
+if libversion()[1] < 0x02030000:
+    # Before 2.3, librdkafka stops for good if a retry after a disconnect is refused, and the batch behind it is then
+    # out of order (its pull request 4438). Small batches make that more likely.
+    PRODUCER_SETTINGS["max.in.flight"] = "1"
 
 
 def node_settings(output: Path) -> list[str]:

@@ -76,8 +76,10 @@ class Workload:
         while not self._stopping.is_set():
             number = self.history.sent
             self.history.sent += 1
-            producer.produce(TOPIC, _value(number), partition=number % PARTITIONS, on_delivery=self._delivered)
-            producer.poll(0)
+            try:
+                producer.produce(TOPIC, _value(number), partition=number % PARTITIONS, on_delivery=self._delivered)
+            finally:
+                producer.poll(0)  # only this reports the reason for a fatal error
             _consume(consumer, self.history.read)
             time.sleep(1 / RECORDS_PER_SECOND)
         producer.flush(10)
