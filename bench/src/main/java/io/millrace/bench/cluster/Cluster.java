@@ -51,6 +51,10 @@ public final class Cluster implements AutoCloseable {
     return directory;
   }
 
+  public Path logDirectory(int id) {
+    return directory.resolve("node-" + id);
+  }
+
   public int size() {
     return clientPorts.size();
   }
@@ -178,7 +182,7 @@ public final class Cluster implements AutoCloseable {
         IntStream.range(0, size())
             .mapToObj(i -> (i + 1) + "@" + address(controllerPorts.get(i)))
             .collect(Collectors.joining(",")));
-    settings.setProperty("log.dirs", directory.resolve("node-" + id).toString());
+    settings.setProperty("log.dirs", logDirectory(id).toString());
     settings.setProperty("min.insync.replicas", Integer.toString(Math.min(size(), 2)));
     // With Kafka's 5 s, a receiver would wait longer for its assignment than a run takes.
     settings.setProperty("group.share.heartbeat.interval.ms", "500");

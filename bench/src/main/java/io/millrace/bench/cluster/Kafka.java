@@ -24,6 +24,8 @@ public record Kafka(String classPath, Map<String, String> overrides) implements 
       settings.put(topic + ".replication.factor", Integer.toString(nodes));
       settings.put(topic + ".min.isr", Integer.toString(Math.min(nodes, 2)));
     }
+    // A run that moves partitions waits until their old logs are gone, by default for a minute.
+    settings.put("log.segment.delete.delay.ms", "5000");
     settings.putAll(overrides);
     return settings;
   }

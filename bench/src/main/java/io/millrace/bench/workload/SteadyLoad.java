@@ -59,6 +59,10 @@ final class SteadyLoad implements AutoCloseable {
   /** Ends the load, and returns a percentile of the time to the acknowledgement. */
   double millisAt(double percentile) throws ExecutionException {
     close();
+    return millisSoFarAt(percentile);
+  }
+
+  double millisSoFarAt(double percentile) throws ExecutionException {
     if (failed != null) {
       throw new ExecutionException(failed);
     }
