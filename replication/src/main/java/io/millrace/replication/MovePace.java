@@ -14,13 +14,15 @@ import java.util.function.Predicate;
  * slowly. The pauses grow with the number of leaders that this broker copies from, because one
  * fetcher works while another pauses. A throttle that an operator has set replaces the pauses.
  *
- * <p>While neither broker has clients to serve, there are no pauses, and fetches are as large as
- * the settings allow.
+ * <p>While neither broker has clients to serve, there are no pauses, and fetches are larger.
  */
 @ConfinedTo("the fetcher's loop")
 final class MovePace implements CopyLimit {
 
   static final int MAX_BYTES_PER_FETCH = 1 << 20;
+
+  /** The buffer pool has chunks of 4 MiB. Each larger response would need newly zeroed memory. */
+  static final int IDLE_BYTES_PER_FETCH = 3_500 << 10;
 
   /** A fetch takes this much for each millisecond that the quickest one has taken. */
   private static final int BYTES_PER_MILLISECOND = 128 << 10;
@@ -107,7 +109,7 @@ final class MovePace implements CopyLimit {
       return Math.min(MAX_BYTES_PER_FETCH, throttle.bytesPerFetch(id));
     }
     if (isIdle()) {
-      return Integer.MAX_VALUE;
+      return IDLE_BYTES_PER_FETCH;
     }
     if (fetches % FETCHES_PER_PROBE == 0) {
       return speed.minBytesPerFetch;

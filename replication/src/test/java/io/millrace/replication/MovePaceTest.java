@@ -34,7 +34,7 @@ class MovePaceTest {
 
     pace.leaderIsIdle(true);
     assertThat(restAfterFetch(pace, 10)).isZero();
-    assertThat(pace.bytesPerFetch(MOVED)).isEqualTo(Integer.MAX_VALUE);
+    assertThat(pace.bytesPerFetch(MOVED)).isEqualTo(MovePace.IDLE_BYTES_PER_FETCH);
 
     clients.note();
     assertThat(restAfterFetch(pace, 10)).isPositive();
