@@ -50,6 +50,10 @@ public final class ReplicaProgress {
   private long lastFetchNanos;
   private long leaderEndAtLastFetch;
 
+  // An earlier end of the leader's log and its time, which are kept until the replica gets there.
+  private long milestone;
+  private long milestoneNanos;
+
   /**
    * A replica that has not fetched yet. Its lag counts from now, so that an election does not make
    * all replicas lag at once.
@@ -58,6 +62,8 @@ public final class ReplicaProgress {
     this.replicaId = replicaId;
     this.caughtUpNanos = nowNanos;
     this.idleCaughtUpNanos = nowNanos;
+    this.milestone = leaderLogEnd;
+    this.milestoneNanos = nowNanos;
     this.lastFetchNanos = nowNanos;
     this.leaderEndAtLastFetch = leaderLogEnd;
   }
@@ -98,6 +104,13 @@ public final class ReplicaProgress {
       // It has reached the leader's log end of its previous fetch, so it was caught up as of that
       // fetch, even if the leader is always ahead.
       caughtUpNanos = later(caughtUpNanos, lastFetchNanos);
+    }
+    // Producers can have more in flight than one fetch returns. A replica that keeps pace is then
+    // always several fetches behind, and meets neither condition above.
+    if (fetchOffset >= milestone) {
+      caughtUpNanos = later(caughtUpNanos, milestoneNanos);
+      milestone = leaderLogEnd;
+      milestoneNanos = fetchNanos;
     }
     this.brokerEpoch = brokerEpoch;
     DURABLE_END.setOpaque(this, fetchOffset);

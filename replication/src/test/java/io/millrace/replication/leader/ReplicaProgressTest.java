@@ -38,6 +38,28 @@ class ReplicaProgressTest {
   }
 
   @Test
+  void replicaThatStaysThreeFetchesBehind_hasABoundedLag() {
+    ReplicaProgress replica = new ReplicaProgress(2, 0, 300);
+
+    for (long now = 1; now < 100; now++) {
+      replica.onFetch(7, 100 * now, now, 100 * (now + 3));
+
+      assertThat(now - replica.lastCaughtUpNanos()).isBetween(Math.min(now, 3), 6L);
+    }
+  }
+
+  @Test
+  void replicaThatCopiesHalfAsFast_lagsMoreAndMore() {
+    ReplicaProgress replica = new ReplicaProgress(2, 0, 0);
+
+    for (long now = 1; now < 100; now++) {
+      replica.onFetch(7, 50 * now, now, 100 * now);
+
+      assertThat(replica.lastCaughtUpNanos()).isLessThanOrEqualTo(now / 2);
+    }
+  }
+
+  @Test
   void markIdle_isALaterCatchUp() {
     ReplicaProgress replica = new ReplicaProgress(2, 0, 100);
     replica.onFetch(7, 100, 50, 100);
