@@ -112,7 +112,11 @@ final class ControllerCalls {
     if (request instanceof Heartbeat) {
       searchLater(call, SEARCH_NANOS);
     } else if (request instanceof ReportPeers report && !report.slow().isEmpty()) {
-      searchLater(call, RETRY_NANOS); // the slow node may be the active controller
+      if (report.slow().containsKey(call.target)) {
+        search(call, RETRY_NANOS / 2); // writes wait until the other voters have replaced it
+      } else {
+        searchLater(call, RETRY_NANOS); // the slow node may still be the active controller
+      }
     }
     return call.answer;
   }
@@ -122,18 +126,17 @@ final class ControllerCalls {
    * or cut off, and its successor would fence this broker before the heartbeat times out.
    */
   private void searchLater(Call<?> call, long intervalNanos) {
-    EventLoop.Timer timer =
-        loop.schedule(
-            () -> {
-              if (call.waiting.getAsBoolean()) {
-                voters.ids().stream()
-                    .filter(voter -> voter != call.target)
-                    .forEach(voter -> send(call, Call.COPY, voter, SILENCE_NANOS));
-                searchLater(call, intervalNanos);
-              }
-            },
-            intervalNanos);
+    EventLoop.Timer timer = loop.schedule(() -> search(call, intervalNanos), intervalNanos);
     call.answer.whenComplete((answer, failure) -> timer.cancel());
+  }
+
+  private void search(Call<?> call, long intervalNanos) {
+    if (call.waiting.getAsBoolean()) {
+      voters.ids().stream()
+          .filter(voter -> voter != call.target)
+          .forEach(voter -> send(call, Call.COPY, voter, SILENCE_NANOS));
+      searchLater(call, intervalNanos);
+    }
   }
 
   private void attempt(Call<?> call) {

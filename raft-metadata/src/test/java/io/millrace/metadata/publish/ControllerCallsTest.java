@@ -4,16 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.EventLoop;
 import io.millrace.metadata.controller.ControllerUnavailableException;
+import io.millrace.metadata.image.Slowness;
 import io.millrace.metadata.network.proto.Request;
 import io.millrace.metadata.network.proto.Response;
 import io.millrace.metadata.network.proto.Unavailable;
 import io.millrace.metadata.request.Heartbeat;
 import io.millrace.metadata.request.Operations;
+import io.millrace.metadata.request.ReportPeers;
 import io.millrace.metadata.request.Result;
 import io.millrace.metadata.request.UnregisterBroker;
 import io.millrace.metadata.simulation.SimulatedScheduler;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
@@ -156,6 +159,21 @@ class ControllerCallsTest {
     ask(client, 8);
     time.runFor(SECOND);
     assertThat(voters.disconnected).containsExactly(1);
+  }
+
+  @Test
+  void reportAboutTheController_reachesTheOtherVotersAtOnce() {
+    ActiveController voters = new ActiveController(List.of(1, 2, 3), 1);
+    ControllerCalls client =
+        new ControllerCalls(voters, loop, time, () -> "", () -> 1, answered -> {});
+    voters.frozen = 1;
+    var silent = new Slowness(Slowness.Cause.NO_ANSWER, 1260, 1, "");
+    var report = new ReportPeers(2, 1, Map.of(1, silent), List.of());
+
+    loop.execute(() -> client.ask(report, "a test", () -> true, 2 * SECOND));
+    time.runFor(SECOND / 100);
+
+    assertThat(voters.asked).containsExactly(1, 2, 3);
   }
 
   @Test
