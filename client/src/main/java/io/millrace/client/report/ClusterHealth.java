@@ -17,7 +17,8 @@ import java.util.concurrent.CompletableFuture;
  * Whether a cluster is healthy, and what is wrong.
  *
  * @param loads by broker; one without replicas is absent
- * @param underReplicated partitions with a leader, but with replicas that are not in sync
+ * @param underReplicated partitions with a leader, but with fewer in-sync replicas than their
+ *     replication factor
  */
 public record ClusterHealth(
     ClusterDescription cluster,
@@ -47,6 +48,19 @@ public record ClusterHealth(
   public record Problem(String summary, String advice) {}
 
   public static CompletableFuture<ClusterHealth> read(Admin admin) {
+    return readIgnoringMoves(admin).thenCombine(Moves.read(admin), ClusterHealth::during);
+  }
+
+  private ClusterHealth during(Moves moves) {
+    List<Troubled> lacking =
+        underReplicated.stream()
+            .filter(one -> moves.isUnderReplicated(one.topic(), one.partition()))
+            .toList();
+    return new ClusterHealth(
+        cluster, quorum, disks, loads, topics, partitions, leaderless, lacking);
+  }
+
+  private static CompletableFuture<ClusterHealth> readIgnoringMoves(Admin admin) {
     return admin
         .describeCluster()
         .thenCompose(

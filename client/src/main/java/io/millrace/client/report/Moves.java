@@ -34,6 +34,11 @@ public record Moves(Map<TopicPartition, PartitionReassignment> byPartition) {
         topic.partitions().stream().map(one -> withoutAddedReplicas(topic.name(), one)).toList());
   }
 
+  /** Whether fewer replicas are in sync than the partition had before its move, as in Kafka. */
+  public boolean isUnderReplicated(String topic, PartitionDescription state) {
+    return withoutAddedReplicas(topic, state).isUnderReplicated();
+  }
+
   private PartitionDescription withoutAddedReplicas(String topic, PartitionDescription state) {
     PartitionReassignment move = byPartition.get(new TopicPartition(topic, state.partition()));
     // The move may have ended between the two answers.

@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
       "CHECKED is the progress of the background check that reads all stored records to find"
           + " damaged ones.",
       "Exits with 0 if the cluster is healthy: all voters, brokers and disks work, and every"
-          + " partition has a leader and all replicas in sync.",
+          + " partition has a leader and all replicas in sync, apart from those that a move is adding.",
       "Exits with 4 otherwise."
     })
 final class ClusterStatusCommand implements Callable<Integer> {

@@ -8,6 +8,7 @@ import io.millrace.client.OffsetSpec;
 import io.millrace.client.PartitionDescription;
 import io.millrace.client.TopicDescription;
 import io.millrace.client.TopicPartition;
+import io.millrace.client.report.Moves;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.Console;
@@ -56,7 +57,8 @@ final class TopicsDescribeCommand implements Callable<Integer> {
 
   @Option(
       names = "--under-replicated-partitions",
-      description = "Show only partitions with fewer in-sync replicas than replicas.")
+      description =
+          "Show only partitions with fewer in-sync replicas than their replication factor.")
   private boolean underReplicated;
 
   @Option(
@@ -81,13 +83,19 @@ final class TopicsDescribeCommand implements Callable<Integer> {
       Map<ConfigResource, CompletableFuture<List<ConfigEntry>>> configs =
           admin.describeConfigs(
               wanted.stream().map(topic -> ConfigResource.topic(topic.name())).toList());
+      // Only if it matters, because most users may not list moves and each refusal is logged.
+      boolean mayBeMoving =
+          wanted.stream()
+              .flatMap(topic -> topic.partitions().stream())
+              .anyMatch(PartitionDescription::isUnderReplicated);
+      Moves moves = mayBeMoving ? Moves.read(admin).join() : Moves.NONE;
       for (TopicDescription topic : wanted) {
         try {
           List<ConfigEntry> entries =
               ifPermitted(topic.name(), configs.get(ConfigResource.topic(topic.name()))).stream()
                   .filter(entry -> allConfigs || entry.source() == ConfigEntry.Source.TOPIC)
                   .toList();
-          describe(admin, topic, entries);
+          describe(admin, topic, entries, moves);
         } catch (MillraceException e) {
           // A topic that the user has not named may be deleted meanwhile.
           if (!names.isEmpty() || e.error() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
@@ -170,10 +178,12 @@ final class TopicsDescribeCommand implements Callable<Integer> {
             .toList());
   }
 
-  private void describe(Admin admin, TopicDescription topic, List<ConfigEntry> configs) {
+  private void describe(
+      Admin admin, TopicDescription topic, List<ConfigEntry> configs, Moves moves) {
     List<PartitionDescription> partitions =
         topic.partitions().stream()
-            .filter(partition -> !underReplicated || partition.isUnderReplicated())
+            .filter(
+                partition -> !underReplicated || moves.isUnderReplicated(topic.name(), partition))
             .filter(partition -> !unavailable || !partition.hasLeader())
             .toList();
     if (partitions.isEmpty() && (underReplicated || unavailable)) {
@@ -186,7 +196,8 @@ final class TopicsDescribeCommand implements Callable<Integer> {
       console.printJson(cluster.await(tiers).addTo(json(topic, partitions, configs, ranges, held)));
       return;
     }
-    console.say("Topic " + topic.name() + "  id " + topic.topicId() + "  " + TopicHealth.of(topic));
+    TopicHealth health = TopicHealth.of(moves.withoutAddedReplicas(topic));
+    console.say("Topic " + topic.name() + "  id " + topic.topicId() + "  " + health);
     if (!configs.isEmpty()) {
       console.say(
           configs.stream()

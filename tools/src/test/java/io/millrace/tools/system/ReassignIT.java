@@ -99,7 +99,7 @@ class ReassignIT {
   }
 
   @Test
-  void apply_doesNotWaitForTheMovesOfOtherTopics() throws Exception {
+  void unfinishedMove_isNotUnderReplicated_andDoesNotHoldUpOtherTopics() throws Exception {
     try (ProcessCluster cluster =
         ProcessCluster.start(directory, 1, Map.of("auto.rebalance.enable", "false"))) {
       cluster.createTopic(TOPIC, PARTITIONS, 1);
@@ -111,6 +111,14 @@ class ReassignIT {
 
       assertThat(reassign(cluster, "apply", "--topic", "other", "--brokers", "1", "--no-wait"))
           .contains("Nothing needs to move");
+      assertThat(replicas(cluster)).allMatch(replicas -> replicas.size() == 2);
+      assertThat(run(cluster, ExitCode.OK, "topics", "describe", TOPIC))
+          .doesNotContain("under-replicated");
+      assertThat(run(cluster, ExitCode.OK, "topics", "describe", "--under-replicated-partitions"))
+          .doesNotContain(TOPIC);
+      cluster.awaitBrokers(1);
+      assertThat(run(cluster, ExitCode.NOT_HEALTHY, "cluster", "status"))
+          .contains(" 0 under-replicated");
     }
   }
 
@@ -143,12 +151,17 @@ class ReassignIT {
   }
 
   private static String reassign(ProcessCluster cluster, int exitCode, String... arguments) {
+    return run(cluster, exitCode, "reassign", arguments);
+  }
+
+  private static String run(
+      ProcessCluster cluster, int exitCode, String command, String... arguments) {
     CommandLine commandLine = Main.commandLine();
     StringWriter out = new StringWriter();
     commandLine.setOut(new PrintWriter(out));
     commandLine.setErr(new PrintWriter(out));
     String[] all = new String[arguments.length + 3];
-    all[0] = "reassign";
+    all[0] = command;
     System.arraycopy(arguments, 0, all, 1, arguments.length);
     all[all.length - 2] = "--bootstrap-server";
     all[all.length - 1] = cluster.bootstrap();
