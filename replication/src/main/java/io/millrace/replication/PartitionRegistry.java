@@ -108,6 +108,7 @@ public final class PartitionRegistry implements ImageListener {
 
   private final DirectoryMoves directoryMoves;
   private volatile LeadershipListener leadership = LeadershipListener.NONE;
+  private volatile @Nullable Long electedNanos;
   private MetadataImage applied = MetadataImage.EMPTY;
   private boolean started;
   private boolean closed;
@@ -162,6 +163,19 @@ public final class PartitionRegistry implements ImageListener {
   public @Nullable ReplicatedPartition partition(String topic, int partition) {
     TopicImage image = context.image().get().topics().topic(topic);
     return image == null ? null : partition(image.id(), partition);
+  }
+
+  /** Whether this broker has recently got a new leader epoch of any existing partition. */
+  public boolean wasElectedWithin(long nanos) {
+    Long elected = electedNanos;
+    return elected != null && context.clock().monotonicNanos() - elected < nanos;
+  }
+
+  private boolean electsThisBroker(PartitionChange change) {
+    return change.before() != null
+        && change.after() != null
+        && change.after().leader() == context.nodeId()
+        && change.after().leaderEpoch() != change.before().leaderEpoch();
   }
 
   /** Whether this broker should have the replica, but its disk failed when it was opened. */
@@ -281,6 +295,9 @@ public final class PartitionRegistry implements ImageListener {
 
   @Override
   public void onImage(MetadataDelta delta, MetadataImage image) {
+    if (delta.partitions().stream().anyMatch(this::electsThisBroker)) {
+      electedNanos = context.clock().monotonicNanos();
+    }
     loop.execute(() -> apply(delta, image));
   }
 

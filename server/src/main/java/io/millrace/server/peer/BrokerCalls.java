@@ -78,6 +78,7 @@ public final class BrokerCalls<Q, A> {
   private final int maxInFlight;
   private final Form<Q, A> form;
   private final ConnectionConfig config;
+  private final LeaderWaits waits;
   private final Map<Integer, Line<Q, A>> lines = new HashMap<>();
 
   /**
@@ -91,6 +92,7 @@ public final class BrokerCalls<Q, A> {
     this.timeout = timeout;
     this.maxInFlight = maxInFlight;
     this.form = form;
+    this.waits = new LeaderWaits(brokers.image(), brokers.network().nextLoop());
     this.config =
         ConnectionConfig.withClientId(clientId)
             .withConnectTimeout(CONNECT_TIMEOUT)
@@ -98,10 +100,16 @@ public final class BrokerCalls<Q, A> {
   }
 
   /**
-   * Sends a query without retries. The future fails if the broker cannot be reached or does not
-   * answer.
+   * Sends a query to the leader of a partition, without retries. The future fails if the broker
+   * cannot be reached, does not answer, or {@linkplain LeaderWaits is replaced}. In the last case a
+   * request that was sent keeps its connection, so that a retry does not overtake it.
    */
   public CompletableFuture<A> ask(int broker, Q question) {
+    return waits.watch(broker, askUntilTimeout(broker, question));
+  }
+
+  /** For a query that no other broker could answer instead. */
+  CompletableFuture<A> askUntilTimeout(int broker, Q question) {
     Asked<Q, A> asked = new Asked<>(question, new CompletableFuture<>());
     Line<Q, A> line;
     synchronized (this) {
@@ -116,13 +124,19 @@ public final class BrokerCalls<Q, A> {
     List<Asked<Q, A>> batch = new ArrayList<>();
     Connection open = null;
     synchronized (this) {
-      if (line.inFlight >= maxInFlight || line.waiting.isEmpty()) {
+      if (line.inFlight >= maxInFlight) {
+        return;
+      }
+      while (batch.size() < form.maxQuestions() && !line.waiting.isEmpty()) {
+        Asked<Q, A> next = line.waiting.remove();
+        if (!next.answer.isDone()) {
+          batch.add(next);
+        }
+      }
+      if (batch.isEmpty()) {
         return;
       }
       line.inFlight++;
-      while (batch.size() < form.maxQuestions() && !line.waiting.isEmpty()) {
-        batch.add(line.waiting.remove());
-      }
       while (open == null && !line.idle.isEmpty()) {
         Connection last = line.idle.removeLast();
         open = last.isOpen() ? last : null;
@@ -140,7 +154,14 @@ public final class BrokerCalls<Q, A> {
       Line<Q, A> line, List<Asked<Q, A>> batch, CompletableFuture<Connection> connected) {
     List<Q> questions = batch.stream().map(Asked::question).toList();
     connected
-        .thenCompose(connection -> connection.send(form.request(questions), timeout))
+        .thenCompose(
+            connection -> {
+              // The caller may have gone on with another leader while this one was connecting.
+              if (batch.stream().anyMatch(asked -> asked.answer.isDone())) {
+                throw new IllegalStateException("broker " + line.broker + " was replaced");
+              }
+              return connection.send(form.request(questions), timeout);
+            })
         .thenApply(response -> form.answers(questions, response))
         .whenComplete(
             (answers, failure) -> {

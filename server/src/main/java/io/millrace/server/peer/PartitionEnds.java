@@ -40,10 +40,12 @@ public final class PartitionEnds {
   private final BrokerDialer brokers;
   private final Duration timeout;
   private final ConnectionConfig config;
+  private final LeaderWaits waits;
 
   public PartitionEnds(BrokerDialer brokers, Duration timeout) {
     this.brokers = brokers;
     this.timeout = timeout;
+    this.waits = new LeaderWaits(brokers.image(), brokers.network().nextLoop());
     this.config =
         ConnectionConfig.withClientId("broker-" + brokers.nodeId() + "-ends")
             .withConnectTimeout(CONNECT_TIMEOUT)
@@ -74,8 +76,9 @@ public final class PartitionEnds {
 
   private CompletableFuture<Void> ask(
       int leader, Set<Asked> partitions, long which, Map<Asked, Long> ends) {
-    return brokers
-        .call(leader, config, request(partitions, which), timeout)
+    // A copy, because the call must run to its end to close its connection.
+    return waits
+        .watch(leader, brokers.call(leader, config, request(partitions, which), timeout).copy())
         .thenAccept(response -> take((ListOffsetsResponse) response, ends))
         .exceptionally(
             failure -> {

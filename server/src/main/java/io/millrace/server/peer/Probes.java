@@ -35,7 +35,7 @@ public final class Probes {
 
   public CompletableFuture<DiskDelay> send(int broker) {
     return calls
-        .ask(broker, REQUEST)
+        .askUntilTimeout(broker, REQUEST)
         .thenApply(ApiVersionsResponse.class::cast)
         .thenApply(
             answer ->

@@ -29,9 +29,7 @@ import java.util.function.Supplier;
  * creates the internal topic. Any thread.
  */
 public final class ShareStateRequests implements StateStore {
-  /** If the shard's leader stops responding, a new leader is tried only after this timeout. */
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
   private static final int MAX_IN_FLIGHT = 4;
 
   private final int nodeId;

@@ -33,6 +33,10 @@ final class PartitionLookup {
     this.registry = registry;
   }
 
+  boolean wasElectedWithin(long nanos) {
+    return registry.wasElectedWithin(nanos);
+  }
+
   MetadataImage image() {
     return metadata.image();
   }

@@ -52,7 +52,10 @@ final class WriteTxnMarkersHandler implements RequestHandler<WriteTxnMarkersRequ
 
   @Override
   public CompletableFuture<Reply> handle(RequestContext context, WriteTxnMarkersRequest request) {
-    boolean late = context.peer().silentNanos() >= LATE_NANOS;
+    long silentNanos = context.peer().silentNanos();
+    // A coordinator gives up sooner if this broker is replaced. That marker can do harm only if the
+    // leadership has come back while it was on its way.
+    boolean late = silentNanos >= LATE_NANOS || partitions.wasElectedWithin(silentNanos);
     return Futures.all(request.markers(), marker -> late ? endUnlessLate(marker) : end(marker))
         .thenApply(results -> Reply.of(new WriteTxnMarkersResponse(results)));
   }

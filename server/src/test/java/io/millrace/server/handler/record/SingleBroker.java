@@ -79,10 +79,10 @@ final class SingleBroker {
                 SingleBroker.class.getClassLoader(),
                 new Class<?>[] {MetadataClient.class},
                 (proxy, method, arguments) -> image);
-    return new Started(new PartitionLookup(metadata, registry), settings);
+    return new Started(new PartitionLookup(metadata, registry), settings, registry);
   }
 
-  record Started(PartitionLookup partitions, TopicSettings settings) {}
+  record Started(PartitionLookup partitions, TopicSettings settings, PartitionRegistry registry) {}
 
   private static MetadataImage image(TopicPartitionId... partitions) {
     return image(List.of(1), ConfigsImage.EMPTY, partitions);

@@ -9,6 +9,9 @@ import io.millrace.log.LogManagerConfig;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.directory.DirectoryLogManager;
 import io.millrace.log.simulated.SimulatedStorage;
+import io.millrace.metadata.image.MetadataDelta;
+import io.millrace.metadata.image.PartitionChange;
+import io.millrace.metadata.image.PartitionImage;
 import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
@@ -23,6 +26,7 @@ import io.millrace.server.network.RequestContext;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -35,11 +39,15 @@ class WriteTxnMarkersHandlerTest {
   private final ManualLoop append = new ManualLoop("append", clock);
   private final ManualLoop flush = new ManualLoop("flush", clock);
   private final Peer peer = new Peer("test", new ManualLoop());
-  private final WriteTxnMarkersHandler handler = start();
+  private final SingleBroker.Started broker = start();
+  private final WriteTxnMarkersHandler handler =
+      new WriteTxnMarkersHandler(
+          broker.partitions(),
+          (partition, marker) -> CompletableFuture.completedFuture(ErrorCode.NONE));
 
-  private WriteTxnMarkersHandler start() {
+  private SingleBroker.Started start() {
     ManualLoop registryLoop = new ManualLoop("registry", clock);
-    SingleBroker.Started broker =
+    SingleBroker.Started started =
         SingleBroker.start(
             DirectoryLogManager.open(
                 LogManagerConfig.DEFAULT,
@@ -50,9 +58,7 @@ class WriteTxnMarkersHandlerTest {
             Map.of(),
             new TopicPartitionId(new Uuid(1, 2), "orders", 0));
     ManualLoop.runAll(registryLoop, append, flush);
-    return new WriteTxnMarkersHandler(
-        broker.partitions(),
-        (partition, marker) -> CompletableFuture.completedFuture(ErrorCode.NONE));
+    return started;
   }
 
   private ErrorCode write(byte protocol) {
@@ -79,6 +85,29 @@ class WriteTxnMarkersHandlerTest {
   @Test
   void markerAfterALongIdlePeriod_isWrittenWhenItIsRetried() {
     peer.wasSilentFor(MarkerWriter.TIMEOUT.toNanos());
+    assertThat(write(SAME_EPOCH)).isEqualTo(MarkerWriter.MAY_BE_LATE);
+
+    peer.wasSilentFor(1_000_000);
+    assertThat(write(SAME_EPOCH)).isEqualTo(ErrorCode.NONE);
+  }
+
+  @Test
+  void markerThatMayBeOlderThanTheLeadership_isWrittenWhenItIsRetried() {
+    List<Integer> replicas = List.of(1, 2);
+    var election =
+        new PartitionChange(
+            new Uuid(1, 2),
+            "orders",
+            0,
+            new PartitionImage(0, replicas, replicas, 2, 0, 0),
+            new PartitionImage(0, replicas, replicas, 1, 1, 1));
+    var image = broker.partitions().image();
+    var delta =
+        new MetadataDelta(image, List.of(), List.of(), List.of(election), Set.of(), Set.of());
+    broker.registry().onImage(delta, image);
+    clock.advanceNanos(1_000_000_000);
+
+    peer.wasSilentFor(2_000_000_000);
     assertThat(write(SAME_EPOCH)).isEqualTo(MarkerWriter.MAY_BE_LATE);
 
     peer.wasSilentFor(1_000_000);
