@@ -102,7 +102,8 @@ public final class BrokerCalls<Q, A> {
   /**
    * Sends a query to the leader of a partition, without retries. The future fails if the broker
    * cannot be reached, does not answer, or {@linkplain LeaderWaits is replaced}. In the last case a
-   * request that was sent keeps its connection, so that a retry does not overtake it.
+   * request that was sent stays in flight, so a retry can overtake it only if several may be in
+   * flight.
    */
   public CompletableFuture<A> ask(int broker, Q question) {
     return waits.watch(broker, askUntilTimeout(broker, question));
