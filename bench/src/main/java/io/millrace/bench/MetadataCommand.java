@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Compares the metadata quorum with the systems whose place it takes. */
+/** Compares the metadata quorum with ZooKeeper and etcd. */
 @Command(
     name = "metadata",
     description = "Measures metadata writes and watches on three nodes, beside ZooKeeper and etcd.",

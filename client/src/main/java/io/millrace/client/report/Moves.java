@@ -16,7 +16,10 @@ public record Moves(Map<TopicPartition, PartitionReassignment> byPartition) {
 
   private static final long WAIT_SECONDS = 3;
 
-  /** Finds none if this user may not list them, or the cluster does not answer. */
+  /**
+   * Lists the moves. The result is empty if this user may not list them, or the cluster does not
+   * answer.
+   */
   public static CompletableFuture<Moves> read(Admin admin) {
     return admin
         .listPartitionReassignments()
@@ -25,7 +28,10 @@ public record Moves(Map<TopicPartition, PartitionReassignment> byPartition) {
         .exceptionally(failure -> NONE);
   }
 
-  /** The topic with the replicas from before its moves, which set its replication factor. */
+  /**
+   * The topic without the replicas that moves are adding, so that it shows its real replication
+   * factor.
+   */
   public TopicDescription withoutAddedReplicas(TopicDescription topic) {
     return new TopicDescription(
         topic.name(),

@@ -30,12 +30,12 @@ import org.jspecify.annotations.Nullable;
  * Calls the REST API of the worker in a directory. Failures are thrown as {@link ConnectFailure}.
  */
 public final class ConnectApi {
-  /** How an encrypted password begins in a config. */
+  /** The prefix of an encrypted password in a config. */
   public static final String ENCRYPTED = "${millrace:encrypted:";
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** Connect gives up after 90 seconds, with a better message than ours. */
+  /** Longer than Connect's own timeout of 90 seconds, which gives a better error message. */
   private static final Duration TIMEOUT = Duration.ofSeconds(100);
 
   private static final long REBALANCE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -54,7 +54,7 @@ public final class ConnectApi {
           .asText("the worker is starting or stopping (HTTP status " + status + ")");
     }
 
-    /** The request was not carried out, because the group is changing or its leader has gone. */
+    /** Whether the request failed because the group is rebalancing or its leader has gone. */
     boolean isRebalancing() {
       return (status == 409 && !message().contains("already exists"))
           || (status == 500
@@ -73,12 +73,14 @@ public final class ConnectApi {
         TextFiles.firstLine(directory.urlFile()), TextFiles.firstLine(directory.passwordFile()));
   }
 
-  /** The value of the header that logs in. */
+  /** The value of the Authorization header. */
   public static String authorization(String password) {
     return "Basic " + Base64.getEncoder().encodeToString(("admin:" + password).getBytes(UTF_8));
   }
 
-  /** Empty if the worker is in its group and has dealt with all earlier changes. */
+  /**
+   * Why the worker is not ready; empty if it has joined its group and applied all earlier changes.
+   */
   public Optional<String> healthProblem() {
     try {
       Answer answer = send("GET", "/health", null);
@@ -107,12 +109,12 @@ public final class ConnectApi {
     return get("/").path("kafka_cluster_id").asText();
   }
 
-  /** The text that stands for the password in a config. */
+  /** Encrypts a password, and returns the placeholder to put into a config. */
   public String encrypt(String password) {
     return call("POST", "/millrace/encrypt", Map.of("text", password)).path("text").asText();
   }
 
-  /** Only the worker knows which words of a plugin's message are passwords. */
+  /** Asks the worker to redact a plugin's message, because only the worker knows the passwords. */
   String hide(String text) {
     return send("POST", "/millrace/hide", Map.of("text", text))
         .body()
@@ -254,7 +256,7 @@ public final class ConnectApi {
     call("PUT", path(name) + "/resume", null);
   }
 
-  /** Returns when it has been stopped and started. */
+  /** Restarts a connector or one task, and waits for the restart. */
   public void restart(ConnectorStatus.Part part) {
     call(
         "POST",
@@ -262,7 +264,10 @@ public final class ConnectApi {
         null);
   }
 
-  /** Returns at once. The tasks show RESTARTING until they run or fail. */
+  /**
+   * Restarts a connector and its tasks without waiting. The tasks show RESTARTING until they run or
+   * fail.
+   */
   public void restartWithTasks(String name, boolean onlyFailed) {
     call("POST", path(name) + "/restart?includeTasks=true&onlyFailed=" + onlyFailed, null);
   }

@@ -57,7 +57,8 @@ public final class RestExtension implements ConnectRestExtension {
               ConnectApi.authorization(Host.current().password()).getBytes(UTF_8),
               String.valueOf(request.getHeaderString("Authorization")).getBytes(UTF_8));
       if (!isWorker && !hasPassword && !request.getUriInfo().getPath().equals("health")) {
-        // Without a challenge, no browser keeps the login and sends it for another site.
+        // Send no WWW-Authenticate header, so that browsers do not cache the login and attach it to
+        // cross-site requests.
         request.abortWith(
             Response.status(Response.Status.UNAUTHORIZED)
                 .type(MediaType.APPLICATION_JSON)
@@ -72,7 +73,7 @@ public final class RestExtension implements ConnectRestExtension {
     }
   }
 
-  /** What the commands need besides Connect's routes. */
+  /** The routes that Millrace's commands need in addition to Connect's. */
   @Path("/millrace")
   @Produces(MediaType.APPLICATION_JSON)
   public static final class Routes {
