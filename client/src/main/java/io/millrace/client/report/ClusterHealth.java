@@ -48,7 +48,13 @@ public record ClusterHealth(
   public record Problem(String summary, String advice) {}
 
   public static CompletableFuture<ClusterHealth> read(Admin admin) {
-    return readIgnoringMoves(admin).thenCombine(Moves.read(admin), ClusterHealth::during);
+    // List the moves only when they matter: the broker logs a refusal if this user may not.
+    return readIgnoringMoves(admin)
+        .thenCompose(
+            health ->
+                health.underReplicated.isEmpty()
+                    ? CompletableFuture.completedFuture(health)
+                    : Moves.read(admin).thenApply(health::during));
   }
 
   private ClusterHealth during(Moves moves) {
