@@ -7,7 +7,11 @@ import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.server.network.ResponseSequencer.Slot;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.util.ReferenceCounted;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -157,6 +161,32 @@ final class PendingResponses {
       bytes += piece instanceof ByteBuf buffer ? buffer.readableBytes() : 0;
     }
     return bytes;
+  }
+
+  /**
+   * Copies a frame's heap buffers to direct memory, as the socket would do later. A slice keeps its
+   * whole array, such as a download from the object store, which {@link #memoryOf} does not count.
+   * Consumes the frame, even if it fails.
+   */
+  static OutboundFrame offHeap(OutboundFrame frame, ByteBufAllocator allocator) {
+    if (frame.pieces().size() == 1) {
+      return frame; // it has no shared records
+    }
+    List<ReferenceCounted> pieces = new ArrayList<>(frame.pieces().size());
+    try {
+      for (ReferenceCounted piece : frame.pieces()) {
+        pieces.add(
+            piece instanceof ByteBuf bytes && !bytes.isDirect()
+                ? allocator.directBuffer(bytes.readableBytes()).writeBytes(bytes)
+                : piece.retain());
+      }
+      return new OutboundFrame(pieces, frame.sizeInBytes());
+    } catch (RuntimeException | OutOfMemoryError e) {
+      pieces.forEach(ReferenceCounted::release);
+      throw e;
+    } finally {
+      frame.release();
+    }
   }
 
   void keep(long bytes) {

@@ -11,6 +11,7 @@ import io.millrace.metadata.image.ConfigsImage;
 import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.acl.AclOperation;
 import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.codec.FrameLimits;
@@ -19,6 +20,7 @@ import io.millrace.protocol.codec.WireWriter;
 import io.millrace.protocol.message.AddPartitionsToTxnRequest;
 import io.millrace.protocol.message.CreateTopicsRequest;
 import io.millrace.protocol.message.FetchRequest;
+import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.message.ListGroupsRequest;
 import io.millrace.protocol.message.MetadataRequest;
 import io.millrace.protocol.message.MetadataResponse;
@@ -27,12 +29,15 @@ import io.millrace.protocol.message.RequestHeader;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.network.FrameDecoder;
 import io.millrace.protocol.quota.QuotaEntity;
+import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.server.acl.Permissions;
 import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.server.quota.Quotas;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -176,6 +181,28 @@ class ClientConnectionTest {
     client.runPendingTasks();
     assertThat(answers).as("they may have acks=0").hasSize(150);
     assertThat(budget.used()).isZero();
+  }
+
+  @Test
+  void responseBehindAWaitingRequest_doesNotKeepTheArrayOfItsRecords() {
+    EmbeddedChannel client = connect();
+    client.writeInbound(fetch(), fetch());
+    ByteBuffer download = ByteBuffer.allocate(1 << 20).put(100, new byte[] {7, 8, 9});
+    MemoryRecords records =
+        MemoryRecords.wrap(download.slice(100, 512 << 10), () -> heard.add("released"));
+    var data = FetchResponse.PartitionData.builder().records(records).build();
+    var topic = new FetchResponse.FetchableTopicResponse("orders", Uuid.ZERO, List.of(data));
+
+    answers.get(1).complete(Reply.of(FetchResponse.builder().responses(List.of(topic)).build()));
+    client.runPendingTasks();
+
+    assertThat(heard).contains("released");
+    answers.get(0).complete(Reply.NONE);
+    client.runPendingTasks();
+    ByteBuf sent = client.<OutboundFrame>readOutbound().toBuffer(client.alloc());
+    assertThat(sent.readInt()).isEqualTo(sent.readableBytes());
+    assertThat(ByteBufUtil.getBytes(sent)).containsSequence(7, 8, 9);
+    sent.release();
   }
 
   @Test
