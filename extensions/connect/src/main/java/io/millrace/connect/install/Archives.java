@@ -17,6 +17,7 @@ import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
@@ -35,6 +36,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 final class Archives {
   static final long BYTES_MAX = 4L << 30;
   private static final int FILES_MAX = 50_000;
+  private static final Pattern NOT_ASCII = Pattern.compile("\\P{ASCII}");
 
   private final Path target;
   private final long bytesMax;
@@ -148,7 +150,10 @@ final class Archives {
     try {
       return target.resolve(name);
     } catch (InvalidPathException e) {
-      return target.resolve(name.replaceAll("\\P{ASCII}", "_"));
+      return target.resolve(
+          NOT_ASCII
+              .matcher(name)
+              .replaceAll(found -> "_%04x".formatted(found.group().codePointAt(0))));
     }
   }
 

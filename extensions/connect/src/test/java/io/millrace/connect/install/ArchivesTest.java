@@ -73,6 +73,12 @@ class ArchivesTest {
   }
 
   @Test
+  void namesThatDifferOnlyInAnAccent_areBothUnpacked() throws IOException {
+    unpack(zip("é.jar", "ü.jar"));
+    assertThat(Archives.filesIn(directory.resolve("plugin"))).hasSize(2);
+  }
+
+  @Test
   void jarThatEndsEarly_isCalledIncomplete() throws IOException {
     Path jar = zip("A.class");
     Installer.checkJar(jar);
