@@ -20,6 +20,7 @@ import org.apache.kafka.common.config.ConfigTransformer;
 /** Logs in to the database of a JDBC sink or a PostgreSQL source, with the plugin's driver. */
 final class JdbcProbe {
   private static final int TABLES_MAX = 100_000;
+  private static final int QUERY_TIMEOUT_SECONDS = 10;
 
   /** Unlike information_schema, this includes the tables that the user may not read. */
   private static final String TABLES =
@@ -77,8 +78,9 @@ final class JdbcProbe {
       return Optional.empty();
     }
     try (Connection connection = connect();
-        Statement query = connection.createStatement();
-        ResultSet rows = query.executeQuery(TABLES)) {
+        Statement query = connection.createStatement()) {
+      query.setQueryTimeout(QUERY_TIMEOUT_SECONDS);
+      ResultSet rows = query.executeQuery(TABLES);
       List<String> tables = new ArrayList<>();
       while (rows.next()) {
         tables.add(rows.getString(1));
