@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
     description = "Runs Millrace and Apache Kafka in turns, and writes a table and a chart.",
     footer = {
       "",
-      "All scenarios take over half an hour and tens of GB of disk.",
+      "All scenarios take over an hour and tens of GB of disk.",
       "",
       "Examples:",
       "  bench/run compare produce-1k-rf3 --warm-up 10 --runs 3",
