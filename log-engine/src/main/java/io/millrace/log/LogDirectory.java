@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param appendLoop owns every log of the directory
  * @param flushLoops where flushing waits for the disk, each on a thread of its own in production:
  *     flushes of several files at once cost the disk hardly more than one (docs/decisions/020). The
- *     first is for background work, such as deletions and checkpoints
+ *     first is for background work, such as deletions and checkpoints, and the second for the
+ *     journal
  * @param cleanerLoops where compaction reads and writes; directories may share them, and without
  *     any no log is compacted
  * @param scrubLoop where stored batches are checked in the background; directories may share it,
@@ -35,7 +36,7 @@ public record LogDirectory(
   public static final int RECOMMENDED_WAITING_READS = 1024;
 
   /** How many flush loops a production directory should have. */
-  public static final int RECOMMENDED_FLUSH_LOOPS = 6;
+  public static final int RECOMMENDED_FLUSH_LOOPS = 7;
 
   /** A file that every directory has once its logs have been opened. */
   public static final String CHECKPOINT_FILE = "offsets-checkpoint";
@@ -70,7 +71,7 @@ public record LogDirectory(
     this(storage, appendLoop, flushLoops, cleanerLoops, Runnable::run);
   }
 
-  /** A directory with one flush loop, as in the simulation. */
+  /** A directory with one flush loop. */
   public LogDirectory(LogStorage storage, EventLoop appendLoop, EventLoop flushLoop) {
     this(storage, appendLoop, List.of(flushLoop), List.of());
   }

@@ -3,16 +3,15 @@ package io.millrace.log.directory;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.DiskDelay;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
  * Measures the flushes that acknowledgements wait for, including one that never returns. The
- * expected time for the amount of data is subtracted, so that a busy disk does not look faulty.
- *
- * <p>A share is the part of a flush pass that one flush loop runs. Only one thread updates it at a
- * time. One thread takes the samples.
+ * expected time for the amount of data is subtracted, so that a busy disk does not look faulty. One
+ * thread takes the samples.
  */
 final class DiskTimer {
   /** The time allowed per flushed byte, which corresponds to 20 MB/s. */
@@ -28,51 +27,56 @@ final class DiskTimer {
 
   private final Clock clock;
   private final EventLoop appendLoop;
-  private final AtomicLongArray dueNanos;
+  private final List<Flushes> timed = new CopyOnWriteArrayList<>();
   private final AtomicLong longest = new AtomicLong(DiskDelay.IDLE);
-  private volatile long allowanceNanos;
   private volatile boolean loopAnswered = true;
   private long loopAskedNanos;
 
-  DiskTimer(Clock clock, EventLoop appendLoop, int shares) {
+  /** Times flushes that run one after the other. Only one thread updates it at a time. */
+  final class Flushes {
+    private final AtomicLong dueNanos = new AtomicLong(NOT_WAITING);
+    private volatile long allowanceNanos;
+
+    /** Starts timing the first flush. Each flush may take as long as these bytes need. */
+    void begin(long bytes) {
+      allowanceNanos = bytes * NANOS_PER_BYTE;
+      dueNanos.setRelease(clock.monotonicNanos() + allowanceNanos);
+    }
+
+    /** Records the delay of a finished flush, and starts timing the next one. */
+    void flushed() {
+      long now = clock.monotonicNanos();
+      longest.accumulateAndGet(lateNanos(now), Math::max);
+      dueNanos.setRelease(now + allowanceNanos);
+    }
+
+    void end() {
+      dueNanos.setRelease(NOT_WAITING);
+    }
+
+    private long lateNanos(long now) {
+      long due = dueNanos.getAcquire();
+      return due == NOT_WAITING ? 0 : Math.max(0, now - due);
+    }
+  }
+
+  DiskTimer(Clock clock, EventLoop appendLoop) {
     this.clock = clock;
     this.appendLoop = appendLoop;
-    this.dueNanos = new AtomicLongArray(shares);
     this.loopAskedNanos = clock.monotonicNanos();
-    for (int share = 0; share < shares; share++) {
-      shareEnded(share);
-    }
   }
 
-  void passBegins(int shares, long bytes) {
-    allowanceNanos = bytes * NANOS_PER_BYTE;
-    long due = clock.monotonicNanos() + allowanceNanos;
-    for (int share = 0; share < shares; share++) {
-      dueNanos.setRelease(share, due);
-    }
-  }
-
-  /** Records the delay of a finished flush, and starts timing the share's next one. */
-  void flushed(int share) {
-    long now = clock.monotonicNanos();
-    long due = dueNanos.getAcquire(share);
-    long late = due == NOT_WAITING ? 0 : Math.max(0, now - due);
-    longest.accumulateAndGet(late, Math::max);
-    dueNanos.setRelease(share, now + allowanceNanos);
-  }
-
-  void shareEnded(int share) {
-    dueNanos.setRelease(share, NOT_WAITING);
+  Flushes newFlushes() {
+    Flushes flushes = new Flushes();
+    timed.add(flushes);
+    return flushes;
   }
 
   DiskDelay sample(String directory) {
     long now = clock.monotonicNanos();
     long pending = blockedNanos(now);
-    for (int share = 0; share < dueNanos.length(); share++) {
-      long due = dueNanos.getAcquire(share);
-      if (due != NOT_WAITING) {
-        pending = Math.max(pending, now - due);
-      }
+    for (Flushes flushes : timed) {
+      pending = Math.max(pending, flushes.lateNanos(now));
     }
     return new DiskDelay(directory, longest.getAndSet(DiskDelay.IDLE), pending);
   }

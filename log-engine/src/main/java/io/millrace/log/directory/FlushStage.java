@@ -13,33 +13,30 @@ import io.millrace.log.partition.FlushUnit;
 import io.millrace.log.partition.SegmentedLog;
 import io.millrace.log.storage.DiskWork;
 import io.millrace.log.storage.LogStorage;
-import io.millrace.log.storage.TooManyOpenFilesException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Group flush of a directory. At most one pass is under way; what is written meanwhile accumulates
- * for the next, so the slower the disk, the more each flush covers.
+ * Group flush of a directory. What is written during a pass accumulates for the next, so the slower
+ * the disk, the more each flush covers.
  *
  * <p>Small appends go to the {@link Journal}, which needs one flush for all of them. The files of
- * the other logs are flushed in parallel. If a pass needs only the journal and the disk is fast,
- * the append loop flushes it itself, which saves two wake-ups.
+ * the other logs are flushed in parallel. One pass of each kind can be under way, so small appends
+ * do not wait for a large write to another log. A log is in at most one pass. If the disk is fast
+ * and has no other pass, the append loop flushes the journal itself, which saves two wake-ups.
  *
- * <p>After a failed flush there is never another: the kernel may have dropped the pages and report
- * success the next time.
+ * <p>Once the append loop knows of a failed flush, no pass begins or completes: the kernel may have
+ * dropped the pages and report success the next time.
  */
-@ConfinedTo("the append loop, except for the pass itself")
+@ConfinedTo("the append loop, except for the passes themselves")
 final class FlushStage {
-
-  private static final Logger LOG = LoggerFactory.getLogger(FlushStage.class);
 
   private static final long RETRY_NANOS = 1_000_000;
   private static final int FLUSHES_IN_AVERAGE = 16;
@@ -49,7 +46,9 @@ final class FlushStage {
 
   private final LogStorage storage;
   private final EventLoop appendLoop;
-  private final List<EventLoop> flushLoops;
+  private final List<FlushPass.Share> inlineShare;
+  private final List<FlushPass.Share> journalShare;
+  private final List<FlushPass.Share> fileShares;
   private final Journal journal;
   private final long inlineFlushNanos;
   private final Clock clock;
@@ -57,10 +56,23 @@ final class FlushStage {
   private final Consumer<IOException> failure;
   private final Set<SegmentedLog> dirty = new LinkedHashSet<>();
   private final List<Runnable> waitingForIdle = new ArrayList<>();
-  private boolean running;
-  private int logsInLastPass;
-  private long lastPassEndNanos;
-  private volatile boolean passUnderWay;
+  private final AtomicInteger passesOnDisk = new AtomicInteger();
+
+  /** Whether a pass of the journal is under way or about to begin. */
+  private boolean journalBusy;
+
+  /**
+   * The directories of the logs in the running pass of files. They are names, because a deleted log
+   * in the pass can still write to the directory of its successor.
+   */
+  private final Set<String> inFilePass = new HashSet<>();
+
+  /** Logs that wait for the end of that pass. They are set aside, so that no scan repeats them. */
+  private final Set<SegmentedLog> afterFilePass = new LinkedHashSet<>();
+
+  private long bytesInFilePass;
+  private int logsInLastJournalPass;
+  private long journalPassEndNanos;
   private volatile boolean stopped;
 
   /** A moving average. One pass at a time writes it. */
@@ -72,33 +84,43 @@ final class FlushStage {
       JournalConfig config,
       Clock clock,
       Consumer<IOException> failure) {
-    List<EventLoop> loops = directory.flushLoops();
     this.storage = directory.storage();
     this.appendLoop = directory.appendLoop();
-    // The first loop does slow work in the background.
-    this.flushLoops = loops.size() == 1 ? loops : loops.subList(1, loops.size());
     this.journal = journal;
     this.inlineFlushNanos = config.inlineFlushNanos();
     this.clock = clock;
-    this.timer = new DiskTimer(clock, appendLoop, flushLoops.size());
+    this.timer = new DiskTimer(clock, appendLoop);
     this.failure = failure;
+    // The first loop does slow work in the background, and the second one flushes the journal.
+    List<EventLoop> loops = directory.flushLoops();
+    int last = loops.size() - 1;
+    this.inlineShare = sharesOf(List.of(appendLoop));
+    this.journalShare = sharesOf(List.of(loops.get(Math.min(1, last))));
+    this.fileShares = sharesOf(loops.subList(Math.min(2, last), loops.size()));
+  }
+
+  private List<FlushPass.Share> sharesOf(List<EventLoop> loops) {
+    return loops.stream().map(loop -> new FlushPass.Share(loop, timer.newFlushes())).toList();
   }
 
   void add(SegmentedLog log) {
     dirty.add(log);
   }
 
-  /** Starts a pass over all pending logs. If one is running, the next starts when it ends. */
+  /**
+   * Starts to flush all pending logs. Nothing begins during a pass of the journal, which is short,
+   * so that its logs cannot also get into a pass of files.
+   */
   void start() {
-    if (running || stopped) {
+    if (journalBusy || stopped) {
       return;
     }
-    running = true;
+    journalBusy = true;
     if (journalFlushNanos < inlineFlushNanos && !dirty.isEmpty()) {
       // After the queued tasks: they append more records, tell followers, and send answers.
-      appendLoop.schedule(() -> beginPass(true), gatherNanos());
+      appendLoop.schedule(() -> beginPasses(true), gatherNanos());
     } else {
-      beginPass(false);
+      beginPasses(false);
     }
   }
 
@@ -108,46 +130,97 @@ final class FlushStage {
    * network thread that has borrowed the loop does not wait, because it reads nothing meanwhile.
    */
   private long gatherNanos() {
-    long since = clock.monotonicNanos() - lastPassEndNanos;
-    return logsInLastPass < 2 || appendLoop.isBorrowed()
+    long since = clock.monotonicNanos() - journalPassEndNanos;
+    return logsInLastJournalPass < 2 || appendLoop.isBorrowed()
         ? 0
         : Math.max(0, Math.min(journalFlushNanos, MAX_GATHER_NANOS) - since);
   }
 
-  private void beginPass(boolean diskIsFast) {
+  private void beginPasses(boolean diskIsFast) {
     if (stopped) {
       return;
     }
-    List<Part> pass = new ArrayList<>(dirty.size());
-    List<DiskWork> flushes = new ArrayList<>();
+    List<Part> journaled = new ArrayList<>();
+    List<Part> inOwnFiles = new ArrayList<>();
     for (SegmentedLog log : dirty) {
-      if (log.waitsForFlush() && !log.isDeleted()) {
-        boolean journaled = log.tryJournal();
-        Part part = new Part(log, log.takeUnit());
-        pass.add(part);
-        if (!journaled) {
-          flushes.add(() -> flush(part));
-        }
+      if (!log.waitsForFlush() || log.isDeleted()) {
+        continue;
+      }
+      if (!inFilePass.contains(log.directory()) && log.tryJournal()) {
+        journaled.add(new Part(log, log.takeUnit()));
+      } else if (inFilePass.isEmpty()) {
+        inOwnFiles.add(new Part(log, log.takeUnit()));
+      } else {
+        afterFilePass.add(log);
       }
     }
     dirty.clear();
-    if (pass.isEmpty()) {
-      running = false;
-      waitingForIdle.forEach(Runnable::run);
-      waitingForIdle.clear();
+    if (!inOwnFiles.isEmpty()) {
+      flushFiles(inOwnFiles);
+    }
+    if (!journaled.isEmpty()) {
+      flushJournal(journaled, diskIsFast && inFilePass.isEmpty());
       return;
     }
-    passUnderWay = true;
-    boolean inline = diskIsFast && flushes.isEmpty();
-    if (flushes.size() < pass.size()) {
-      flushes.add(this::commitJournal);
+    journalBusy = false;
+    if (inFilePass.isEmpty()) {
+      waitingForIdle.forEach(Runnable::run);
+      waitingForIdle.clear();
     }
+  }
+
+  private void flushJournal(List<Part> parts, boolean inline) {
+    Runnable then =
+        () -> {
+          journalBusy = false;
+          logsInLastJournalPass = parts.size();
+          journalPassEndNanos = clock.monotonicNanos();
+        };
+    FlushPass pass =
+        new FlushPass(
+            storage,
+            List.of(this::commitJournal),
+            false,
+            appendedBytes(parts) + bytesInFilePass,
+            inline ? inlineShare : journalShare,
+            new Outcome(parts, then));
+    passesOnDisk.incrementAndGet();
     if (inline) {
       DeferredWakeUps.wakeNow();
-      new Pass(pass, flushes, List.of(appendLoop)).run(0, 0);
+      pass.runHere();
     } else {
-      deal(pass, flushes);
+      pass.start();
     }
+  }
+
+  private void flushFiles(List<Part> parts) {
+    List<DiskWork> flushes = new ArrayList<>(parts.size());
+    boolean hasNewLog = false;
+    for (Part part : parts) {
+      flushes.add(() -> flush(part));
+      hasNewLog |= part.unit().makesRootEntry();
+      inFilePass.add(part.log().directory());
+    }
+    bytesInFilePass = appendedBytes(parts);
+    Runnable then =
+        () -> {
+          inFilePass.clear();
+          dirty.addAll(afterFilePass);
+          afterFilePass.clear();
+          bytesInFilePass = 0;
+        };
+    passesOnDisk.incrementAndGet();
+    new FlushPass(
+            storage, flushes, hasNewLog, bytesInFilePass, fileShares, new Outcome(parts, then))
+        .start();
+  }
+
+  private static long appendedBytes(List<Part> parts) {
+    long bytes = 0;
+    for (Part part : parts) {
+      bytes += part.unit().appendedBytes();
+    }
+    return bytes;
   }
 
   /** Runs a task once everything added until then was flushed; never after a failure. */
@@ -168,129 +241,7 @@ final class FlushStage {
 
   /** Whether no flush loop is still running a pass. Any thread. */
   boolean isQuiet() {
-    return !passUnderWay;
-  }
-
-  /** Distributes the flushes of a pass among the loops; the last to finish reports the result. */
-  private void deal(List<Part> pass, List<DiskWork> flushes) {
-    int shares = Math.min(flushLoops.size(), flushes.size());
-    Pass shared = new Pass(pass, flushes, flushLoops.subList(0, shares));
-    for (int share = 0; share < shares; share++) {
-      int first = share;
-      flushLoops.get(share).execute(() -> shared.run(first, first));
-    }
-  }
-
-  /** One pass, on the given loops; only {@code left} and {@code broken} are shared. */
-  private final class Pass {
-    private final List<Part> parts;
-    private final List<DiskWork> flushes;
-    private final List<EventLoop> loops;
-    private final AtomicInteger left;
-    private volatile boolean broken;
-
-    Pass(List<Part> parts, List<DiskWork> flushes, List<EventLoop> loops) {
-      this.parts = parts;
-      this.flushes = flushes;
-      this.loops = loops;
-      this.left = new AtomicInteger(loops.size());
-      long bytes = 0;
-      for (Part part : parts) {
-        bytes += part.unit().appendedBytes();
-      }
-      timer.passBegins(loops.size(), bytes);
-    }
-
-    /**
-     * Does a share of the flushes.
-     *
-     * @param next the first flush that is not done yet
-     */
-    void run(int share, int next) {
-      int part = next;
-      boolean ended = true;
-      try {
-        for (; part < flushes.size(); part += loops.size()) {
-          flushes.get(part).run();
-          timer.flushed(share);
-        }
-      } catch (TooManyOpenFilesException e) {
-        LOG.warn("{}; trying to flush again", e.getMessage());
-        int again = part;
-        ended = false;
-        loops.get(share).schedule(() -> run(share, again), TooManyOpenFilesException.RETRY_NANOS);
-      } catch (IOException e) {
-        failed(share, e);
-      } catch (RuntimeException | Error e) {
-        // If the pass never ended, no record would be acknowledged any more.
-        failed(share, new IOException("flush of " + storage.describe() + " failed: " + e, e));
-        throw e;
-      } finally {
-        // Stop the timer before a retry too, because waiting for a descriptor is not disk latency.
-        timer.shareEnded(share);
-        if (ended && left.decrementAndGet() == 0) {
-          end(share);
-        }
-      }
-    }
-
-    /** Runs on the last loop to finish: syncs the directory entries of new logs, and reports. */
-    private void end(int last) {
-      IOException failure = null;
-      if (!broken && hasNewLog()) {
-        timer.passBegins(1, 0);
-        try {
-          storage.syncDirectory("");
-        } catch (TooManyOpenFilesException e) {
-          loops.get(last).schedule(() -> end(last), TooManyOpenFilesException.RETRY_NANOS);
-          return;
-        } catch (IOException e) {
-          failure = e;
-        } catch (RuntimeException e) {
-          failure = new IOException("flush of " + storage.describe() + " failed: " + e, e);
-        }
-      }
-      timer.shareEnded(0);
-      passUnderWay = false; // before the report, which may begin the next
-      if (failure != null) {
-        failed(last, failure);
-      } else if (!broken) {
-        report(loops.get(last), () -> completed(parts));
-      }
-    }
-
-    private boolean hasNewLog() {
-      for (Part part : parts) {
-        if (part.unit().makesRootEntry()) {
-          return true;
-        }
-      }
-      return false;
-    }
-
-    private void failed(int share, IOException cause) {
-      broken = true;
-      report(
-          loops.get(share),
-          () -> {
-            stop();
-            failure.accept(cause);
-          });
-    }
-  }
-
-  /**
-   * Hands the end of a pass to the append loop, which begins the next one. Tries again while the
-   * loop is full.
-   */
-  private void report(EventLoop flushLoop, Runnable end) {
-    try {
-      appendLoop.execute(end);
-    } catch (RejectedExecutionException full) {
-      if (!stopped) {
-        flushLoop.schedule(() -> report(flushLoop, end), RETRY_NANOS);
-      }
-    }
+    return passesOnDisk.get() == 0;
   }
 
   private void commitJournal() throws IOException {
@@ -310,17 +261,55 @@ final class FlushStage {
     }
   }
 
-  private void completed(List<Part> pass) {
-    IndependentTasks reports = new IndependentTasks(); // a listener of one log may fail
-    for (Part part : pass) {
-      if (!stopped) {
-        reports.run(() -> part.log().flushed(part.unit()));
+  /** Hands the result of a pass to the append loop, which then begins the next one. */
+  private final class Outcome implements FlushPass.Listener {
+    private final List<Part> parts;
+    private final Runnable beforeNextPass;
+
+    Outcome(List<Part> parts, Runnable beforeNextPass) {
+      this.parts = parts;
+      this.beforeNextPass = beforeNextPass;
+    }
+
+    @Override
+    public void failed(EventLoop loop, IOException cause) {
+      report(
+          loop,
+          () -> {
+            stop();
+            failure.accept(cause);
+          });
+    }
+
+    @Override
+    public void ended(EventLoop loop, boolean succeeded) {
+      passesOnDisk.decrementAndGet();
+      if (succeeded) {
+        report(loop, this::completed);
       }
     }
-    logsInLastPass = pass.size();
-    lastPassEndNanos = clock.monotonicNanos();
-    running = false;
-    start();
-    reports.throwLastFailure();
+
+    /** Tries again while the append loop is full. */
+    private void report(EventLoop flushLoop, Runnable result) {
+      try {
+        appendLoop.execute(result);
+      } catch (RejectedExecutionException full) {
+        if (!stopped) {
+          flushLoop.schedule(() -> report(flushLoop, result), RETRY_NANOS);
+        }
+      }
+    }
+
+    private void completed() {
+      IndependentTasks reports = new IndependentTasks(); // a listener of one log may fail
+      for (Part part : parts) {
+        if (!stopped) {
+          reports.run(() -> part.log().flushed(part.unit()));
+        }
+      }
+      beforeNextPass.run();
+      start();
+      reports.throwLastFailure();
+    }
   }
 }

@@ -9,14 +9,16 @@ import org.junit.jupiter.api.Test;
 
 class DiskTimerTest {
   private final ManualClock clock = new ManualClock(0);
-  private final DiskTimer timer = new DiskTimer(clock, new ManualLoop(), 2);
+  private final DiskTimer timer = new DiskTimer(clock, new ManualLoop());
+  private final DiskTimer.Flushes flushes = timer.newFlushes();
 
   @Test
   void unfinishedFlush_showsWhileOthersEnd() {
-    timer.passBegins(2, 0);
+    flushes.begin(0);
+    timer.newFlushes().begin(0);
     clock.advanceMillis(2);
-    timer.flushed(0);
-    timer.shareEnded(0);
+    flushes.flushed();
+    flushes.end();
     clock.advanceMillis(498);
 
     assertThat(timer.sample("d")).isEqualTo(new DiskDelay("d", 2_000_000, 500_000_000));
@@ -24,20 +26,20 @@ class DiskTimerTest {
 
   @Test
   void waitBeforeARetry_doesNotCount() {
-    timer.passBegins(1, 0);
-    timer.shareEnded(0);
+    flushes.begin(0);
+    flushes.end();
     clock.advanceMillis(500);
-    timer.flushed(0);
+    flushes.flushed();
 
     assertThat(timer.sample("d").nanos()).isZero();
   }
 
   @Test
   void largeFlush_mayTakeLong() {
-    timer.passBegins(1, 20_000_000);
+    flushes.begin(20_000_000);
     clock.advanceMillis(900);
-    timer.flushed(0);
-    timer.shareEnded(0);
+    flushes.flushed();
+    flushes.end();
 
     assertThat(timer.sample("d").nanos()).isZero();
     assertThat(timer.sample("d").nanos()).isEqualTo(DiskDelay.IDLE);

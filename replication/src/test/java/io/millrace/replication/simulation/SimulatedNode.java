@@ -38,6 +38,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A broker: its disk, which survives restarts, and the components of its current run. */
@@ -201,7 +202,11 @@ final class SimulatedNode {
                 ? flushNanos
                 : random.nextLong(100_000, slowDisk && random.nextInt(10) == 0 ? SLOW : 2_000_000);
     EventLoop append = loop(life, "append", this::timeInAppendQueue);
-    EventLoop flush = loop(life, "flush", flushTime);
+    // For background work, the journal and other files, so that these finish in any order.
+    List<EventLoop> flush =
+        Stream.of("flush", "flush-journal", "flush-files")
+            .map(name -> loop(life, name, flushTime))
+            .toList();
     EventLoop clean = loop(life, "clean", flushTime);
     Holder<SimulatedMetadata> metadata = new Holder<>();
     TopicSettings settings = new TopicSettings(id, () -> metadata.get().image(), topicDefaults);
@@ -220,7 +225,7 @@ final class SimulatedNode {
                     CLEANER)
                 // Small, so that it fills. Every other node flushes it on the append loop.
                 .with(new JournalConfig(64 << 10, flushNanos > 0 ? 0 : id % 2)),
-            List.of(new LogDirectory(disk, append, List.of(flush), List.of(clean))),
+            List.of(new LogDirectory(disk, append, flush, List.of(clean))),
             clock);
     ReplicaContext context =
         new ReplicaContext(
@@ -280,7 +285,7 @@ final class SimulatedNode {
     EventLoop inner =
         new PausedLoop(time.loop(name + "-" + id + "." + life.number), network.pauseOf(id));
     return new NodeLoop(
-        name.equals("append") || name.equals("flush") ? new PausedLoop(inner, hungDisk) : inner,
+        name.equals("append") || name.startsWith("flush") ? new PausedLoop(inner, hungDisk) : inner,
         time,
         life,
         slowness,

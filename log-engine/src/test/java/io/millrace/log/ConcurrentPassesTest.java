@@ -1,0 +1,242 @@
+package io.millrace.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.concurrent.ManualClock;
+import io.millrace.concurrent.ManualLoop;
+import io.millrace.log.directory.DirectoryLogManager;
+import io.millrace.log.journal.Journal;
+import io.millrace.log.simulated.Batches;
+import io.millrace.log.simulated.SimulatedStorage;
+import io.millrace.protocol.Uuid;
+import io.millrace.testing.Seeds;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The journal is flushed while other logs flush their own files. */
+final class ConcurrentPassesTest {
+  private static final int LOGS = 3;
+  private static final String LARGE = "x".repeat(Journal.MAX_ENTRY_BYTES);
+
+  private static final class Directory {
+    final ManualClock clock = new ManualClock(1_000);
+    final SimulatedStorage disk = new SimulatedStorage("disk");
+    final ManualLoop append = new ManualLoop("append", clock);
+    final ManualLoop background = new ManualLoop("background", clock);
+    final ManualLoop journal = new ManualLoop("journal", clock);
+    final ManualLoop files = new ManualLoop("files", clock);
+    final List<ManualLoop> loops = List.of(append, background, journal, files);
+    final LogConfig config;
+    final JournalConfig journalConfig;
+    LogManager manager;
+    List<PartitionLog> logs;
+
+    Directory(JournalConfig journalConfig, String... settings) {
+      this.journalConfig = journalConfig;
+      this.config = LogFixture.settings(settings);
+      open();
+    }
+
+    private void open() {
+      var directory =
+          new LogDirectory(disk, append, List.of(background, journal, files), List.of());
+      manager =
+          DirectoryLogManager.open(
+              LogManagerConfig.DEFAULT.with(journalConfig), List.of(directory), clock);
+      logs =
+          IntStream.range(0, LOGS)
+              .mapToObj(
+                  i -> manager.getOrCreate(new TopicPartitionId(new Uuid(1, 1), "t", i), config))
+              .toList();
+    }
+
+    void append(int log, String value) {
+      logs.get(log).appendAsLeader(Batches.of(1, value), 1);
+    }
+
+    void runAllButFiles() {
+      ManualLoop.runAll(append, background, journal);
+    }
+
+    void runAll() {
+      ManualLoop.runAll(append, background, journal, files);
+    }
+
+    /** Opens what is on the disk. */
+    void reopen() {
+      loops.forEach(ManualLoop::clear);
+      manager.abandon();
+      open();
+    }
+
+    List<String> values(int index) {
+      PartitionLog log = logs.get(index);
+      List<String> values = new ArrayList<>();
+      while (values.size() < log.logEndOffset()) {
+        List<String> read =
+            Batches.values(log.read(values.size(), 1 << 20, Long.MAX_VALUE, true).asRecords());
+        assertThat(read).isNotEmpty();
+        values.addAll(read);
+      }
+      return values;
+    }
+  }
+
+  /** The first log has a large append whose flush has not run yet. */
+  private static Directory flushingALargeAppend() {
+    Directory directory = new Directory(JournalConfig.DEFAULT);
+    directory.append(0, LARGE);
+    directory.runAllButFiles();
+    return directory;
+  }
+
+  @Test
+  void smallAppend_doesNotWaitForTheFlushOfAnotherLog() {
+    Directory directory = flushingALargeAppend();
+
+    directory.append(1, "small");
+    directory.runAllButFiles();
+
+    assertThat(directory.logs.get(0).durableEndOffset()).isZero();
+    assertThat(directory.logs.get(1).durableEndOffset()).isOne();
+    directory.disk.crash();
+    directory.reopen();
+    assertThat(directory.values(1)).containsExactly("small");
+  }
+
+  @Test
+  void smallAppend_waitsForTheFlushOfItsOwnLog() {
+    Directory directory = flushingALargeAppend();
+
+    directory.append(0, "small");
+    directory.runAllButFiles();
+    assertThat(directory.logs.get(0).durableEndOffset()).isZero();
+
+    directory.runAll();
+    assertThat(directory.logs.get(0).durableEndOffset()).isEqualTo(2);
+  }
+
+  @Test
+  void largeAppend_isFlushedAfterTheRunningPass_withoutAFurtherAppend() {
+    Directory directory = flushingALargeAppend();
+
+    directory.append(1, LARGE);
+    directory.runAllButFiles();
+    directory.runAll();
+
+    assertThat(directory.logs.get(1).durableEndOffset()).isOne();
+  }
+
+  @Test
+  void newLog_waitsForTheFlushOfADeletedOneWithItsName() {
+    Directory directory = flushingALargeAppend();
+    directory.manager.delete(directory.logs.get(0).id());
+    directory.runAllButFiles();
+    directory.clock.advanceMillis(directory.config.fileDeleteDelayMs());
+    directory.runAllButFiles();
+    PartitionLog successor =
+        directory.manager.getOrCreate(
+            new TopicPartitionId(new Uuid(2, 2), "t", 0), directory.config);
+
+    successor.appendAsLeader(Batches.of(1, "small"), 1);
+    directory.runAllButFiles();
+    assertThat(successor.durableEndOffset()).isZero();
+
+    directory.runAll();
+    assertThat(successor.durableEndOffset()).isOne();
+  }
+
+  @Test
+  void cleanStop_waitsForBothPasses() {
+    Directory directory = flushingALargeAppend();
+    directory.append(1, "small");
+
+    CompletableFuture<Void> stopped = directory.manager.shutdown();
+    directory.runAllButFiles();
+    assertThat(stopped).isNotDone();
+
+    directory.runAll();
+    assertThat(stopped).isCompleted();
+    directory.disk.crash();
+    directory.reopen();
+    assertThat(directory.values(0)).containsExactly(LARGE);
+    assertThat(directory.values(1)).containsExactly("small");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void failureOfOnePass_endsTheAcknowledgementsOfTheOther(boolean journalFails) {
+    Directory directory = flushingALargeAppend();
+    directory.append(1, "small");
+    directory.append.run();
+
+    directory.disk.failForces(true);
+    ManualLoop.runAll(journalFails ? directory.journal : directory.files, directory.append);
+    directory.disk.failForces(false);
+    directory.runAll();
+
+    assertThat(directory.logs).allMatch(log -> log.isOffline() && log.durableEndOffset() == 0);
+  }
+
+  @Test
+  void noDurableRecordIsLost_inAnyOrderOfThePasses() {
+    for (long seed : Seeds.all()) {
+      try {
+        runHistory(new SplittableRandom(seed));
+      } catch (RuntimeException | AssertionError e) {
+        throw new AssertionError("seed=" + seed, e);
+      }
+    }
+  }
+
+  private static void runHistory(SplittableRandom random) {
+    Directory directory =
+        new Directory(new JournalConfig(40 << 10, random.nextInt(2)), "segment.bytes", "300000");
+    List<List<String>> models = Stream.<List<String>>generate(ArrayList::new).limit(LOGS).toList();
+    for (int step = 0; step < 300; step++) {
+      int log = random.nextInt(LOGS);
+      List<String> model = models.get(log);
+      int dice = random.nextInt(100);
+      if (dice < 25) {
+        model.add(dice < 5 ? step + LARGE : "v" + step);
+        directory.append(log, model.get(model.size() - 1));
+      } else if (dice < 28) {
+        int end = random.nextInt(model.size() + 1);
+        directory.logs.get(log).truncateTo(end);
+        model.subList(end, model.size()).clear();
+      } else if (dice < 30) {
+        directory.clock.advanceMillis(random.nextInt(6_000));
+      } else if (dice < 32) {
+        cutPower(directory, models, random);
+      } else {
+        directory.loops.get(random.nextInt(directory.loops.size())).runOne();
+      }
+    }
+    directory.runAll();
+    for (int log = 0; log < LOGS; log++) {
+      assertThat(directory.logs.get(log).durableEndOffset()).isEqualTo(models.get(log).size());
+    }
+    cutPower(directory, models, random);
+  }
+
+  private static void cutPower(
+      Directory directory, List<List<String>> models, SplittableRandom random) {
+    List<Long> durable = directory.logs.stream().map(PartitionLog::durableEndOffset).toList();
+    directory.disk.crash(random);
+    directory.reopen();
+    for (int log = 0; log < LOGS; log++) {
+      List<String> found = directory.values(log);
+      List<String> model = models.get(log);
+      assertThat((long) found.size()).isBetween(durable.get(log), (long) model.size());
+      model.subList(found.size(), model.size()).clear();
+      assertThat(found).isEqualTo(model);
+    }
+  }
+}
