@@ -307,6 +307,22 @@ final class LogRecoveryTest {
   }
 
   @Test
+  void cleanStop_createsNoFileForALogThatWasIdleSinceTheLastOne() throws IOException {
+    LogFixture fixture = new LogFixture();
+    fixture.append(Batches.ofProducer(42, 0, 0, 1, "a"));
+    fixture.stopAndReopen();
+    fixture.disk.denyWrites("orders-3");
+
+    fixture.manager.shutdown();
+    fixture.run();
+
+    assertThat(fixture.disk.list("")).contains(".clean-shutdown");
+    fixture.disk.denyWrites(null);
+    fixture.crashAndReopen();
+    assertThat(fixture.values()).containsExactly("a");
+  }
+
+  @Test
   void logThatWasNeverFlushed_mayVanish() {
     LogFixture fixture = new LogFixture();
 

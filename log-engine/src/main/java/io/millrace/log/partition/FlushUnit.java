@@ -182,7 +182,10 @@ public final class FlushUnit {
     }
   }
 
-  /** Writes the metadata files: aborted transactions, indexes, producer snapshots and epochs. */
+  /**
+   * Writes the metadata files: aborted transactions, indexes, producer snapshots and epochs. Those
+   * whose content is unchanged are not rewritten, so that idle logs close quickly.
+   */
   private void describe(LogStorage storage) throws IOException {
     boolean changed = false;
     for (IndexToStore index : indexes) {
@@ -201,10 +204,10 @@ public final class FlushUnit {
     for (Snapshot snapshot : snapshots) {
       String path =
           AtomicFile.join(directory, SegmentFiles.name(snapshot.offset(), SegmentFiles.PRODUCERS));
-      AtomicFile.writeUnsynced(storage, path, snapshot.bytes());
+      AtomicFile.updateUnsynced(storage, path, snapshot.bytes());
     }
     if (epochs != null) {
-      AtomicFile.writeUnsynced(storage, AtomicFile.join(directory, EPOCHS_FILE), epochs);
+      AtomicFile.updateUnsynced(storage, AtomicFile.join(directory, EPOCHS_FILE), epochs);
     }
   }
 

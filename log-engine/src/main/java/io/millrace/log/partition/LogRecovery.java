@@ -15,7 +15,6 @@ import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogStorage;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -313,10 +312,7 @@ public final class LogRecovery {
   private void makeDurable() throws IOException {
     PartitionMetadata.force(storage, directory);
     String path = AtomicFile.join(directory, FlushUnit.EPOCHS_FILE);
-    // An existing file was flushed before its rename, so rewrite it only if the content differs.
-    if (!Arrays.equals(AtomicFile.read(storage, path), epochs.encode())) {
-      AtomicFile.writeUnsynced(storage, path, epochs.encode());
-    }
+    AtomicFile.updateUnsynced(storage, path, epochs.encode());
     storage.syncDirectory(directory);
     storeRebuiltIndexes();
   }

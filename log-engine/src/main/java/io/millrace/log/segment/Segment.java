@@ -625,8 +625,8 @@ public final class Segment {
 
   /** Writes the index files; durable after the directory's sync. Blocking: flush loop. */
   public void storeIndex(IndexBytes bytes) throws IOException {
-    AtomicFile.writeUnsynced(storage, path(SegmentFiles.INDEX), bytes.offsets());
-    AtomicFile.writeUnsynced(storage, path(SegmentFiles.TIME_INDEX), bytes.times());
+    AtomicFile.updateUnsynced(storage, path(SegmentFiles.INDEX), bytes.offsets());
+    AtomicFile.updateUnsynced(storage, path(SegmentFiles.TIME_INDEX), bytes.times());
   }
 
   /** Releases the index in memory after its files were written. Append loop. */

@@ -3,6 +3,7 @@ package io.millrace.log.storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,25 @@ public final class AtomicFile {
       file.force();
     }
     storage.rename(temporary, path);
+  }
+
+  /**
+   * As {@link #writeUnsynced}, unless the file already has these bytes. They need no flush then,
+   * because the file was flushed before it got its name.
+   */
+  public static void updateUnsynced(LogStorage storage, String path, byte[] bytes)
+      throws IOException {
+    if (!hasContent(storage, path, bytes)) {
+      writeUnsynced(storage, path, bytes);
+    }
+  }
+
+  private static boolean hasContent(LogStorage storage, String path, byte[] bytes) {
+    try {
+      return Arrays.equals(read(storage, path), bytes);
+    } catch (IOException unreadable) {
+      return false; // replacing it may repair it
+    }
   }
 
   /** All bytes of a file, or null when it is missing. */
