@@ -522,6 +522,11 @@ final class BrokerRuntime {
     return logs.shutdown();
   }
 
+  /** Any thread. */
+  int logCount() {
+    return logs.logs().size();
+  }
+
   /** Closes the files as if the process was killed. */
   void abandonLogs() {
     logs.abandon();

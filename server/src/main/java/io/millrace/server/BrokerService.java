@@ -5,11 +5,18 @@ import io.millrace.replication.BrokerSettings;
 import io.millrace.server.measure.RebalanceReport;
 import io.millrace.server.network.NettyServer;
 import io.millrace.server.peer.BrokerDialer;
+import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Opens and closes the logs, replicas and handlers of a broker. */
 final class BrokerService implements NodeService {
+  private static final Logger LOG = LoggerFactory.getLogger(BrokerService.class);
+
+  /** Closing a log that was written to takes several flushes. */
+  private static final Duration TIME_PER_LOG = Duration.ofMillis(20);
 
   private final NodeContext context;
   private final NodeSecurity security;
@@ -80,8 +87,14 @@ final class BrokerService implements NodeService {
   @Override
   public void stop() {
     if (runtime != null) {
-      NodeServices.await("flush and close logs", runtime.closeLogs());
+      LOG.info("flushing and closing logs, logs={}", runtime.logCount());
+      Duration extra = timeToCloseLogs();
+      NodeServices.await("flush and close logs", runtime.closeLogs(), extra);
     }
+  }
+
+  Duration timeToCloseLogs() {
+    return TIME_PER_LOG.multipliedBy(runtime().logCount());
   }
 
   @Override

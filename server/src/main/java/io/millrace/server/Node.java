@@ -9,6 +9,7 @@ import io.millrace.server.config.NodeConfig;
 import io.millrace.server.coordinator.group.GroupCoordinator;
 import io.millrace.server.metrics.ServerMetrics;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -136,6 +137,14 @@ public final class Node implements AutoCloseable {
     }
     runAside("node-stop@" + config.quorum().nodeId(), services::stop);
     return stopped.copy();
+  }
+
+  /** How much time {@link #stop} allows for the logs of this node, beyond its fixed limits. */
+  public Duration timeToCloseLogs() {
+    return services
+        .find(BrokerService.class)
+        .map(BrokerService::timeToCloseLogs)
+        .orElse(Duration.ZERO);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -72,8 +73,13 @@ final class NodeServices {
 
   /** Waits a limited time for a step of a stop. */
   static void await(String what, CompletableFuture<Void> step) {
+    await(what, step, Duration.ZERO);
+  }
+
+  /** Waits longer, for a step whose work grows with the node. */
+  static void await(String what, CompletableFuture<Void> step, Duration extra) {
     try {
-      step.get(STEP_SECONDS, TimeUnit.SECONDS);
+      step.get(extra.plusSeconds(STEP_SECONDS).toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (Exception e) {

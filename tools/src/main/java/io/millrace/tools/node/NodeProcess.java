@@ -89,14 +89,15 @@ public final class NodeProcess {
       return;
     }
     tell(NodeState.Phase.STOPPING, "moving partition leaders and flushing");
+    long seconds = STOP_SECONDS + starting.join().timeToCloseLogs().toSeconds();
     try {
-      starting.join().stop().get(STOP_SECONDS, TimeUnit.SECONDS);
+      starting.join().stop().get(seconds, TimeUnit.SECONDS);
       forget();
       Runtime.getRuntime().halt(ExitCode.OK);
     } catch (TimeoutException e) {
       LOG.error(
           "the node did not stop within {} s; ending the process, no acknowledged record is lost",
-          STOP_SECONDS);
+          seconds);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (java.util.concurrent.ExecutionException e) {

@@ -65,7 +65,7 @@ final class NodeStopCommand implements Callable<Integer> {
               + ") is still running after "
               + timeoutSeconds
               + " s",
-          "It may still be moving partition leaders. 'kill -9 "
+          "It may still be moving partition leaders or closing many logs. 'kill -9 "
               + process.get().pid()
               + "' ends it without losing acknowledged records.");
     }
