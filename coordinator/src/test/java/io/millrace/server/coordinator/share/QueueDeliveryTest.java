@@ -66,6 +66,18 @@ class QueueDeliveryTest extends QueueFixture {
   }
 
   @Test
+  void emptyAcknowledgement_endsTheWaitOfTheMembersFetch() {
+    var waiting = ann.startFetch(1, 10_000);
+    world.loop.advanceMillis(100);
+    assertThat(waiting).isNotDone();
+
+    ann.call(Map.of(), ShareCall.Wish.NOTHING);
+    world.loop.run();
+
+    assertThat(waiting).isCompletedWithValueMatching(reply -> reply.error() == ErrorCode.NONE);
+  }
+
+  @Test
   void waitingFetches_shareABatch() {
     var first = ann.startFetch(500, 1_000);
     var second = bob.startFetch(500, 1_000);
