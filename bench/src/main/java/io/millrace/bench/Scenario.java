@@ -1,10 +1,12 @@
 package io.millrace.bench;
 
+import io.millrace.bench.workload.CleanRestart;
 import io.millrace.bench.workload.Commits;
 import io.millrace.bench.workload.Consume;
 import io.millrace.bench.workload.CreateTopics;
 import io.millrace.bench.workload.Failover;
 import io.millrace.bench.workload.FirstStart;
+import io.millrace.bench.workload.IdlePartitions;
 import io.millrace.bench.workload.Latency;
 import io.millrace.bench.workload.Move;
 import io.millrace.bench.workload.Produce;
@@ -18,10 +20,7 @@ import java.util.List;
 
 /** A workload on a number of nodes. Each node has a replica of each partition. */
 public record Scenario(String name, int nodes, Workload workload) {
-  /**
-   * Scenarios of the same size share their clusters, so those that leave nodes cold or burdened
-   * come last.
-   */
+  /** Consecutive scenarios share their clusters, so those that leave nodes cold come last. */
   static final List<Scenario> ALL =
       List.of(
           new Scenario("produce-100b-rf1", 1, new Produce(100)),
@@ -29,6 +28,7 @@ public record Scenario(String name, int nodes, Workload workload) {
           new Scenario("small-requests-rf1", 1, new SmallRequests()),
           new Scenario("latency-rf1", 1, new Latency()),
           new Scenario("start", 1, new FirstStart()),
+          new Scenario("restart-3000", 1, new CleanRestart(3000)),
           new Scenario("produce-1k-rf3", 3, new Produce(1024)),
           new Scenario("consume-1k-rf3", 3, new Consume(1024)),
           new Scenario("latency-rf3", 3, new Latency()),
@@ -42,7 +42,8 @@ public record Scenario(String name, int nodes, Workload workload) {
           new Scenario("frozen-controller", 3, SickNode.FROZEN_CONTROLLER),
           new Scenario("stutter", 3, SickNode.STUTTER),
           new Scenario("stop-leader", 3, Failover.STOP),
-          new Scenario("kill-leader", 3, Failover.KILL));
+          new Scenario("kill-leader", 3, Failover.KILL),
+          new Scenario("stop-leader-3000", 3, new IdlePartitions(3000, Failover.STOP)));
 
   /** For the help. */
   static final class Names implements Iterable<String> {

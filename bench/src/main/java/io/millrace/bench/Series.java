@@ -6,6 +6,7 @@ import io.millrace.bench.report.Comparison;
 import io.millrace.bench.report.Figure;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -56,7 +57,8 @@ public final class Series {
       throws Exception {
     check();
     var results = new Comparison(subject.name(), baseline.name());
-    for (int nodes : scenarios.stream().map(Scenario::nodes).distinct().toList()) {
+    for (List<Scenario> group : byCluster(scenarios)) {
+      int nodes = group.get(0).nodes();
       try (var first = new Cluster(subject, nodes, out);
           var second = new Cluster(baseline, nodes, out)) {
         for (Cluster cluster : List.of(first, second)) {
@@ -65,17 +67,29 @@ public final class Series {
           cluster.start();
         }
         int warming = Math.max(warmUp, firstWarmUp);
-        for (Scenario scenario : scenarios) {
-          if (scenario.nodes() == nodes) {
-            measure(scenario, warming, first, second, results);
-            warming = warmUp;
-            results.write(out);
-          }
+        for (Scenario scenario : group) {
+          measure(scenario, warming, first, second, results);
+          warming = warmUp;
+          results.write(out);
         }
       }
     }
     System.err.println("Wrote results.md and results.svg to " + out);
     return results;
+  }
+
+  /** Groups the consecutive scenarios that can share their nodes. */
+  static List<List<Scenario>> byCluster(List<Scenario> scenarios) {
+    List<List<Scenario>> groups = new ArrayList<>();
+    Scenario last = null;
+    for (Scenario scenario : scenarios) {
+      if (last == null || last.nodes() != scenario.nodes() || last.workload().leavesPartitions()) {
+        groups.add(new ArrayList<>());
+      }
+      groups.get(groups.size() - 1).add(scenario);
+      last = scenario;
+    }
+    return groups;
   }
 
   void check() {

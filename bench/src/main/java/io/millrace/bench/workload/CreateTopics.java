@@ -28,4 +28,9 @@ public final class CreateTopics implements Workload {
     cluster.clients().createOnce(prefix + TOPICS, 1, cluster.size());
     return meter.ofCount("topic", TOPICS);
   }
+
+  @Override
+  public boolean leavesPartitions() {
+    return true;
+  }
 }

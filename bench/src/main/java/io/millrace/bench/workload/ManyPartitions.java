@@ -65,8 +65,7 @@ public record ManyPartitions(int count, int perTopic) implements Workload {
     return figures;
   }
 
-  private static void writeToEach(Cluster cluster, List<TopicPartition> partitions)
-      throws Exception {
+  static void writeToEach(Cluster cluster, List<TopicPartition> partitions) throws Exception {
     // Use small batches and a minimal backoff, so that the producer's buffer and metadata refreshes
     // are not the bottleneck.
     try (var producer =

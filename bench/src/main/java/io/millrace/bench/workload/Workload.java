@@ -17,6 +17,11 @@ public interface Workload {
     return false;
   }
 
+  /** Whether it leaves so many partitions behind that the next scenario needs new nodes. */
+  default boolean leavesPartitions() {
+    return false;
+  }
+
   default boolean needsWarmUp() {
     return !restartsNodes();
   }
