@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.CommandNode.Ended;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -17,8 +22,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the detection of slow brokers on real nodes. Both cases share one test, because detection
- * starts only after the brokers have run for a while.
+ * Tests the detection of slow brokers on real nodes. The cases share one test, because detection
+ * starts only after 10 s, and then judges periods of 15 s.
  */
 @Timeout(300)
 class SlowBrokerIT {
@@ -26,12 +31,19 @@ class SlowBrokerIT {
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
   @Test
-  void fullLoadMovesNothing_butAStutteringControllerLosesItsWork(@TempDir Path directory)
-      throws Exception {
+  void fullLoadAndABriefPauseMoveNothing_butAStutteringControllerLosesItsWork(
+      @TempDir Path directory) throws Exception {
     try (ProcessCluster cluster =
-        ProcessCluster.start(BrokerKind.MILLRACE, directory, 3, Map.of())) {
+        ProcessCluster.start(
+            BrokerKind.MILLRACE, directory, 3, Map.of("http.listener", "127.0.0.1:0"))) {
       cluster.createTopic(TOPIC, 6, 3);
-      produceAtFullSpeed(cluster, Duration.ofSeconds(16));
+      try (var producer = producer(cluster)) {
+        produceAtFullSpeed(producer, Duration.ofSeconds(20));
+        cluster.node(1).freeze();
+        Thread.sleep(300); // the producer's buffer is full, so the load continues
+        cluster.node(1).unfreeze();
+        produceAtFullSpeed(producer, Duration.ofSeconds(7));
+      }
       assertThat(warnings(cluster)).isEmpty();
 
       int sick = cluster.controller();
@@ -52,6 +64,8 @@ class SlowBrokerIT {
           "the status names it",
           LIMIT,
           () -> run(cluster, "cluster status").out().contains("Broker " + sick + " is slow: it "));
+      String series = "millrace_cluster_slow_broker\\{broker=\"" + sick + "\",cause=\"\\w+\"} 1\\b";
+      assertThat(metrics(cluster.node(cluster.controller()))).containsPattern(series);
       Await.until(
           "it has left the in-sync replicas",
           LIMIT,
@@ -69,14 +83,25 @@ class SlowBrokerIT {
     }
   }
 
-  private static void produceAtFullSpeed(ProcessCluster cluster, Duration length) {
+  private static KafkaProducer<byte[], byte[]> producer(ProcessCluster cluster) {
     Map<String, Object> config =
-        Map.of("bootstrap.servers", cluster.bootstrap(), "buffer.memory", 1 << 20);
-    try (var producer =
-        new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
-      for (long end = System.nanoTime() + length.toNanos(); System.nanoTime() - end < 0; ) {
-        producer.send(new ProducerRecord<>(TOPIC, new byte[10]));
-      }
+        Map.of("bootstrap.servers", cluster.bootstrap(), "buffer.memory", 4 << 20);
+    return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
+  }
+
+  /** Sends small records, and some that are too large for the journal. */
+  private static void produceAtFullSpeed(KafkaProducer<byte[], byte[]> producer, Duration length) {
+    long end = System.nanoTime() + length.toNanos();
+    for (long sent = 0; System.nanoTime() - end < 0; sent++) {
+      producer.send(new ProducerRecord<>(TOPIC, new byte[sent % 10_000 == 0 ? 200_000 : 10]));
+    }
+  }
+
+  private static String metrics(NodeProcess node) throws Exception {
+    Matcher url = Pattern.compile(" url=(http://[^/\\s]+)").matcher(node.output());
+    assertThat(url.find()).as("the node logs its HTTP address").isTrue();
+    try (InputStream page = URI.create(url.group(1) + "/metrics").toURL().openStream()) {
+      return new String(page.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 
