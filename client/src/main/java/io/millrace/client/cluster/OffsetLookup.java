@@ -11,9 +11,11 @@ import io.millrace.protocol.message.ListOffsetsRequest.ListOffsetsPartition;
 import io.millrace.protocol.message.ListOffsetsRequest.ListOffsetsTopic;
 import io.millrace.protocol.message.ListOffsetsResponse;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -89,7 +91,7 @@ public final class OffsetLookup {
       LeaderRounds<OffsetAndTimestamp> rounds,
       ListOffsetsResponse response,
       List<TopicPartition> partitions) {
-    List<TopicPartition> forgotten = new ArrayList<>(partitions);
+    Set<TopicPartition> forgotten = new HashSet<>(partitions);
     response
         .topics()
         .forEach(

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Prefetches records. Each broker gets one fetch for all of its partitions with buffer space.
- * {@link #turn} does the work, and runs after every event.
+ * {@link #turn} does the work, and runs after events.
  */
 @ConfinedTo("the consumer's loop")
 final class Fetcher {
@@ -55,6 +55,7 @@ final class Fetcher {
   private Set<String> subscribed = Set.of();
   private long bufferedBytes;
   private EventLoop.@Nullable Timer timer;
+  private boolean isTurnDue;
 
   /**
    * @param group null if the consumer has no group
@@ -68,11 +69,11 @@ final class Fetcher {
     this.cluster = cluster;
     this.loop = cluster.loop();
     this.events = events;
-    this.positions = new PositionFinder(config, cluster, events, this::current, this::turn);
+    this.positions = new PositionFinder(config, cluster, events, this::current, this::turnSoon);
     this.groupPositions =
         group == null
             ? null
-            : new GroupPositions(config, cluster, group, events, this::current, this::turn);
+            : new GroupPositions(config, cluster, group, events, this::current, this::turnSoon);
   }
 
   /** Starts listening for metadata updates. */
@@ -115,7 +116,7 @@ final class Fetcher {
   void seek(FetchTarget target) {
     assert loop.owns("seek");
     place(target.partition, target);
-    turn();
+    turnSoon();
   }
 
   private void place(TopicPartition partition, FetchTarget target) {
@@ -138,7 +139,7 @@ final class Fetcher {
     FetchTarget target = targets.get(partition);
     if (target != null) {
       target.paused = paused;
-      turn();
+      turnSoon();
     }
   }
 
@@ -149,7 +150,7 @@ final class Fetcher {
     if (target != null) {
       target.bufferedBytes -= bytes;
       bufferedBytes -= bytes;
-      turn();
+      turnSoon();
     }
   }
 
@@ -159,13 +160,29 @@ final class Fetcher {
     FetchTarget target = current(partition, generation);
     if (target != null) {
       target.resumeAfterFailure();
-      turn();
+      turnSoon();
     }
   }
 
   private @Nullable FetchTarget current(TopicPartition partition, long generation) {
     FetchTarget target = targets.get(partition);
     return target != null && target.generation == generation ? target : null;
+  }
+
+  /**
+   * Takes a turn after the tasks that are queued. A turn visits all partitions, so the events of
+   * single partitions must share one.
+   */
+  private void turnSoon() {
+    if (!isTurnDue && !cluster.isClosed()) {
+      isTurnDue = true;
+      loop.schedule(
+          () -> {
+            isTurnDue = false;
+            turn();
+          },
+          0);
+    }
   }
 
   private void turn() {
