@@ -237,7 +237,8 @@ public final class ClusterOptions {
       return new CommandFailure(
           ExitCode.UNREACHABLE,
           "no broker answered within " + timeoutMs + " ms: " + FailureReporter.explanation(e),
-          "The cluster may still be starting. To see what a node is waiting for, run this on its machine, with its properties file: millrace node status FILE");
+          "If this command changes something, check whether it did before you repeat it. A busy cluster needs a higher --timeout-ms. "
+              + "The cluster may still be starting. To see what a node is waiting for, run this on its machine, with its properties file: millrace node status FILE");
     }
     return cause instanceof RuntimeException runtime ? runtime : new CompletionException(cause);
   }

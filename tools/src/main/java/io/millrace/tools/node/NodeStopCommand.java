@@ -65,9 +65,10 @@ final class NodeStopCommand implements Callable<Integer> {
               + ") is still running after "
               + timeoutSeconds
               + " s",
-          "It may still be moving partition leaders or closing many logs. 'kill -9 "
+          "It keeps stopping, which takes longer with many partitions. To wait for it, run this"
+              + " command again, or use a higher --timeout-s. 'kill -9 "
               + process.get().pid()
-              + "' ends it without losing acknowledged records.");
+              + "' loses no acknowledged record, but the next start must recover the logs.");
     }
     tell(node, (System.nanoTime() - started) / 1_000_000);
     return ExitCode.OK;
