@@ -211,7 +211,7 @@ final class RecordSender {
     roundNanos = now;
     ClusterView view = cluster.view();
     boolean hurry = hurry();
-    Map<Integer, List<PartitionLane>> byLeader = new LinkedHashMap<>();
+    Map<Integer, Set<PartitionLane>> byLeader = new LinkedHashMap<>();
     boolean isLeaderMissing = false;
     for (PartitionLane lane : List.copyOf(busy)) {
       if (lane.expiresAtNanos() <= now) {
@@ -224,7 +224,7 @@ final class RecordSender {
         if (leader == null) {
           isLeaderMissing = true;
         } else if (requestsInFlight.getOrDefault(leader.id(), 0) < config.maxInFlight()) {
-          byLeader.computeIfAbsent(leader.id(), id -> new ArrayList<>()).add(lane);
+          byLeader.computeIfAbsent(leader.id(), id -> new LinkedHashSet<>()).add(lane);
         }
       }
     }
@@ -251,10 +251,10 @@ final class RecordSender {
   }
 
   /** Adds lingering batches to requests that are being sent to their broker anyway. */
-  private void addCompany(Map<Integer, List<PartitionLane>> byLeader, ClusterView view, long now) {
+  private void addCompany(Map<Integer, Set<PartitionLane>> byLeader, ClusterView view, long now) {
     for (PartitionLane lane : busy) {
       BrokerInfo leader = view.leaderOf(lane.partition());
-      List<PartitionLane> ready = leader == null ? null : byLeader.get(leader.id());
+      Set<PartitionLane> ready = leader == null ? null : byLeader.get(leader.id());
       if (ready != null
           && !ready.contains(lane)
           && lane.readyAtNanos(true) <= now
@@ -264,7 +264,7 @@ final class RecordSender {
     }
   }
 
-  private void send(int leader, List<PartitionLane> ready, ClusterView view) {
+  private void send(int leader, Set<PartitionLane> ready, ClusterView view) {
     Map<TopicPartition, ProducerBatch> batches = new LinkedHashMap<>();
     long bytes = 0;
     for (PartitionLane lane : ready) {
