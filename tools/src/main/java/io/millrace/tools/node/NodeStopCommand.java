@@ -65,8 +65,8 @@ final class NodeStopCommand implements Callable<Integer> {
               + ") is still running after "
               + timeoutSeconds
               + " s",
-          "It keeps stopping, which takes longer with many partitions. To wait for it, run this"
-              + " command again, or use a higher --timeout-s. 'kill -9 "
+          "It is still shutting down, which takes longer with many partitions. To wait for it, run"
+              + " this command again, or use a higher --timeout-s. 'kill -9 "
               + process.get().pid()
               + "' loses no acknowledged record, but the next start must recover the logs.");
     }
