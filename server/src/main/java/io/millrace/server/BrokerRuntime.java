@@ -234,7 +234,7 @@ final class BrokerRuntime {
             changeable,
             budgets.of(HeapShare.PRODUCERS),
             node.loops(),
-            node.clock());
+            node.environment());
     return new BrokerRuntime(node, network, budgets, security, metadata, settings, logs);
   }
 
@@ -256,7 +256,8 @@ final class BrokerRuntime {
       BrokerSettings changeable,
       HeapBudget producers,
       Loops loops,
-      Clock clock) {
+      NodeEnvironment environment) {
+    Clock clock = environment.clock();
     List<Path> directories = dataDirectories.paths();
     LogManagerConfig defaults = LogManagerConfig.DEFAULT;
     long scrubBytesPerSecond = config.storage().scrubBytesPerSecond();
@@ -306,9 +307,10 @@ final class BrokerRuntime {
             out.accept(Metric.DISK_OPEN_SEGMENTS.with(label).at(files.cachedFiles()));
             out.accept(Metric.DISK_SEGMENT_REOPENS.with(label).at(files.cacheMisses()));
           });
+      var disk = environment.disks().apply(files);
       served.add(
           new LogDirectory(
-              files, append, flush, cleaners, scrubber, loops.startReaders("read-" + i)));
+              disk, append, flush, cleaners, scrubber, loops.startReaders("read-" + i)));
     }
     try {
       LogManager logs =

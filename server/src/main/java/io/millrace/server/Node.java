@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.concurrent.Clock;
 import io.millrace.metadata.MetadataNode;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.publish.MetadataClient;
@@ -69,7 +68,8 @@ public final class Node implements AutoCloseable {
   /** Like {@link #start(NodeConfig, NodeProgress)}, for a node that shares its process. */
   public static CompletableFuture<Node> start(
       NodeConfig config, NodeProgress progress, NodeEnvironment environment) {
-    return new NodeStart(new NodeContext(config, environment, progress, Clock.system())).begin();
+    var context = new NodeContext(config, environment, progress, environment.clock());
+    return new NodeStart(context).begin();
   }
 
   /**

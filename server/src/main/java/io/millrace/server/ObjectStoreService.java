@@ -35,8 +35,8 @@ final class ObjectStoreService implements NodeService {
       return;
     }
     try {
-      store =
-          ClusterStore.open(address.open(), config, ClusterMetadata.of(metadata), context.clock());
+      var bucket = context.environment().store().apply(address.open());
+      store = ClusterStore.open(bucket, config, ClusterMetadata.of(metadata), context.clock());
     } catch (ConfigException e) {
       throw new NodeStartException(String.valueOf(e.getMessage()), e);
     }
