@@ -13,6 +13,23 @@ public interface Clock {
   /** Milliseconds since the Unix epoch, for timestamps. Can jump. */
   long wallMillis();
 
+  /**
+   * The earliest that the true time can be. Whatever expires by the wall clock must use this, so
+   * that a wrong clock deletes nothing. It is {@link #wallMillis} unless a broker doubts its clock,
+   * and 0 while it knows nothing.
+   */
+  default long earliestMillis() {
+    return wallMillis();
+  }
+
+  /**
+   * The latest that the true time can be. A lifetime starts at this time, so that it is not cut
+   * short when a slow clock is corrected.
+   */
+  default long latestMillis() {
+    return wallMillis();
+  }
+
   /** The machine's clock. */
   static Clock system() {
     return SystemClock.INSTANCE;
