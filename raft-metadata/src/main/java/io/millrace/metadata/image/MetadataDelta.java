@@ -1,5 +1,7 @@
 package io.millrace.metadata.image;
 
+import io.millrace.protocol.Uuid;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -30,5 +32,19 @@ public record MetadataDelta(
     partitions = List.copyOf(partitions);
     brokers = Set.copyOf(brokers);
     configs = Set.copyOf(configs);
+  }
+
+  /**
+   * The topics that are gone for good in the image after this delta, with their records and
+   * offsets.
+   */
+  public Set<Uuid> purgedTopics(MetadataImage after) {
+    Set<Uuid> purged = new HashSet<>();
+    deletedTopics.forEach(topic -> purged.add(topic.id()));
+    if (!before.topics().deleted().equals(after.topics().deleted())) {
+      before.topics().deleted().forEach(entry -> purged.add(entry.getKey()));
+    }
+    purged.removeIf(after.topics()::isKept);
+    return purged;
   }
 }

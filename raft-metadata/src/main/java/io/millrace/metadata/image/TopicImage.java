@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A topic and its partitions.
  *
- * @param id never used again after the topic is deleted
+ * @param id never given to another topic
  * @param name valid under Kafka's rules
  * @param partitions in order of their index: {@code partitions.get(i).partition() == i}
  */

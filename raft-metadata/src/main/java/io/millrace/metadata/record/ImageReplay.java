@@ -122,6 +122,8 @@ public final class ImageReplay {
       edit(partition.topicId()).partitions().put(partition.state().partition(), partition.state());
     } else if (record instanceof MetadataRecord.TopicRecord topic) {
       edit(topic.id()).rename(topic.name());
+    } else if (record instanceof MetadataRecord.DeletedTopicRecord topic) {
+      topics = topics.withDeleted(topic.deleted());
     } else if (record instanceof MetadataRecord.CredentialRecord credential) {
       credentials = credential.addTo(credentials);
     } else if (record instanceof MetadataRecord.AclRecord rule) {
@@ -203,6 +205,8 @@ public final class ImageReplay {
       touchedTopics.add(topic.id());
       edits.remove(topic.id());
       topics = topics.without(topic.id());
+    } else if (key instanceof RecordKey.DeletedTopic topic) {
+      topics = topics.withoutDeleted(topic.id());
     } else if (key instanceof RecordKey.User user) {
       credentials = credentials.withoutUser(user.name());
     } else if (key instanceof RecordKey.Token token) {

@@ -5,6 +5,7 @@ import io.millrace.metadata.image.BrokerStorage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.CredentialsImage;
 import io.millrace.metadata.image.DelegationToken;
+import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.Membership;
 import io.millrace.metadata.image.PartitionImage;
@@ -145,6 +146,14 @@ public sealed interface MetadataRecord {
     @Override
     public RecordKey key() {
       return new RecordKey.Topic(id);
+    }
+  }
+
+  /** Everything that is needed to undelete a topic. */
+  record DeletedTopicRecord(DeletedTopicImage deleted) implements MetadataRecord {
+    @Override
+    public RecordKey key() {
+      return new RecordKey.DeletedTopic(deleted.topic().id());
     }
   }
 

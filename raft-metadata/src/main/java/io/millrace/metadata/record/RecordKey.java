@@ -108,6 +108,14 @@ public sealed interface RecordKey {
     }
   }
 
+  /** A deleted topic in its grace period. */
+  record DeletedTopic(Uuid id) implements RecordKey {
+    @Override
+    public String text() {
+      return "/deleted-topics/" + id;
+    }
+  }
+
   /** A partition. */
   record Partition(Uuid topicId, int index) implements RecordKey {
     @Override
@@ -167,6 +175,7 @@ public sealed interface RecordKey {
         case "delegation-tokens" -> parts.length == 3 ? new Token(parts[2]) : null;
         case "logins" -> parts.length == 3 && parts[2].equals("setup") ? new LoginSetup() : null;
         case "topics" -> parseTopic(parts);
+        case "deleted-topics" -> parts.length == 3 ? new DeletedTopic(Uuid.parse(parts[2])) : null;
         case "configs" -> parseConfig(parts);
         default -> null;
       };

@@ -73,6 +73,9 @@ public final class RecordValues {
     if (key instanceof RecordKey.Topic topic) {
       return new TopicRecord(topic.id(), TopicValue.parseFrom(value).getName());
     }
+    if (key instanceof RecordKey.DeletedTopic topic) {
+      return new MetadataRecord.DeletedTopicRecord(DeletedTopicValues.decode(topic.id(), value));
+    }
     if (key instanceof RecordKey.Credential credential) {
       return CredentialValues.decode(credential, value);
     }
@@ -115,6 +118,9 @@ public final class RecordValues {
     }
     if (record instanceof MetadataRecord.CredentialRecord credential) {
       return CredentialValues.encode(credential).toByteString();
+    }
+    if (record instanceof MetadataRecord.DeletedTopicRecord topic) {
+      return DeletedTopicValues.encode(topic.deleted());
     }
     if (record instanceof AclRecord) {
       return ByteString.EMPTY;
@@ -174,7 +180,7 @@ public final class RecordValues {
         value.getEndpointsList().stream().map(RecordValues::endpoint).toList());
   }
 
-  private static PartitionValue partition(PartitionImage state) {
+  static PartitionValue partition(PartitionImage state) {
     PartitionValue.Builder value =
         PartitionValue.newBuilder()
             .addAllReplicas(state.replicas())
@@ -199,7 +205,7 @@ public final class RecordValues {
     return value.build();
   }
 
-  private static PartitionImage partition(int index, PartitionValue value) {
+  static PartitionImage partition(int index, PartitionValue value) {
     return new PartitionImage(
         index,
         value.getReplicasList(),

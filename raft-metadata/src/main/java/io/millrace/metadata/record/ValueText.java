@@ -10,6 +10,7 @@ import io.millrace.metadata.record.proto.BrokerStateValue;
 import io.millrace.metadata.record.proto.BrokerStorageValue;
 import io.millrace.metadata.record.proto.BrokerValue;
 import io.millrace.metadata.record.proto.ConfigValue;
+import io.millrace.metadata.record.proto.DeletedTopicValue;
 import io.millrace.metadata.record.proto.PartitionValue;
 import io.millrace.metadata.record.proto.ProducerIdsValue;
 import io.millrace.metadata.record.proto.TopicValue;
@@ -87,6 +88,8 @@ public final class ValueText {
         return PartitionValue.parseFrom(value);
       } else if (parsed instanceof RecordKey.Topic) {
         return TopicValue.parseFrom(value);
+      } else if (parsed instanceof RecordKey.DeletedTopic) {
+        return DeletedTopicValue.parseFrom(value);
       } else if (parsed instanceof RecordKey.Credential credential) {
         return CredentialValues.encode(CredentialValues.decode(credential, value));
       } else if (parsed instanceof RecordKey.Broker) {
