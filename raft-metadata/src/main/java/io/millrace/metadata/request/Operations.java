@@ -37,6 +37,8 @@ public final class Operations {
           new Operation<>(26, ReportPeers.class, Result.class),
           new Operation<>(27, ClaimStorage.class, Result.class),
           new Operation<>(28, RestoreTopic.class, Result.class),
+          new Operation<>(51, HoldStorage.class, Result.class),
+          new Operation<>(52, ReplaceRemoteLog.class, Result.class),
           new Operation<>(30, CreateAcls.class, Result.class),
           new Operation<>(31, DeleteAcls.class, DeleteAcls.Response.class),
           new Operation<>(29, CommitRemoteLog.class, Result.class));

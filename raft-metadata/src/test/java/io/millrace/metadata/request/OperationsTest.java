@@ -13,6 +13,7 @@ import io.millrace.metadata.image.DelegationToken;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.Slowness;
+import io.millrace.metadata.image.StorageHold;
 import io.millrace.metadata.kv.QuorumStatus;
 import io.millrace.metadata.kv.VoterChange;
 import io.millrace.protocol.ErrorCode;
@@ -144,6 +145,10 @@ class OperationsTest {
                     5,
                     List.of(new QuorumStatus.Voter(1, "i", "h", 9093, -1, -1, 7))))),
         new Example<>(new ClaimStorage("cluster/owners/000000.a.b", true), ERROR),
+        new Example<>(new HoldStorage(StorageHold.RESTORE), ERROR),
+        new Example<>(
+            new ReplaceRemoteLog(new Uuid(1, 2), 3, 4, new RemoteLog(9, "m", 5, 6, 7, 8), 7),
+            ERROR),
         new Example<>(
             new RestoreTopic(
                 ID,
