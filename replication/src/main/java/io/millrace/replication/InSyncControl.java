@@ -110,8 +110,8 @@ final class InSyncControl {
   }
 
   /**
-   * Proposes removing the followers on slow brokers from the ISR, as far as {@code
-   * min.insync.replicas} allows.
+   * Proposes removing the followers on slow brokers from the ISR, as far as {@link SlowReplicaRule}
+   * allows.
    */
   void dropSlowFollowers() {
     if (isr.isProposed() || leader.isClosed() || accepted().stream().noneMatch(this::isAvoided)) {
@@ -190,7 +190,7 @@ final class InSyncControl {
             replica.durableEnd(), log.highWatermark(), leader.epochStartOffset())
         || context.clock().monotonicNanos() - quietUntilNanos < 0
         || !isEligible(replica)
-        || (isAvoided(replica.replicaId()) && size() >= leader.minInSync())
+        || (isAvoided(replica.replicaId()) && SlowReplicaRule.isEnough(size(), leader.minInSync()))
         || !leader.deletions().admits(replica.logStart())) {
       return;
     }

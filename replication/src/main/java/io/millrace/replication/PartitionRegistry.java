@@ -171,6 +171,10 @@ public final class PartitionRegistry implements ImageListener {
     return elected != null && context.clock().monotonicNanos() - elected < nanos;
   }
 
+  public int nodeId() {
+    return context.nodeId();
+  }
+
   private boolean electsThisBroker(PartitionChange change) {
     return change.before() != null
         && change.after() != null

@@ -126,7 +126,8 @@ final class ReplicaRole {
 
   /**
    * {@code NONE} when a consumer in the same rack may read here (KIP-392): this replica follows and
-   * is in sync. Otherwise the consumer returns to the leader.
+   * is in sync, and would hear from the controller if that changed. Otherwise the consumer returns
+   * to the leader.
    */
   ErrorCode refusalToServeNearby(PartitionRole held, int currentLeaderEpoch) {
     if (log.isOffline()) {
@@ -135,8 +136,16 @@ final class ReplicaRole {
     boolean serves =
         held instanceof FollowerPartition follower
             && follower.isInSync()
-            && context.standing().get() != BrokerStanding.FENCED;
+            && context.standing().get() == BrokerStanding.CONFIRMED
+            && !isOutOfSyncInImage();
     return serves ? held.checkEpoch(currentLeaderEpoch) : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+  }
+
+  /** The role misses that change while the append loop hangs on its disk. */
+  private boolean isOutOfSyncInImage() {
+    PartitionImage state =
+        context.image().get().topics().partition(log.id().topicId(), log.id().partition());
+    return state != null && !state.isr().contains(context.nodeId());
   }
 
   // ---- append loop

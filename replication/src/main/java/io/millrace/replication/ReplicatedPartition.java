@@ -401,6 +401,14 @@ public final class ReplicatedPartition {
   }
 
   /**
+   * Whether this replica leads and may send consumers to followers. Without a controller it serves
+   * them itself, because followers then refuse them. Wait-free.
+   */
+  public boolean delegatesReads() {
+    return role().isLeader() && context.standing().get() == BrokerStanding.CONFIRMED;
+  }
+
+  /**
    * Whether a follower still has the records from an offset on. Retention can delete them earlier
    * there than on this leader. Any thread.
    */

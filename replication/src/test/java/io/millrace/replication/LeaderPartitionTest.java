@@ -74,6 +74,20 @@ class LeaderPartitionTest {
   }
 
   @Test
+  void withoutAController_onlyTheLeaderServesConsumersWithARack() {
+    node.state(2, 0, 0, 1, 2, 3);
+    assertThat(node.partition.servesNearby()).isTrue();
+
+    node.standing = BrokerStanding.UNCONFIRMED;
+    assertThat(node.partition.servesNearby()).isFalse();
+    node.state(1, 1, 1, 1, 2, 3);
+    assertThat(node.partition.delegatesReads()).isFalse();
+
+    node.standing = BrokerStanding.CONFIRMED;
+    assertThat(node.partition.delegatesReads()).isTrue();
+  }
+
+  @Test
   void acksOne_isAnsweredWhenTheLeaderHasItOnDisk() {
     node.state(1, 0, 0, 1, 2, 3);
     CompletableFuture<ProduceResult> produced = node.produce(1, "a");

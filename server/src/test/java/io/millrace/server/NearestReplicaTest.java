@@ -2,16 +2,23 @@ package io.millrace.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.message.FetchRequest;
+import io.millrace.protocol.message.FetchResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -71,8 +78,37 @@ class NearestReplicaTest {
         read(consumer, 100);
         assertThat(readsFrom(consumer)).isNotEqualTo(2);
       }
+
+      // A broker that has lost its replica names the leader, and only to consumers with a rack.
+      admin
+          .alterPartitionReassignments(
+              Map.of(PARTITION, Optional.of(new NewPartitionReassignment(List.of(1)))))
+          .all()
+          .get();
+      Node third = nodes.get(1);
+      TestNodes.awaitTrue(
+          () -> fetch(third, "rack-3").errorCode() == ErrorCode.NOT_LEADER_OR_FOLLOWER.code());
+      assertThat(fetch(third, "rack-3").preferredReadReplica()).isEqualTo(1);
+      assertThat(fetch(third, "").preferredReadReplica()).isEqualTo(-1);
     } finally {
       nodes.stream().map(Node::stop).toList().forEach(TestNodes::await);
+    }
+  }
+
+  private static FetchResponse.PartitionData fetch(Node node, String rack) {
+    var topic =
+        FetchRequest.FetchTopic.builder()
+            .topic(PARTITION.topic())
+            .partitions(List.of(FetchRequest.FetchPartition.builder().build()))
+            .build();
+    try (var connection = new TrialConnection(node.port())) {
+      var response =
+          (FetchResponse)
+              connection.call(
+                  FetchRequest.builder().rackId(rack).topics(List.of(topic)).build(), 11);
+      return response.responses().get(0).partitions().get(0);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -3,6 +3,7 @@ package io.millrace.metadata.placement;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.Slowness;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.BrokerStateRecord;
@@ -69,7 +70,11 @@ public final class Elections {
     return broker == null || broker.fenced();
   }
 
-  /** Moves leadership from these brokers to other in-sync replicas. The ISRs stay as they are. */
+  /**
+   * Moves leadership from these brokers to other in-sync replicas. The ISRs stay as they are,
+   * unless a leader that nobody can reach has already dropped its followers: then an eligible
+   * replica takes over.
+   */
   public static List<MetadataChange> awayFrom(
       MetadataImage image, IntPredicate avoided, int limit) {
     return Partitions.change(
@@ -81,8 +86,18 @@ public final class Elections {
           }
           IntPredicate others = Partitions.serving(image, topic, state).and(avoided.negate());
           int leader = LeaderElector.firstActive(state.replicas(), state.isr(), others);
-          return leader == PartitionImage.NO_LEADER ? state : state.next(leader, state.isr());
+          if (leader != PartitionImage.NO_LEADER) {
+            return state.next(leader, state.isr());
+          }
+          return isSilent(image, state.leader()) && state.eligible().stream().anyMatch(others::test)
+              ? LeaderElector.electEligible(state, others)
+              : state;
         });
+  }
+
+  private static boolean isSilent(MetadataImage image, int broker) {
+    Slowness slowness = image.slowness(broker);
+    return slowness != null && slowness.cause() == Slowness.Cause.NO_ANSWER;
   }
 
   /** Takes a broker out of the ISRs of partitions that have a leader. */

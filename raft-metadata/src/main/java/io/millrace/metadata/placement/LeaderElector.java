@@ -102,7 +102,7 @@ public final class LeaderElector {
    * An active eligible replica becomes the leader and only ISR member, and the former ISR becomes
    * eligible.
    */
-  private static PartitionImage electEligible(PartitionImage state, IntPredicate active) {
+  static PartitionImage electEligible(PartitionImage state, IntPredicate active) {
     int leader = firstActive(state.replicas(), state.eligible(), active);
     return Reassignments.finish(state.next(leader, List.of(leader)), active);
   }

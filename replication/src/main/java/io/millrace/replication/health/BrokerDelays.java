@@ -13,14 +13,37 @@ final class BrokerDelays {
    */
   static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(210);
 
+  /**
+   * How many probes in a row must fail before they count as silence. A single reset says nothing,
+   * and the controller should get the time to fence a broker whose process has ended.
+   */
+  private static final int TOLERATED_FAILURES = 14;
+
   private final Delays answers = new Delays();
   private final Delays flushes = new Delays();
   private long rounds;
+  private long failures;
   private long silentNanos;
   private long hungNanos;
   private String slowDirectory = "";
 
   void answered(long nanos, DiskDelay disk) {
+    failures = 0;
+    add(nanos, disk);
+  }
+
+  /** Records a probe that was refused, reset or given up. */
+  void failed() {
+    if (failures < TOLERATED_FAILURES) {
+      add(Delays.UNKNOWN, DiskDelay.NONE);
+    } else {
+      silentNanos = Math.max(silentNanos, failures * ROUND_NANOS);
+      silent(0);
+    }
+    failures++;
+  }
+
+  private void add(long nanos, DiskDelay disk) {
     rounds++;
     answers.add(nanos);
     flushes.add(disk.nanos());

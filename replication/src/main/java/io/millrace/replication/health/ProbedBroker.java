@@ -11,10 +11,6 @@ import java.util.function.Supplier;
 final class ProbedBroker {
   private record Answer(long nanos, DiskDelay disk) {}
 
-  /**
-   * A failed probe, which counts as no measurement. A refused connection says nothing about speed,
-   * and the controller detects dead brokers itself.
-   */
   private static final Answer FAILED = new Answer(Delays.UNKNOWN, DiskDelay.NONE);
 
   private final long epoch;
@@ -51,8 +47,10 @@ final class ProbedBroker {
     Answer last = answer.join();
     if (last.nanos >= 0) {
       distanceNanos = Math.min(distanceNanos, last.nanos);
+      delays.answered(last.nanos - distanceNanos, last.disk);
+    } else {
+      delays.failed();
     }
-    delays.answered(last.nanos < 0 ? Delays.UNKNOWN : last.nanos - distanceNanos, last.disk);
     long sent = clock.monotonicNanos();
     answer =
         probe

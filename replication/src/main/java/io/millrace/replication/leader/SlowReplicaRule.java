@@ -8,10 +8,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A replica on a slow broker is in the in-sync set only while the set would be below {@code
- * min.insync.replicas} without it, or to let a move end. Pure.
+ * min.insync.replicas} or have no follower without it, or to let a move end. Pure.
  */
 public final class SlowReplicaRule {
+  /** The leader, and one replica that can replace it. */
+  private static final int NEEDED_FOR_FAILOVER = 2;
+
   private SlowReplicaRule() {}
+
+  /** Whether an ISR of this size can do without a slow replica. */
+  public static boolean isEnough(int size, int minInSync) {
+    return size >= Math.max(minInSync, NEEDED_FOR_FAILOVER);
+  }
 
   /**
    * Whether a move needs this replica in the ISR, and all target replicas that are still missing
@@ -24,12 +32,12 @@ public final class SlowReplicaRule {
         && move.target().stream().allMatch(id -> isr.contains(id) || slow.test(id));
   }
 
-  /** The ISR after removing as many slow followers as {@code minInSync} allows. */
+  /** The ISR after removing as many slow followers as it can do without. */
   public static List<Integer> shrink(
       List<Integer> isr, int leader, int minInSync, IntPredicate slow) {
     List<Integer> rest = new ArrayList<>(isr);
     for (Integer id : isr) {
-      if (rest.size() > minInSync && id != leader && slow.test(id)) {
+      if (isEnough(rest.size() - 1, minInSync) && id != leader && slow.test(id)) {
         rest.remove(id);
       }
     }

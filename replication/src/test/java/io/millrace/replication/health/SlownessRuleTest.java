@@ -50,6 +50,14 @@ class SlownessRuleTest {
   }
 
   @Test
+  void refusedProbes_countOnlyIfTheyGoOn_andOthersAnswer() {
+    assertThat(rule(refusing(10), FAST).find()).isNull();
+    assertThat(rule(refusing(20), refusing(20)).find()).isNull();
+    assertThat(rule(refusing(20), FAST).find())
+        .isEqualTo(new Slowness(Slowness.Cause.NO_ANSWER, 4_200, 1, ""));
+  }
+
+  @Test
   void distantBroker_isNotSlow() {
     SimulatedScheduler time = new SimulatedScheduler(new SplittableRandom(1));
     ProbedBroker distant =
@@ -71,6 +79,14 @@ class SlownessRuleTest {
 
   private static SlownessRule rule(BrokerDelays broker, BrokerDelays other) {
     return new SlownessRule(broker, List.of(FAST, other));
+  }
+
+  private static BrokerDelays refusing(int rounds) {
+    BrokerDelays delays = answering(round -> 1);
+    for (int round = 0; round < rounds; round++) {
+      delays.failed();
+    }
+    return delays;
   }
 
   private static BrokerDelays answering(IntToLongFunction millisInRound) {

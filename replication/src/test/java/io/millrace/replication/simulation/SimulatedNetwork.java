@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -27,6 +28,7 @@ final class SimulatedNetwork {
   private final Clock clock;
   private final SplittableRandom random;
   private final Set<Long> cuts = new HashSet<>();
+  private final Map<Integer, IntPredicate> refusing = new HashMap<>();
   private final Map<Integer, Pause> pauses = new HashMap<>();
   private final List<Connection> connections = new ArrayList<>();
 
@@ -59,6 +61,15 @@ final class SimulatedNetwork {
 
   void healAll() {
     cuts.clear();
+    refusing.clear();
+  }
+
+  /**
+   * Resets the connections from some nodes to this one, as a firewall would. Its own connections
+   * still work.
+   */
+  void refuse(int node, IntPredicate from) {
+    refusing.put(node, from);
   }
 
   private boolean isCut(int a, int b) {
@@ -140,7 +151,9 @@ final class SimulatedNetwork {
       boolean arrivesAfterReset = random.nextBoolean();
       loop.schedule(
           () -> {
-            if (!isCut(from, to) && !dead && (!broken || arrivesAfterReset)) {
+            if (refusing.getOrDefault(to, any -> false).test(from)) {
+              reset("connection refused");
+            } else if (!isCut(from, to) && !dead && (!broken || arrivesAfterReset)) {
               pauseOf(to).pass(() -> arrive(handler, answer));
             }
           },

@@ -112,6 +112,45 @@ class SlowBrokerSimulationTest {
   }
 
   @Test
+  void leaderThatRefusesItsPeers_isReplaced_untilItAcceptsThemAgain() {
+    simulate(
+        240,
+        cluster -> {
+          warmUp(cluster);
+          refusePeers(cluster, 1);
+          cluster
+              .time()
+              .runUntil("replaced", () -> states(cluster).get(0).leader() != 1, 5 * SECOND);
+          cluster.time().runFor(25 * SECOND);
+          assertThat(states(cluster).get(0).isr()).containsOnly(2, 3);
+
+          cluster.network().healAll();
+          cluster
+              .time()
+              .runUntil("leads again", () -> states(cluster).get(0).leader() == 1, 45 * SECOND);
+        });
+  }
+
+  @Test
+  void unreachableLeaderThatHasDroppedItsFollowers_isReplacedByAnEligibleReplica() {
+    simulate(
+        120,
+        cluster -> {
+          refusePeers(cluster, 1);
+          cluster
+              .time()
+              .runUntil("alone", () -> states(cluster).get(0).isr().size() == 1, 30 * SECOND);
+
+          SimulatedProbes.start(cluster);
+          cluster.time().runFor(15 * SECOND);
+
+          assertThat(states(cluster).get(0).isr()).containsOnly(2, 3);
+          cluster.network().healAll();
+          cluster.time().runFor(30 * SECOND);
+        });
+  }
+
+  @Test
   void slowFollower_rejoinsWhenThePartitionNeedsIt() {
     simulate(
         240,
@@ -162,6 +201,10 @@ class SlowBrokerSimulationTest {
           cluster.quorum().foul = false;
           cluster.time().runFor(25 * SECOND); // until the probations have ended
         });
+  }
+
+  private static void refusePeers(SimulatedCluster cluster, int broker) {
+    cluster.network().refuse(broker, from -> from >= 1 && from <= cluster.brokers());
   }
 
   private static void accuse(SimulatedCluster cluster, int broker) {

@@ -355,7 +355,8 @@ final class FetchAttempt {
                 wish.partition());
     ReplicatedPartition partition = found.partition();
     if (partition == null) {
-      return new Outcome(wish, null, failed(found.error()), false);
+      return new Outcome(
+          wish, null, failed(found.error()), false, leaderAfter(found.error(), wish));
     }
     long pauseNanos = partition.throttleNanos(replicaId);
     boolean throttled = pauseNanos > 0;
@@ -379,19 +380,27 @@ final class FetchAttempt {
     boolean leftOut = throttled || onDisk;
     ReadRequest read = readRequest(wish, leftOut ? 0 : Math.max(0, limit), minOneBatch && !leftOut);
     boolean nearby = !rack.isEmpty() && partition.servesNearby();
-    return new Outcome(
-        wish,
-        partition,
-        nearby ? partition.readNearby(read) : partition.read(read, wish.knownHighWatermark()),
-        throttled);
+    ReadResult result =
+        nearby ? partition.readNearby(read) : partition.read(read, wish.knownHighWatermark());
+    return new Outcome(wish, partition, result, throttled, leaderAfter(result.error(), wish));
+  }
+
+  private int leaderAfter(ErrorCode error, FetchWish wish) {
+    return rack.isEmpty() || error == ErrorCode.NONE
+        ? NearestReplica.NONE
+        : NearestReplica.afterRefusal(error, stateOf(wish), partitions.nodeId());
+  }
+
+  private @Nullable PartitionImage stateOf(FetchWish wish) {
+    TopicImage topic = partitions.topic(wish.topic(), wish.topicId());
+    return topic == null ? null : topic.partition(wish.partition());
   }
 
   private int nearest(FetchWish wish, ReplicatedPartition partition) {
-    if (rack.isEmpty() || !partition.role().isLeader()) {
+    if (rack.isEmpty() || !partition.delegatesReads()) {
       return NearestReplica.NONE;
     }
-    TopicImage topic = partitions.topic(wish.topic(), wish.topicId());
-    PartitionImage state = topic == null ? null : topic.partition(wish.partition());
+    PartitionImage state = stateOf(wish);
     int nearest =
         state == null
             ? NearestReplica.NONE

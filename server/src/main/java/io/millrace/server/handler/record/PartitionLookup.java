@@ -37,6 +37,10 @@ final class PartitionLookup {
     return registry.wasElectedWithin(nanos);
   }
 
+  int nodeId() {
+    return registry.nodeId();
+  }
+
   MetadataImage image() {
     return metadata.image();
   }
