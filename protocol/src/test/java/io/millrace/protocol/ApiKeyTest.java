@@ -4,14 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.ApiMessageType.ListenerType;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares the list of APIs with Kafka's. */
 class ApiKeyTest {
+
+  static Stream<ApiKey> ofKafka() {
+    return Arrays.stream(ApiKey.values()).filter(key -> !key.isPrivate());
+  }
 
   @Test
   void supportedApis_matchKafka() {
@@ -22,11 +27,11 @@ class ApiKeyTest {
             .sorted()
             .toList();
 
-    assertThat(Arrays.stream(ApiKey.values()).map(ApiKey::id).toList()).isEqualTo(kafkas);
+    assertThat(ofKafka().map(ApiKey::id).toList()).isEqualTo(kafkas);
   }
 
   @ParameterizedTest
-  @EnumSource(ApiKey.class)
+  @MethodSource("ofKafka")
   void everyApi_hasKafkasNameVersionsAndListeners(ApiKey key) {
     ApiKeys kafkas = ApiKeys.forId(key.id());
 
@@ -41,7 +46,7 @@ class ApiKeyTest {
   }
 
   @ParameterizedTest
-  @EnumSource(ApiKey.class)
+  @MethodSource("ofKafka")
   void everyVersion_hasKafkasHeaders(ApiKey key) {
     ApiKeys kafkas = ApiKeys.forId(key.id());
 

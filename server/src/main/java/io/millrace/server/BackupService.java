@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.millrace.server.storage.ClusterStore;
 import io.millrace.server.storage.Restore;
 import io.millrace.server.storage.StorageMetrics;
-import io.millrace.server.storage.StorageRequests;
+import io.millrace.server.storage.StorageRoutes;
 import io.millrace.server.storage.StorageUpkeep;
 import org.jspecify.annotations.Nullable;
 
@@ -14,25 +14,19 @@ final class BackupService implements NodeService {
   private final NodeContext context;
   private final @Nullable ClusterStore store;
   private final BrokerRuntime broker;
-  private final ListenerService listeners;
   private @Nullable StorageUpkeep upkeep;
 
-  BackupService(
-      NodeContext context,
-      @Nullable ClusterStore store,
-      BrokerRuntime broker,
-      ListenerService listeners) {
+  BackupService(NodeContext context, @Nullable ClusterStore store, BrokerRuntime broker) {
     this.context = context;
     this.store = store;
     this.broker = broker;
-    this.listeners = listeners;
   }
 
   @Override
   public void start() {
     Restore restore =
         store == null ? null : new Restore(store, context.config().topicConfigDefaults());
-    listeners.intercept(handlers -> new StorageRequests(handlers, broker.registry(), restore));
+    broker.dispatcher().add(StorageRoutes.of(broker.registry(), restore));
     if (store != null) {
       StorageMetrics.publish(
           context.metrics(),

@@ -33,24 +33,22 @@ import io.millrace.replication.StorageKeeper;
 import io.millrace.replication.TopicSettings;
 import io.millrace.replication.health.PeerWatch;
 import io.millrace.server.acl.AccessControl;
-import io.millrace.server.acl.Permissions;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.coordinator.group.GroupCoordinator;
 import io.millrace.server.coordinator.transaction.ProducerIds;
 import io.millrace.server.coordinator.transaction.TransactionCoordinator;
 import io.millrace.server.handler.BudgetedMetadata;
-import io.millrace.server.handler.RequestDispatcher;
+import io.millrace.server.handler.access.GuardedDispatcher;
 import io.millrace.server.handler.record.HangingTransactions;
-import io.millrace.server.handler.view.QueueViews;
 import io.millrace.server.handler.view.ViewContext;
 import io.millrace.server.measure.GroupLags;
 import io.millrace.server.metrics.HeapBudgets;
 import io.millrace.server.metrics.HeapShare;
 import io.millrace.server.metrics.Metric;
 import io.millrace.server.metrics.ServerMetrics;
-import io.millrace.server.network.RequestProcessor;
 import io.millrace.server.peer.BrokerDialer;
 import io.millrace.server.peer.BrokerFetchers;
+import io.millrace.server.peer.Delegation;
 import io.millrace.server.peer.MarkerRequests;
 import io.millrace.server.peer.OpenTransactions;
 import io.millrace.server.peer.PartitionEnds;
@@ -89,7 +87,7 @@ final class BrokerRuntime {
   private final HangingTransactions hanging;
   private final StorageKeeper storage;
   private final SizeReporter sizes;
-  private final RequestProcessor dispatcher;
+  private final GuardedDispatcher dispatcher;
 
   private BrokerRuntime(
       NodeContext node,
@@ -175,7 +173,7 @@ final class BrokerRuntime {
     }
     new InternalTopicGrowth(config, metadata, timers).start();
     this.sizes = new SizeReporter(nodeId, metadata, registry, logs, timers);
-    RequestDispatcher handlers =
+    this.dispatcher =
         Handlers.create(
             config,
             BudgetedMetadata.start(metadata, budgets.of(HeapShare.METADATA), timers),
@@ -189,23 +187,18 @@ final class BrokerRuntime {
             transactions.coordinator(),
             new TransactionQuestions(brokers),
             budgets.of(HeapShare.FETCH_SESSIONS),
-            clock,
-            random);
-    this.dispatcher =
-        new QueueViews(
-            handlers,
             new ViewContext(
                 nodeId,
                 config.groups().rules().share().maxSessions(),
                 metadata::image,
                 shares.partitions(),
-                request ->
-                    config.acls().enabled()
-                        ? access.permissions(request.identity(), request.apiKey())
-                        : Permissions.all(),
                 new QueueRegistrations(brokers)::register,
                 timers,
-                clock));
+                clock),
+            clock,
+            random);
+    dispatcher.add(
+        List.of(Probes.route(peers::ownDisk), node.reports().route(), Delegation.route()));
   }
 
   /**
@@ -356,8 +349,9 @@ final class BrokerRuntime {
         fetch.backoffMs());
   }
 
-  RequestProcessor dispatcher() {
-    return new Probes.Responder(dispatcher, peers::ownDisk);
+  /** Services that start before the registration can add their routes to it. */
+  GuardedDispatcher dispatcher() {
+    return dispatcher;
   }
 
   GroupLags newLags(HeapBudgets budgets) {

@@ -14,9 +14,9 @@ import io.millrace.server.coordinator.transaction.ProducerIds;
 import io.millrace.server.coordinator.transaction.TransactionCoordinator;
 import io.millrace.server.coordinator.transaction.TransactionGuard;
 import io.millrace.server.handler.ControllerCalls;
-import io.millrace.server.handler.RequestDispatcher;
 import io.millrace.server.handler.Route;
 import io.millrace.server.handler.access.AclRoutes;
+import io.millrace.server.handler.access.GuardedDispatcher;
 import io.millrace.server.handler.access.Guards;
 import io.millrace.server.handler.cluster.ClusterRoutes;
 import io.millrace.server.handler.group.GroupRoutes;
@@ -28,10 +28,11 @@ import io.millrace.server.handler.shareadmin.ShareAdminRoutes;
 import io.millrace.server.handler.topic.StreamsTopicCreator;
 import io.millrace.server.handler.topic.TopicRoutes;
 import io.millrace.server.handler.transaction.TransactionRoutes;
+import io.millrace.server.handler.view.QueueViews;
+import io.millrace.server.handler.view.ViewContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicReference;
 
 /** The request handlers of a broker. Clients see exactly these APIs. */
 final class Handlers {
@@ -45,7 +46,7 @@ final class Handlers {
    * @param guard asks the coordinators of all brokers
    * @param random creates the ids of fetch sessions
    */
-  static RequestDispatcher create(
+  static GuardedDispatcher create(
       NodeConfig config,
       MetadataClient metadata,
       PartitionRegistry registry,
@@ -58,10 +59,12 @@ final class Handlers {
       TransactionCoordinator transactions,
       TransactionGuard guard,
       HeapBudget fetchSessions,
+      ViewContext views,
       Clock clock,
       SplittableRandom random) {
     ControllerCalls controller = new ControllerCalls(metadata);
-    AtomicReference<List<Route<?>>> all = new AtomicReference<>(List.of());
+    var dispatcher =
+        new GuardedDispatcher(new Guards(config.acls().enabled(), access, metadata::image));
     List<Route<?>> routes = new ArrayList<>();
     routes.addAll(
         RecordRoutes.of(
@@ -94,13 +97,11 @@ final class Handlers {
             controller,
             settings,
             clock,
-            all::get));
+            dispatcher::routes));
     routes.addAll(QuotaRoutes.of(metadata::image, controller));
     routes.addAll(AclRoutes.of(config.acls().enabled(), metadata::image, controller));
-    if (config.acls().enabled()) {
-      routes.replaceAll(new Guards(access, metadata::image)::protect);
-    }
-    all.set(List.copyOf(routes));
-    return new RequestDispatcher(routes);
+    routes.replaceAll(new QueueViews(dispatcher, views)::addTo);
+    dispatcher.add(routes);
+    return dispatcher;
   }
 }

@@ -7,21 +7,19 @@ import io.millrace.server.acl.Permissions;
 import io.millrace.server.authority.JoinService;
 import io.millrace.server.config.AuthorityConfig;
 import io.millrace.server.config.Endpoint;
+import io.millrace.server.handler.access.GuardedDispatcher;
 import io.millrace.server.measure.MeteredRequests;
 import io.millrace.server.network.NettyServer;
 import io.millrace.server.network.PortTakenException;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import io.millrace.server.network.RequestProcessor;
-import io.millrace.server.peer.PeerRequests;
 import io.millrace.server.sasl.Logins;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +34,6 @@ final class ListenerService implements NodeService {
   private final DelayedProcessor processor = new DelayedProcessor();
   private List<Endpoint> bound = List.of();
   private @Nullable NettyServer netty;
-  private Function<RequestProcessor, RequestProcessor> interceptors = Function.identity();
   private @Nullable Logins logins;
 
   ListenerService(NodeContext context, NodeSecurity security, Supplier<MetadataImage> image) {
@@ -99,15 +96,8 @@ final class ListenerService implements NodeService {
     return Objects.requireNonNull(netty, "the ports are not bound");
   }
 
-  /** Adds an interceptor in front of the handlers. Must be called before {@link #dispatchTo}. */
-  void intercept(UnaryOperator<RequestProcessor> interceptor) {
-    interceptors = interceptors.andThen(interceptor);
-  }
-
-  void dispatchTo(RequestProcessor handlers) {
-    RequestProcessor outermost =
-        new PeerRequests(
-            interceptors.apply(handlers), context.config().acls().authorizer(), context.reports());
+  void dispatchTo(GuardedDispatcher handlers) {
+    RequestProcessor outermost = handlers;
     for (NodeExtension extension : context.environment().extensions()) {
       outermost = extension.intercept(outermost);
     }

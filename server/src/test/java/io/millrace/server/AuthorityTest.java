@@ -180,7 +180,9 @@ class AuthorityTest {
 
     // when, then
     for (ApiKey key : ApiKey.values()) {
-      if (follower.versions().range(key) == null || NEED_NO_AUTHORITY.contains(key)) {
+      if (follower.versions().range(key) == null
+          || key.isPrivate()
+          || NEED_NO_AUTHORITY.contains(key)) {
         continue;
       }
       RequestMessage request =

@@ -231,6 +231,7 @@ class PermissionsTest {
     assertThat(
             Arrays.stream(ApiKey.values())
                 .filter(api -> broker.connection.versions().range(api) != null))
+        .filteredOn(api -> !api.isPrivate())
         .filteredOn(api -> api != ApiKey.SASL_HANDSHAKE && api != ApiKey.SASL_AUTHENTICATE)
         .hasSameElementsAs(table().flatMap(row -> row.apis.stream()).toList());
   }

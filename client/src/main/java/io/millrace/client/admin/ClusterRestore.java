@@ -12,11 +12,9 @@ import io.millrace.client.network.Failures;
 import io.millrace.concurrent.Futures;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
-import io.millrace.protocol.message.CreateTopicsRequest;
-import io.millrace.protocol.message.CreateTopicsRequest.RestoreStep;
-import io.millrace.protocol.message.CreateTopicsResponse;
-import io.millrace.protocol.message.CreateTopicsResponse.RestoreResult;
-import io.millrace.protocol.message.CreateTopicsResponse.SavedOffset;
+import io.millrace.protocol.message.RestoreClusterRequest;
+import io.millrace.protocol.message.RestoreClusterResponse;
+import io.millrace.protocol.message.RestoreClusterResponse.SavedOffset;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -61,7 +59,7 @@ final class ClusterRestore {
         .thenCompose(this::continueAfter);
   }
 
-  private CompletableFuture<RestoreReport> continueAfter(RestoreResult topics) {
+  private CompletableFuture<RestoreReport> continueAfter(RestoreClusterResponse topics) {
     for (var one : topics.partitions()) {
       partitions.put(
           new PartitionId(one.topicId(), one.partition()),
@@ -83,7 +81,7 @@ final class ClusterRestore {
                     List.copyOf(notes)));
   }
 
-  private CompletableFuture<RestoreResult> restoreOffsets(String after) {
+  private CompletableFuture<RestoreClusterResponse> restoreOffsets(String after) {
     return step("offsets", after)
         .thenCompose(
             page ->
@@ -153,13 +151,15 @@ final class ClusterRestore {
             });
   }
 
-  private CompletableFuture<RestoreResult> step(String action, String after) {
+  private CompletableFuture<RestoreClusterResponse> step(String action, String after) {
     var request =
-        CreateTopicsRequest.builder()
-            .validateOnly(options.dryRun())
-            .restore(
-                new RestoreStep(
-                    action, after, options.force(), options.replicationFactor(), options.discard()))
+        RestoreClusterRequest.builder()
+            .action(action)
+            .after(after)
+            .force(options.force())
+            .replicas(options.replicationFactor())
+            .discard(options.discard())
+            .dryRun(options.dryRun())
             .build();
     return Attempts.run(
         cluster,
@@ -173,18 +173,14 @@ final class ClusterRestore {
                       if (failure != null) {
                         throw new FinalFailure(Failures.of(failure)); // do not retry for an hour
                       }
-                      return read((CreateTopicsResponse) answer);
+                      return read((RestoreClusterResponse) answer);
                     }));
   }
 
-  private RestoreResult read(CreateTopicsResponse answer) {
-    if (answer.restored().isEmpty()) {
-      throw new MillraceException(
-          ErrorCode.UNSUPPORTED_VERSION, "this broker cannot restore a cluster; upgrade all nodes");
-    }
-    RestoreResult result = answer.restored().get(0);
+  private RestoreClusterResponse read(RestoreClusterResponse result) {
     if (result.errorCode() != ErrorCode.NONE.code()) {
-      throw new MillraceException(ErrorCode.forCode(result.errorCode()), result.errorMessage());
+      throw new MillraceException(
+          ErrorCode.forCode(result.errorCode()), String.valueOf(result.errorMessage()));
     }
     notes.addAll(result.notes());
     return result;

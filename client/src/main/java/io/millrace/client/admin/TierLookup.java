@@ -1,11 +1,9 @@
 package io.millrace.client.admin;
 
 import io.millrace.client.PartitionTiers;
-import io.millrace.client.cluster.Attempts;
 import io.millrace.client.cluster.ClusterClient;
-import io.millrace.client.network.LinkUse;
-import io.millrace.protocol.message.DescribeLogDirsRequest;
-import io.millrace.protocol.message.DescribeLogDirsResponse;
+import io.millrace.protocol.message.DescribeTiersRequest;
+import io.millrace.protocol.message.DescribeTiersResponse;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -18,27 +16,21 @@ final class TierLookup {
 
   static Map<Integer, CompletableFuture<List<PartitionTiers>>> describe(
       ClusterClient cluster, String topic, Collection<Integer> brokers, long timeoutNanos) {
-    var request = DescribeLogDirsRequest.builder().topics(List.of()).tieredTopic(topic).build();
-    long requestNanos = cluster.config().requestTimeout().toNanos();
+    var request = DescribeTiersRequest.builder().topic(topic).build();
+    var calls = new PrivateCalls(cluster, timeoutNanos);
     return brokers.stream()
         .distinct()
         .collect(
             Collectors.toMap(
                 broker -> broker,
                 broker ->
-                    Attempts.run(
-                        cluster,
-                        "describeTiers",
-                        timeoutNanos,
-                        () ->
-                            cluster
-                                .send(broker, LinkUse.REQUESTS, request, requestNanos)
-                                .thenApply(answer -> read((DescribeLogDirsResponse) answer)))));
+                    calls
+                        .sendTo(broker, request, DescribeTiersResponse.class)
+                        .thenApply(TierLookup::read)));
   }
 
-  private static List<PartitionTiers> read(DescribeLogDirsResponse answer) {
-    Answers.require(answer.errorCode(), null, "describeTiers");
-    return answer.tiered().stream()
+  private static List<PartitionTiers> read(DescribeTiersResponse answer) {
+    return answer.partitions().stream()
         .map(
             one ->
                 new PartitionTiers(

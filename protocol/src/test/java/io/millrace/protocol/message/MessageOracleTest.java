@@ -29,7 +29,8 @@ class MessageOracleTest {
   void generatedMessages_areAllThatTheJarDescribes() {
     // 91 APIs with two messages each, two headers, eleven stored values; the four removed APIs have
     // none.
-    assertThat(messages()).hasSize(2 * ApiKey.values().length + 2 + 11);
+    int apis = (int) Arrays.stream(ApiKey.values()).filter(key -> !key.isPrivate()).count();
+    assertThat(messages()).hasSize(2 * apis + 2 + 11);
   }
 
   @ParameterizedTest

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** One of our generated messages, found and driven by reflection. */
 record OurMessage(Class<? extends Message> type, MethodHandle reader, KafkaMessage kafka) {
 
-  /** All generated messages. */
+  /** All generated messages that Kafka has too. */
   static List<OurMessage> all() {
     try {
       Path generated =
@@ -34,6 +34,8 @@ record OurMessage(Class<? extends Message> type, MethodHandle reader, KafkaMessa
             .sorted()
             .map(name -> load(name.substring(0, name.length() - ".class".length())))
             .filter(type -> type.isRecord() && Message.class.isAssignableFrom(type))
+            .filter(type -> !PrivateRequest.class.isAssignableFrom(type))
+            .filter(type -> !PrivateResponse.class.isAssignableFrom(type))
             .map(type -> of(type.asSubclass(Message.class)))
             .toList();
       }

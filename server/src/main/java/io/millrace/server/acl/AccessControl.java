@@ -35,6 +35,19 @@ public final class AccessControl {
     return authorizer.isSuperUser(who) ? Permissions.all() : new OfClient(this, who, api);
   }
 
+  /**
+   * Null for a super user, otherwise the refusal. A delegation token does not count, because it
+   * must not be a way to more tokens.
+   */
+  public @Nullable Result checkSuperUser(Identity who, ApiKey api) {
+    if (authorizer.isSuperUser(who) && !who.byToken()) {
+      return null;
+    }
+    Result refusal = refuse(who, api, AclOperation.ALL, Resource.CLUSTER);
+    return Result.of(
+        refusal.error(), api.apiName() + " needs a super user who has not logged in with a token");
+  }
+
   /** How many checks have failed since the start. */
   public long refusals() {
     return refusals.sum();

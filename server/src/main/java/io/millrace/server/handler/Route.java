@@ -33,6 +33,15 @@ public record Route<Q extends RequestMessage>(
     return new Route<>(key, advertisedLowest, lowest, highest, type, other);
   }
 
+  /** This route, for a caller that knows the type of its requests. */
+  @SuppressWarnings("unchecked") // the type is compared
+  public <T extends RequestMessage> Route<T> as(Class<T> expected) {
+    if (!type.equals(expected)) {
+      throw new IllegalArgumentException(key + " does not handle " + expected.getSimpleName());
+    }
+    return (Route<T>) this;
+  }
+
   boolean accepts(short version) {
     return version >= lowest && version <= highest;
   }

@@ -91,7 +91,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   private final ReadPause pause;
   private final PendingResponses responses;
 
-  /** Whether the last request is one of the {@link #BARRIERS}, and has no answer yet. */
+  /** Whether the last request is a barrier, and has no answer yet. */
   private boolean atBarrier;
 
   private boolean reading;
@@ -231,7 +231,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     peer.fetchSentAfter(sequencer.size() == 0 ? fetchAnsweredNanos : Peer.NEVER);
     peer.wasSilentFor(now - lastArrivalNanos);
     lastArrivalNanos = now;
-    atBarrier = BARRIERS.contains(context.apiKey());
+    atBarrier = isBarrier(context.apiKey());
     Slot slot = sequencer.open(context, bytes, now);
     slot.allowance = allowanceOf(context, decoded.request());
     peer.allow(slot.allowance);
@@ -266,12 +266,17 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
                     .allows(AclOperation.CLUSTER_ACTION, Resource.CLUSTER));
   }
 
+  private static boolean isBarrier(ApiKey key) {
+    return BARRIERS.contains(key) || key.isPrivateChange();
+  }
+
   /** The requests that waiting produce requests depend on, and those that set up a connection. */
   private static boolean freesMemory(ApiKey key) {
     return key == ApiKey.FETCH
         || key == ApiKey.ADD_PARTITIONS_TO_TXN
         || key == ApiKey.WRITE_TXN_MARKERS
         || key == ApiKey.API_VERSIONS
+        || key == ApiKey.PROBE_BROKER
         || key == ApiKey.SASL_HANDSHAKE
         || key == ApiKey.SASL_AUTHENTICATE
         || key == ApiKey.OFFSET_FOR_LEADER_EPOCH;
@@ -327,7 +332,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
       reply.release();
       return;
     }
-    atBarrier = atBarrier && !BARRIERS.contains(slot.context.apiKey());
+    atBarrier = atBarrier && !isBarrier(slot.context.apiKey());
     if (!prepare(ctx, slot, reply)) {
       return;
     }

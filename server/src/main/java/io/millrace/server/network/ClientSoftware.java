@@ -67,6 +67,14 @@ public enum ClientSoftware {
     return this == MILLRACE;
   }
 
+  /**
+   * Other clients are not told about these keys, so that none can fail on one that it does not
+   * know.
+   */
+  public boolean knowsPrivateApis() {
+    return this == MILLRACE;
+  }
+
   /** kafkajs abandons its producer if the coordinator of its transaction is not ready. */
   public boolean retriesTransactionRequests() {
     return this != UNNAMED;

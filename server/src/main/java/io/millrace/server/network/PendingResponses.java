@@ -85,7 +85,9 @@ final class PendingResponses {
   }
 
   private static boolean isLarge(ApiKey api) {
-    return LARGE.contains(api) || listingWeight(api) > 0;
+    return LARGE.contains(api)
+        || listingWeight(api) > 0
+        || (api.isPrivate() && !api.isPrivateChange() && api != ApiKey.PROBE_BROKER);
   }
 
   /** Whether a request may begin while so many others of the connection are unanswered. */

@@ -62,6 +62,12 @@ public record RequestContext(
         granted);
   }
 
+  /** For a request of another API that the node makes for this client. Its guard has yet to run. */
+  public RequestContext forApi(ApiKey other, short otherVersion) {
+    return new RequestContext(
+        other, otherVersion, false, correlationId, clientId, listener, peer, identity, permissions);
+  }
+
   /** The peer's address, for logs. */
   public String remote() {
     return peer.remote();

@@ -1,11 +1,12 @@
 package io.millrace.server.peer;
 
-import io.millrace.protocol.message.DescribeConfigsRequest;
-import io.millrace.protocol.message.DescribeConfigsRequest.DescribeConfigsResource;
-import io.millrace.protocol.message.DescribeConfigsResponse;
-import io.millrace.protocol.message.DescribeConfigsResponse.DescribeConfigsResourceResult;
-import io.millrace.protocol.message.DescribeConfigsResponse.DescribeConfigsResult;
+import io.millrace.protocol.ApiKey;
+import io.millrace.protocol.message.GetNodeReportRequest;
+import io.millrace.protocol.message.GetNodeReportResponse;
+import io.millrace.protocol.message.GetNodeReportResponse.ReportValue;
 import io.millrace.protocol.network.ConnectionConfig;
+import io.millrace.server.handler.Route;
+import io.millrace.server.network.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,12 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/**
- * Small reports that only one broker has in memory, for other nodes. They travel in
- * DescribeConfigs, with a resource type of our own. Any thread.
- */
+/** Small reports that only one broker has in memory, for other nodes. Any thread. */
 public final class NodeReports {
-  private static final byte RESOURCE_TYPE = 102;
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /** Makes one kind of report. Called on a network thread; must not block. */
@@ -36,57 +33,38 @@ public final class NodeReports {
   /** Empty if the broker has no such report or does not answer. Never fails. */
   public static CompletableFuture<Map<String, String>> ask(
       BrokerDialer brokers, int broker, String kind, String subject) {
-    var resource =
-        DescribeConfigsResource.builder()
-            .resourceType(RESOURCE_TYPE)
-            .resourceName(subject)
-            .configurationKeys(List.of(kind))
-            .build();
     return brokers
         .call(
             broker,
             ConnectionConfig.withClientId("node-reports").withConnectTimeout(TIMEOUT),
-            DescribeConfigsRequest.builder().resources(List.of(resource)).build(),
+            new GetNodeReportRequest(kind, subject),
             TIMEOUT)
+        .thenApply(GetNodeReportResponse.class::cast)
         .thenApply(
             answer ->
-                ((DescribeConfigsResponse) answer)
-                    .results().get(0).configs().stream()
-                        .collect(
-                            Collectors.toMap(
-                                DescribeConfigsResourceResult::name,
-                                one -> String.valueOf(one.value()))))
+                answer.values().stream()
+                    .collect(Collectors.toMap(ReportValue::name, ReportValue::value)))
         .exceptionally(failure -> Map.of());
   }
 
-  static boolean matches(DescribeConfigsRequest request) {
-    return request.resources().size() == 1
-        && request.resources().get(0).resourceType() == RESOURCE_TYPE;
+  public Route<GetNodeReportRequest> route() {
+    return Route.of(
+        ApiKey.GET_NODE_REPORT, GetNodeReportRequest.class, (context, request) -> answer(request));
   }
 
-  CompletableFuture<DescribeConfigsResponse> answer(DescribeConfigsRequest request) {
-    DescribeConfigsResource asked = request.resources().get(0);
-    List<String> kinds = asked.configurationKeys();
-    Source source = kinds == null || kinds.isEmpty() ? null : sources.get(kinds.get(0));
-    CompletableFuture<Map<String, String>> report =
-        source == null
-            ? CompletableFuture.completedFuture(Map.of())
-            : source.report(asked.resourceName());
-    return report.exceptionally(failure -> Map.of()).thenApply(values -> response(asked, values));
+  private CompletableFuture<Reply> answer(GetNodeReportRequest request) {
+    Source source =
+        sources.getOrDefault(
+            request.kind(), subject -> CompletableFuture.completedFuture(Map.of()));
+    return source
+        .report(request.subject())
+        .exceptionally(failure -> Map.of())
+        .thenApply(NodeReports::reply);
   }
 
-  private static DescribeConfigsResponse response(
-      DescribeConfigsResource asked, Map<String, String> values) {
-    List<DescribeConfigsResourceResult> entries = new ArrayList<>();
-    values.forEach(
-        (name, value) ->
-            entries.add(DescribeConfigsResourceResult.builder().name(name).value(value).build()));
-    var result =
-        DescribeConfigsResult.builder()
-            .resourceType(RESOURCE_TYPE)
-            .resourceName(asked.resourceName())
-            .configs(entries)
-            .build();
-    return DescribeConfigsResponse.builder().results(List.of(result)).build();
+  private static Reply reply(Map<String, String> report) {
+    List<ReportValue> values = new ArrayList<>();
+    report.forEach((name, value) -> values.add(new ReportValue(name, value)));
+    return Reply.of(GetNodeReportResponse.builder().values(values).build());
   }
 }

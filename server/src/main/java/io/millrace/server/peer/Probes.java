@@ -2,30 +2,20 @@ package io.millrace.server.peer;
 
 import io.millrace.log.DiskDelay;
 import io.millrace.protocol.ApiKey;
-import io.millrace.protocol.acl.AclOperation;
-import io.millrace.protocol.acl.Resource;
-import io.millrace.protocol.message.ApiVersionsRequest;
-import io.millrace.protocol.message.ApiVersionsResponse;
+import io.millrace.protocol.message.ProbeBrokerRequest;
+import io.millrace.protocol.message.ProbeBrokerResponse;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
-import io.millrace.server.acl.Permissions;
+import io.millrace.server.handler.Route;
 import io.millrace.server.network.Reply;
-import io.millrace.server.network.RequestContext;
-import io.millrace.server.network.RequestProcessor;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/**
- * Probes between brokers. A probe is an ApiVersions request, because neither quotas nor a lack of
- * memory delay that, and every release answers it. The state of the disks is in tagged fields. Any
- * thread.
- */
+/** Probes between brokers. Neither quotas nor a lack of memory delay them. Any thread. */
 public final class Probes {
   private static final String CLIENT_ID = "millrace-probe";
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final ApiVersionsRequest REQUEST =
-      ApiVersionsRequest.builder().clientSoftwareName(CLIENT_ID).clientSoftwareVersion("1").build();
 
   private final BrokerCalls<RequestMessage, ResponseMessage> calls;
 
@@ -35,48 +25,27 @@ public final class Probes {
 
   public CompletableFuture<DiskDelay> send(int broker) {
     return calls
-        .askUntilTimeout(broker, REQUEST)
-        .thenApply(ApiVersionsResponse.class::cast)
+        .askUntilTimeout(broker, new ProbeBrokerRequest())
+        .thenApply(ProbeBrokerResponse.class::cast)
         .thenApply(
             answer ->
                 new DiskDelay(
                     answer.diskDirectory(), answer.diskFinishedNanos(), answer.diskPendingNanos()));
   }
 
-  /** Answers the probes of brokers. Anyone else gets the usual answer to ApiVersions. */
-  public record Responder(RequestProcessor next, Supplier<DiskDelay> disk)
-      implements RequestProcessor {
-    @Override
-    public boolean accepts(ApiKey apiKey, short version) {
-      return next.accepts(apiKey, version);
-    }
+  /** Answers the probes of other brokers. */
+  public static Route<ProbeBrokerRequest> route(Supplier<DiskDelay> disk) {
+    return Route.of(
+        ApiKey.PROBE_BROKER,
+        ProbeBrokerRequest.class,
+        (context, request) -> CompletableFuture.completedFuture(Reply.of(answer(disk.get()))));
+  }
 
-    @Override
-    public Permissions permissionsOf(RequestContext context) {
-      return next.permissionsOf(context);
-    }
-
-    @Override
-    public CompletableFuture<Reply> process(RequestContext context, RequestMessage request) {
-      if (!(request instanceof ApiVersionsRequest asked
-          && CLIENT_ID.equals(asked.clientSoftwareName())
-          && isBroker(context))) {
-        return next.process(context, request);
-      }
-      DiskDelay delay = disk.get();
-      return CompletableFuture.completedFuture(
-          Reply.of(
-              ApiVersionsResponse.builder()
-                  .diskDirectory(delay.directory())
-                  .diskFinishedNanos(delay.finishedNanos())
-                  .diskPendingNanos(delay.pendingNanos())
-                  .build()));
-    }
-
-    private boolean isBroker(RequestContext context) {
-      boolean beforeLogin = context.peer().sasl() != null && context.identity().isAnonymous();
-      return !beforeLogin
-          && permissionsOf(context).allows(AclOperation.CLUSTER_ACTION, Resource.CLUSTER);
-    }
+  private static ProbeBrokerResponse answer(DiskDelay delay) {
+    return ProbeBrokerResponse.builder()
+        .diskDirectory(delay.directory())
+        .diskFinishedNanos(delay.finishedNanos())
+        .diskPendingNanos(delay.pendingNanos())
+        .build();
   }
 }

@@ -106,7 +106,7 @@ public final class Quotas {
       return epochs.topics().isEmpty(); // a follower ends the wait of its fetch
     }
     return switch (request.apiKey()) {
-      case WRITE_TXN_MARKERS -> true;
+      case WRITE_TXN_MARKERS, PROBE_BROKER -> true;
       case ADD_PARTITIONS_TO_TXN -> version >= 4;
       default -> false;
     };

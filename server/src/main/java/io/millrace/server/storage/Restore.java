@@ -1,8 +1,8 @@
 package io.millrace.server.storage;
 
-import io.millrace.protocol.message.CreateTopicsRequest.RestoreStep;
-import io.millrace.protocol.message.CreateTopicsResponse.RestoreResult;
-import io.millrace.protocol.message.CreateTopicsResponse.SavedOffset;
+import io.millrace.protocol.message.RestoreClusterRequest;
+import io.millrace.protocol.message.RestoreClusterResponse;
+import io.millrace.protocol.message.RestoreClusterResponse.SavedOffset;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -18,21 +18,21 @@ import java.util.Optional;
 public record Restore(ClusterStore store, Map<String, String> fileDefaults) {
   private static final int MISSED_HEARTBEATS = 3;
 
-  RestoreResult run(RestoreStep step, boolean dryRun) throws IOException, InterruptedException {
+  RestoreClusterResponse run(RestoreClusterRequest step) throws IOException, InterruptedException {
     return switch (step.action()) {
-      case "topics" -> topics(step, dryRun);
+      case "topics" -> topics(step);
       case "offsets" -> offsets(step.after());
       case "finish" -> {
         store.ownership().finishTakeover();
-        yield RestoreResult.builder().build();
+        yield RestoreClusterResponse.builder().build();
       }
       default -> throw new IOException("unknown step of a restore: " + step.action());
     };
   }
 
-  private RestoreResult topics(RestoreStep step, boolean dryRun)
+  private RestoreClusterResponse topics(RestoreClusterRequest step)
       throws IOException, InterruptedException {
-    if (dryRun) {
+    if (step.dryRun()) {
       return new TopicRestore(store, latestBackup(), fileDefaults, step).preview();
     }
     if (store.ownership().wasRestored()) {
@@ -85,14 +85,14 @@ public record Restore(ClusterStore store, Map<String, String> fileDefaults) {
    * The offsets in the next backup object. Later generations are returned last, so their offsets
    * overwrite earlier ones.
    */
-  private RestoreResult offsets(String after) throws IOException {
+  private RestoreClusterResponse offsets(String after) throws IOException {
     Optional<String> next =
         BackupObjects.latestOfGroups(BackupObjects.keys(store.objects(), BackupObjects.GROUPS))
             .stream()
             .filter(key -> key.compareTo(after) > 0)
             .findFirst();
     if (next.isEmpty()) {
-      return RestoreResult.builder().build();
+      return RestoreClusterResponse.builder().build();
     }
     SavedGroups saved = BackupObjects.read(store.objects(), next.get(), SavedGroups.class);
     List<SavedOffset> offsets =
@@ -117,6 +117,6 @@ public record Restore(ClusterStore store, Map<String, String> fileDefaults) {
                         + group
                         + " is not in the backup. It starts as its share.auto.offset.reset says.")
             .toList();
-    return RestoreResult.builder().offsets(offsets).notes(notes).next(next.get()).build();
+    return RestoreClusterResponse.builder().offsets(offsets).notes(notes).next(next.get()).build();
   }
 }

@@ -13,9 +13,9 @@ import io.millrace.metadata.request.CreateTopics;
 import io.millrace.metadata.request.RestoreTopic;
 import io.millrace.metadata.request.Result;
 import io.millrace.protocol.Uuid;
-import io.millrace.protocol.message.CreateTopicsRequest.RestoreStep;
-import io.millrace.protocol.message.CreateTopicsResponse.RestoreResult;
-import io.millrace.protocol.message.CreateTopicsResponse.RestoredPartition;
+import io.millrace.protocol.message.RestoreClusterRequest;
+import io.millrace.protocol.message.RestoreClusterResponse;
+import io.millrace.protocol.message.RestoreClusterResponse.RestoredPartition;
 import io.millrace.replication.tier.Manifest;
 import io.millrace.replication.tier.RemoteObjects;
 import io.millrace.store.StoreException;
@@ -48,14 +48,17 @@ final class TopicRestore {
   private final ClusterStore store;
   private final SavedCluster saved;
   private final Map<String, String> fileDefaults;
-  private final RestoreStep options;
+  private final RestoreClusterRequest options;
   private final List<SavedCluster.Topic> topics;
   private final List<RestoredPartition> partitions = new ArrayList<>();
   private final Set<String> unknownIds = new TreeSet<>();
   private final Set<String> notes = new LinkedHashSet<>();
 
   TopicRestore(
-      ClusterStore store, SavedCluster saved, Map<String, String> fileDefaults, RestoreStep options)
+      ClusterStore store,
+      SavedCluster saved,
+      Map<String, String> fileDefaults,
+      RestoreClusterRequest options)
       throws IOException {
     this.store = store;
     this.saved = saved;
@@ -113,14 +116,14 @@ final class TopicRestore {
     }
   }
 
-  RestoreResult preview() throws IOException {
+  RestoreClusterResponse preview() throws IOException {
     for (SavedCluster.Topic topic : topics) {
       plan(topic);
     }
     return result();
   }
 
-  RestoreResult run() throws IOException {
+  RestoreClusterResponse run() throws IOException {
     checkFit();
     // Restore the configs first, because the cluster's defaults decide how long topics keep their
     // records.
@@ -266,7 +269,7 @@ final class TopicRestore {
         + String.join(" --discard=", unknownIds);
   }
 
-  private RestoreResult result() {
+  private RestoreClusterResponse result() {
     if (!unknownIds.isEmpty()) {
       notes.add(aboutUnknownTopics());
     }
@@ -274,7 +277,7 @@ final class TopicRestore {
       notes.add(
           "Users and ACLs are not in the backup. Add them again with 'millrace users' and 'millrace acls'.");
     }
-    return RestoreResult.builder()
+    return RestoreClusterResponse.builder()
         .clusterId(saved.clusterId())
         .partitions(partitions)
         .notes(List.copyOf(notes))

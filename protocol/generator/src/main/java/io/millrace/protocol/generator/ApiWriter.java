@@ -15,14 +15,18 @@ final class ApiWriter {
   ApiWriter(List<Schema> schemas) {
     for (Schema schema : schemas) {
       if (schema.isRequest()) {
-        requests.put(schema.apiKey(), schema);
+        Schema other = requests.put(schema.apiKey(), schema);
+        if (other != null) {
+          throw new IllegalArgumentException(
+              other.name() + " and " + schema.name() + " both have the key " + schema.apiKey());
+        }
       } else if (schema.isResponse()) {
         responses.put(schema.apiKey(), schema);
       }
     }
   }
 
-  String apiKey() {
+  String apiKey(List<PrivateApi> own) {
     Source out = new Source();
     out.line("package io.millrace.protocol;").line("");
     out.line("import org.jspecify.annotations.Nullable;").line("");
@@ -52,7 +56,34 @@ final class ApiWriter {
               left > 0 ? "," : ";"));
     }
     API_KEY_BODY.lines().forEach(out::line);
-    return out.toString();
+    privateRange(out, own);
+    forId(out);
+    return out.line("}").toString();
+  }
+
+  private static void privateRange(Source out, List<PrivateApi> own) {
+    out.line("")
+        .line("/** Whether it is one of Millrace's own APIs, which Kafka does not have. */");
+    out.line("public boolean isPrivate() {")
+        .line("return id >= " + PrivateApi.FIRST_KEY + ";")
+        .line("}");
+    List<String> changes =
+        own.stream()
+            .filter(PrivateApi::changes)
+            .map(api -> "this == " + Names.apiConstant(api.request()))
+            .toList();
+    out.line("").line("/** Whether it is a private API whose effect later requests must see. */");
+    out.line("public boolean isPrivateChange() {")
+        .line("return " + String.join(" || ", changes) + ";")
+        .line("}");
+  }
+
+  private void forId(Source out) {
+    out.line("").line("/** The API with that number, null when we know none. */");
+    out.line("public static @Nullable ApiKey forId(short id) {").line("return switch (id) {");
+    requests.forEach(
+        (id, request) -> out.line("case " + id + " -> " + Names.apiConstant(request) + ";"));
+    out.line("default -> null;").line("};").line("}");
   }
 
   private Schema responseTo(Schema request) {
@@ -109,8 +140,6 @@ final class ApiWriter {
 
   private static final String API_KEY_BODY =
       """
-
-      private static final @Nullable ApiKey[] BY_ID = byId();
 
       private final short id;
       private final String apiName;
@@ -183,21 +212,6 @@ final class ApiWriter {
        */
       public short responseHeaderVersion(short version) {
       return (short) (this != API_VERSIONS && version >= responseFlexibleFrom ? 1 : 0);
-      }
-
-      /** The API with that number, null when we know none. */
-      public static @Nullable ApiKey forId(short id) {
-      return id >= 0 && id < BY_ID.length ? BY_ID[id] : null;
-      }
-
-      private static @Nullable ApiKey[] byId() {
-      ApiKey[] all = values();
-      @Nullable ApiKey[] byId = new ApiKey[all[all.length - 1].id + 1];
-      for (ApiKey key : all) {
-      byId[key.id] = key;
-      }
-      return byId;
-      }
       }
       """;
 }

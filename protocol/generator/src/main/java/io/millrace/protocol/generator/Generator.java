@@ -5,6 +5,8 @@ import java.net.JarURLConnection;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,14 +18,15 @@ import java.util.jar.JarFile;
 import java.util.stream.Stream;
 
 /**
- * Reads the message schemas out of the kafka-clients jar on its class path and writes Java sources
- * into the directory given as its argument. Does nothing when neither the jar nor the generator has
- * changed since the last run, and does not rewrite unchanged files, so that the build recompiles as
- * little as possible.
+ * Reads the message schemas out of the kafka-clients jar on its class path, and those of the
+ * private APIs from its own resources. Writes Java sources into the directory given as its
+ * argument. Does nothing when neither the jar nor the generator has changed since the last run, and
+ * does not rewrite unchanged files, so that the build recompiles as little as possible.
  */
 public final class Generator {
 
   private static final String SCHEMAS = "common/message/";
+  private static final String PRIVATE_APIS = "io/millrace/protocol/generator/apis";
   private static final String MESSAGES = "io/millrace/protocol/message/";
 
   private Generator() {}
@@ -43,17 +46,15 @@ public final class Generator {
       if (Files.exists(stampFile) && Files.readString(stampFile).equals(stamp)) {
         return;
       }
-      generate(schemas(jar), target);
+      generate(schemas(jar), privateApis(), target);
       Files.writeString(stampFile, stamp);
     }
   }
 
   /** A fingerprint of the inputs: the jar and the generator's own classes. */
   private static String stamp(Path jar) throws IOException, URISyntaxException {
-    Path self =
-        Path.of(Generator.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     StringBuilder stamp = new StringBuilder();
-    try (Stream<Path> classes = Files.walk(self)) {
+    try (Stream<Path> classes = Files.walk(self())) {
       for (Path file : classes.filter(Files::isRegularFile).sorted().toList()) {
         describe(stamp, file);
       }
@@ -87,13 +88,45 @@ public final class Generator {
     return schemas;
   }
 
-  private static void generate(List<Schema> schemas, Path target) throws IOException {
+  /** The generator's jar, or its directory of classes. */
+  private static Path self() throws URISyntaxException {
+    return Path.of(Generator.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+  }
+
+  private static List<PrivateApi> privateApis() throws IOException, URISyntaxException {
+    if (Files.isDirectory(self())) {
+      return privateApis(self().resolve(PRIVATE_APIS));
+    }
+    try (FileSystem jar = FileSystems.newFileSystem(self())) {
+      return privateApis(jar.getPath(PRIVATE_APIS));
+    }
+  }
+
+  private static List<PrivateApi> privateApis(Path directory) throws IOException {
+    List<PrivateApi> apis = new ArrayList<>();
+    try (Stream<Path> files = Files.list(directory)) {
+      for (Path file : files.filter(file -> file.toString().endsWith(".json")).sorted().toList()) {
+        String name = file.getFileName().toString().replace(".json", "");
+        apis.add(PrivateApi.parse(name, Files.readString(file)));
+      }
+    }
+    return apis;
+  }
+
+  private static void generate(List<Schema> kafkas, List<PrivateApi> own, Path target)
+      throws IOException {
+    List<Schema> schemas = new ArrayList<>(kafkas);
+    own.forEach(api -> schemas.addAll(List.of(api.request(), api.response())));
     Set<Path> written = new HashSet<>();
     for (Schema schema : schemas) {
       write(written, target.resolve(MESSAGES + schema.name() + ".java"), message(schema));
     }
     ApiWriter apis = new ApiWriter(schemas);
-    write(written, target.resolve("io/millrace/protocol/ApiKey.java"), apis.apiKey());
+    write(written, target.resolve("io/millrace/protocol/ApiKey.java"), apis.apiKey(own));
+    write(
+        written,
+        target.resolve("io/millrace/protocol/acl/RequiredPermission.java"),
+        PermissionWriter.write(own));
     write(written, target.resolve(MESSAGES + "MessageRegistry.java"), apis.registry());
     try (Stream<Path> files = Files.walk(target)) {
       for (Path file : files.filter(file -> file.toString().endsWith(".java")).toList()) {

@@ -13,7 +13,15 @@ final class Names {
 
   /** {@code DescribeConfigsRequest} belongs to the API {@code DESCRIBE_CONFIGS}. */
   static String apiConstant(Schema schema) {
-    return apiName(schema).replaceAll("(?<=[a-z])(?=[A-Z])", "_").toUpperCase(Locale.ROOT);
+    return constant(apiName(schema));
+  }
+
+  static String decapitalise(String name) {
+    return Character.toLowerCase(name.charAt(0)) + name.substring(1);
+  }
+
+  static String constant(String name) {
+    return name.replaceAll("(?<=[a-z])(?=[A-Z])", "_").toUpperCase(Locale.ROOT);
   }
 
   /** {@code DescribeConfigsRequest} belongs to the API {@code DescribeConfigs}. */

@@ -32,6 +32,9 @@ final class RecordWriter {
     if (top && schema.isResponse()) {
       throttled();
     }
+    if (top && schema.isRequest() && schema.isPrivate()) {
+      failed();
+    }
     read();
     if (!top && usedInArray()) {
       readList();
@@ -69,15 +72,13 @@ final class RecordWriter {
   }
 
   private void open() {
-    String implemented =
-        schema.isRequest() ? "RequestMessage" : schema.isResponse() ? "ResponseMessage" : "Message";
     out.line("public record " + struct.name() + "(");
     for (int i = 0; i < struct.fields().size(); i++) {
       Field field = struct.fields().get(i);
       String comma = i + 1 < struct.fields().size() ? "," : "";
       out.line("    " + Names.declaredType(field) + " " + field.name() + comma);
     }
-    out.line(top ? ") implements " + implemented + " {" : ") {");
+    out.line(top ? ") implements " + implemented() + " {" : ") {");
     if (!top && FieldCode.uses(schema, struct.name(), false)) {
       String defaults =
           String.join(", ", struct.fields().stream().map(Field::defaultValue).toList());
@@ -88,6 +89,27 @@ final class RecordWriter {
               "public static final %s DEFAULT = new %s(%s);",
               struct.name(), struct.name(), defaults));
     }
+  }
+
+  private String implemented() {
+    if (schema.isPrivate()) {
+      return schema.isRequest() ? "PrivateRequest" : "PrivateResponse";
+    }
+    return schema.isRequest()
+        ? "RequestMessage"
+        : schema.isResponse() ? "ResponseMessage" : "Message";
+  }
+
+  private void failed() {
+    String response = Names.apiName(schema) + "Response";
+    out.line("").line("@Override");
+    out.line(
+        "public "
+            + response
+            + " failed(io.millrace.protocol.ErrorCode error, @Nullable String message) {");
+    out.line(
+        "return " + response + ".builder().errorCode(error.code()).errorMessage(message).build();");
+    out.line("}");
   }
 
   private void constructor() {

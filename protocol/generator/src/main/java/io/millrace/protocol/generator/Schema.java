@@ -37,4 +37,8 @@ record Schema(
   boolean isResponse() {
     return kind.equals("response");
   }
+
+  boolean isPrivate() {
+    return apiKey >= PrivateApi.FIRST_KEY;
+  }
 }

@@ -28,7 +28,15 @@ final class SchemaParser {
   private SchemaParser() {}
 
   static Schema parse(String json) throws IOException {
-    return new SchemaParser().schema(JSON.readTree(json));
+    return parse(tree(json));
+  }
+
+  static Schema parse(JsonNode root) {
+    return new SchemaParser().schema(root);
+  }
+
+  static JsonNode tree(String json) throws IOException {
+    return JSON.readTree(json);
   }
 
   private Schema schema(JsonNode root) {
@@ -91,7 +99,7 @@ final class SchemaParser {
 
   private Field field(JsonNode node, FieldType type, Versions versions) {
     return new Field(
-        decapitalise(node.path("name").asText()),
+        Names.decapitalise(node.path("name").asText()),
         type,
         versions,
         versions(node, "nullableVersions", Versions.NONE).intersect(versions),
@@ -110,9 +118,5 @@ final class SchemaParser {
   private static Versions versions(JsonNode node, String name, Versions otherwise) {
     JsonNode value = node.path(name);
     return value.isMissingNode() ? otherwise : Versions.parse(value.asText());
-  }
-
-  private static String decapitalise(String name) {
-    return Character.toLowerCase(name.charAt(0)) + name.substring(1);
   }
 }

@@ -3,21 +3,28 @@ package io.millrace.server.handler.access;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.request.Result;
 import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.RequiredPermission;
 import io.millrace.protocol.acl.Resource;
+import io.millrace.protocol.message.PrivateRequest;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.server.acl.AccessControl;
 import io.millrace.server.acl.Permissions;
 import io.millrace.server.handler.Route;
 import io.millrace.server.network.Reply;
+import io.millrace.server.network.RequestContext;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The table of guards, by the type of their request. */
+/**
+ * The table of guards, by the type of their request. Those of the private APIs come from their
+ * schemas.
+ */
 public final class Guards {
   /** Answers a request, usually by passing some or all of it to the handler. */
   interface Guard<Q extends RequestMessage> {
@@ -30,10 +37,16 @@ public final class Guards {
   }
 
   private final Map<Class<?>, Guard<?>> table = new HashMap<>();
+  private final boolean aclsEnabled;
   private final AccessControl control;
   private final Supplier<MetadataImage> image;
 
   public Guards(AccessControl control, Supplier<MetadataImage> image) {
+    this(true, control, image);
+  }
+
+  public Guards(boolean aclsEnabled, AccessControl control, Supplier<MetadataImage> image) {
+    this.aclsEnabled = aclsEnabled;
     this.control = control;
     this.image = image;
     ClusterGuards.addTo(this);
@@ -51,6 +64,9 @@ public final class Guards {
    * @throws IllegalStateException if it has none
    */
   public <Q extends RequestMessage> Route<Q> protect(Route<Q> route) {
+    if (route.key().isPrivate()) {
+      return protectPrivate(route);
+    }
     @SuppressWarnings("unchecked") // add() pairs each type with its guard
     Guard<Q> guard = (Guard<Q>) table.get(route.type());
     if (guard == null) {
@@ -58,12 +74,43 @@ public final class Guards {
     }
     return route.handledBy(
         (context, request) -> {
-          Permissions permissions = control.permissions(context.identity(), route.key());
+          Permissions permissions = permissionsOf(context);
           return permissions.equals(Permissions.all())
               ? route.handler().handle(context, request)
               : guard.handle(
                   new Call<>(context.with(permissions), route.handler(), image), request);
         });
+  }
+
+  Permissions permissionsOf(RequestContext context) {
+    return aclsEnabled
+        ? control.permissions(context.identity(), context.apiKey())
+        : Permissions.all();
+  }
+
+  private <Q extends RequestMessage> Route<Q> protectPrivate(Route<Q> route) {
+    return route.handledBy(
+        (arrived, request) -> {
+          RequestContext context = arrived.with(permissionsOf(arrived));
+          PrivateRequest own = (PrivateRequest) request;
+          Result refusal = check(context, RequiredPermission.of(own));
+          return refusal == null
+              ? route.handler().handle(context, request)
+              : Call.answer(own.failed(refusal.error(), refusal.message()));
+        });
+  }
+
+  private @Nullable Result check(RequestContext context, List<RequiredPermission> needed) {
+    if (needed.isEmpty()) {
+      return control.checkSuperUser(context.identity(), context.apiKey());
+    }
+    for (RequiredPermission one : needed) {
+      Result refusal = context.permissions().check(one.operation(), one.resource());
+      if (refusal != null) {
+        return refusal;
+      }
+    }
+    return null;
   }
 
   <Q extends RequestMessage> void add(Class<Q> type, Guard<Q> guard) {

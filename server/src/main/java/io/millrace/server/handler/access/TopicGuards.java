@@ -49,6 +49,7 @@ import io.millrace.protocol.message.OffsetForLeaderEpochResponse.OffsetForLeader
 import io.millrace.protocol.message.ProduceRequest;
 import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.server.coordinator.share.settings.ShareSettings;
+import io.millrace.server.handler.QueueView;
 import io.millrace.server.network.Reply;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -105,7 +106,7 @@ final class TopicGuards {
     var topics =
         Split.of(
             request.topics(),
-            topic -> call.topic(DESCRIBE, topic.name()),
+            topic -> call.topic(DESCRIBE, QueueView.topicOf(topic.name())),
             (topic, why) ->
                 new ListOffsetsTopicResponse(
                     topic.name(),

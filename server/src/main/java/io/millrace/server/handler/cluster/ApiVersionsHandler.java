@@ -49,7 +49,7 @@ final class ApiVersionsHandler implements RequestHandler<ApiVersionsRequest> {
   ApiVersionsResponse answer(RequestContext context, ApiVersionsRequest request) {
     if (context.versionUnsupported()) {
       // The client needs the range of this API to retry. The others save it a second request.
-      return answer(ErrorCode.UNSUPPORTED_VERSION, versions());
+      return answer(ErrorCode.UNSUPPORTED_VERSION, versions(context));
     }
     if (context.version() >= 3
         && !(SOFTWARE.matcher(request.clientSoftwareName()).matches()
@@ -60,7 +60,7 @@ final class ApiVersionsHandler implements RequestHandler<ApiVersionsRequest> {
     if (context.version() >= 5 && meansAnother(request)) {
       return answer(ErrorCode.REBOOTSTRAP_REQUIRED, List.of());
     }
-    return withFeatures(context, answer(ErrorCode.NONE, versions()));
+    return withFeatures(context, answer(ErrorCode.NONE, versions(context)));
   }
 
   private ApiVersionsResponse withFeatures(RequestContext context, ApiVersionsResponse answer) {
@@ -101,10 +101,12 @@ final class ApiVersionsHandler implements RequestHandler<ApiVersionsRequest> {
     return request.nodeId() != ANY_NODE && request.nodeId() != nodeId;
   }
 
-  private List<ApiVersion> versions() {
+  private List<ApiVersion> versions(RequestContext context) {
     List<ApiVersion> versions = new ArrayList<>();
     for (Route<?> route : routes.get()) {
-      versions.add(new ApiVersion(route.key().id(), route.advertisedLowest(), route.highest()));
+      if (!route.key().isPrivate() || context.peer().software().knowsPrivateApis()) {
+        versions.add(new ApiVersion(route.key().id(), route.advertisedLowest(), route.highest()));
+      }
     }
     return versions;
   }

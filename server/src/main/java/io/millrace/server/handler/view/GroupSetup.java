@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
  * group with its coordinator, so that it can be listed and deleted. Before that it makes the group
  * start with the oldest message, if the client may change its configs.
  */
-record GroupSetup(RequestProcessor next, ViewContext broker) {
+record GroupSetup(RequestProcessor guarded, ViewContext broker) {
 
   private static final byte GROUP_RESOURCE = 32;
 
@@ -50,10 +50,7 @@ record GroupSetup(RequestProcessor next, ViewContext broker) {
                 .of(ConfigResource.group(groupId))
                 .get(ShareSettings.OFFSET_RESET.name())
             == null
-        && broker
-            .permissions()
-            .apply(context)
-            .allows(AclOperation.ALTER_CONFIGS, Resource.group(groupId));
+        && context.permissions().allows(AclOperation.ALTER_CONFIGS, Resource.group(groupId));
   }
 
   private CompletableFuture<?> startAtOldest(RequestContext context, String groupId) {
@@ -85,16 +82,8 @@ record GroupSetup(RequestProcessor next, ViewContext broker) {
   private CompletableFuture<ResponseMessage> asClient(
       RequestContext client, RequestMessage request) {
     ApiKey api = request.apiKey();
-    RequestContext context =
-        new RequestContext(
-            api,
-            api.highestVersion(),
-            false,
-            client.correlationId(),
-            client.clientId(),
-            client.listener(),
-            client.peer());
-    return next.process(context, request)
+    return guarded
+        .process(client.forApi(api, api.highestVersion()), request)
         .thenApply(reply -> Objects.requireNonNull(reply.message()));
   }
 }

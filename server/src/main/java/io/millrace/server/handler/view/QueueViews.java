@@ -1,74 +1,84 @@
 package io.millrace.server.handler.view;
 
-import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.ListOffsetsRequest;
 import io.millrace.protocol.message.MetadataRequest;
 import io.millrace.protocol.message.ProduceRequest;
 import io.millrace.protocol.message.RequestMessage;
-import io.millrace.server.acl.Permissions;
 import io.millrace.server.handler.QueueView;
+import io.millrace.server.handler.RequestHandler;
+import io.millrace.server.handler.Route;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import io.millrace.server.network.RequestProcessor;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the parts of requests that name a {@link QueueView}, and passes everything else on. It
- * runs before the guards, and checks the permissions for views itself. Any thread.
+ * Extends the handlers of four APIs to the parts of requests that name a {@link QueueView}. It runs
+ * behind their guards. Any thread.
  */
-public final class QueueViews implements RequestProcessor {
-
-  private final RequestProcessor next;
-  private final ViewContext broker;
+public final class QueueViews {
   private final ViewMetadata metadata;
   private final ViewFetch fetch;
   private final ViewAcknowledge acknowledge;
 
-  public QueueViews(RequestProcessor next, ViewContext broker) {
+  /**
+   * @param guarded answers the requests with which a view sets up its group for the client
+   */
+  public QueueViews(RequestProcessor guarded, ViewContext broker) {
     Receivers receivers = new Receivers(broker);
-    this.next = next;
-    this.broker = broker;
-    this.metadata = new ViewMetadata(next, broker);
-    this.fetch = new ViewFetch(next, broker, receivers, new GroupSetup(next, broker));
-    this.acknowledge = new ViewAcknowledge(next, broker, receivers);
+    this.metadata = new ViewMetadata(broker);
+    this.fetch = new ViewFetch(broker, receivers, new GroupSetup(guarded, broker));
+    this.acknowledge = new ViewAcknowledge(broker, receivers);
   }
 
-  @Override
-  public boolean accepts(ApiKey apiKey, short version) {
-    return next.accepts(apiKey, version);
+  /** Answers the views of a request itself, and leaves its ordinary topics to the next handler. */
+  private interface ViewHandler<Q extends RequestMessage> {
+    CompletableFuture<Reply> handle(RequestContext context, Q request, RequestHandler<Q> next);
   }
 
-  @Override
-  public Permissions permissionsOf(RequestContext context) {
-    return broker.permissions().apply(context);
+  /** The same route, with views if its API has them. */
+  public Route<?> addTo(Route<?> route) {
+    return switch (route.key()) {
+      case PRODUCE ->
+          extend(
+              route.as(ProduceRequest.class),
+              asked -> hasView(asked.topicData(), topic -> topic.name()),
+              acknowledge::handle);
+      case FETCH -> extend(route.as(FetchRequest.class), QueueViews::consumesView, fetch::handle);
+      case METADATA ->
+          extend(
+              route.as(MetadataRequest.class),
+              asked -> hasView(asked.topics(), topic -> topic.name()),
+              metadata::describe);
+      case LIST_OFFSETS ->
+          extend(
+              route.as(ListOffsetsRequest.class),
+              asked -> hasView(asked.topics(), topic -> topic.name()),
+              metadata::listOffsets);
+      default -> route;
+    };
   }
 
-  @Override
-  public CompletableFuture<Reply> process(RequestContext context, RequestMessage request) {
-    if (request instanceof ProduceRequest asked
-        && hasView(asked.topicData(), topic -> topic.name())) {
-      return acknowledge.handle(context, asked);
-    }
-    // Fetches of replicas have no quota, so they must pass the guards.
-    if (request instanceof FetchRequest asked
-        && asked.replicaId() < 0
-        && asked.replicaState().replicaId() < 0
-        && hasView(asked.topics(), topic -> topic.topic())) {
-      return fetch.handle(context, asked);
-    }
-    if (request instanceof MetadataRequest asked
-        && hasView(asked.topics(), topic -> topic.name())) {
-      return metadata.describe(context, asked);
-    }
-    if (request instanceof ListOffsetsRequest asked
-        && hasView(asked.topics(), topic -> topic.name())) {
-      return metadata.listOffsets(context, asked);
-    }
-    return next.process(context, request);
+  private static <Q extends RequestMessage> Route<Q> extend(
+      Route<Q> route, Predicate<Q> namesView, ViewHandler<Q> views) {
+    RequestHandler<Q> next = route.handler();
+    return route.handledBy(
+        (context, request) ->
+            namesView.test(request)
+                ? views.handle(context, request, next)
+                : next.handle(context, request));
+  }
+
+  /** Fetches of replicas have no quota, so they get no views. */
+  private static boolean consumesView(FetchRequest request) {
+    return request.replicaId() < 0
+        && request.replicaState().replicaId() < 0
+        && hasView(request.topics(), topic -> topic.topic());
   }
 
   private static <T> boolean hasView(@Nullable List<T> topics, Function<T, @Nullable String> name) {

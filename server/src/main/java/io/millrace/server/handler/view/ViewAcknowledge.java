@@ -17,11 +17,11 @@ import io.millrace.protocol.record.RecordBatch;
 import io.millrace.protocol.record.RecordBatchValidator;
 import io.millrace.server.coordinator.share.partition.Acknowledgement.Type;
 import io.millrace.server.handler.QueueView;
+import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.handler.view.ViewContext.Found;
 import io.millrace.server.handler.view.ViewContext.Source;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
-import io.millrace.server.network.RequestProcessor;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * its key and the type as its value. Success means that all of the batch are committed. A bad one
  * fails the batch, but the others are applied.
  */
-record ViewAcknowledge(RequestProcessor next, ViewContext broker, Receivers receivers) {
+record ViewAcknowledge(ViewContext broker, Receivers receivers) {
 
   private static final Map<String, Type> TYPES =
       Map.of(
@@ -69,7 +69,8 @@ record ViewAcknowledge(RequestProcessor next, ViewContext broker, Receivers rece
     }
   }
 
-  CompletableFuture<Reply> handle(RequestContext context, ProduceRequest request) {
+  CompletableFuture<Reply> handle(
+      RequestContext context, ProduceRequest request, RequestHandler<ProduceRequest> next) {
     List<TopicProduceData> plain = new ArrayList<>();
     List<CompletableFuture<TopicProduceResponse>> views = new ArrayList<>();
     AtomicInteger total = new AtomicInteger();
@@ -87,7 +88,7 @@ record ViewAcknowledge(RequestProcessor next, ViewContext broker, Receivers rece
                     partitions -> new TopicProduceResponse(topic.name(), Uuid.ZERO, partitions)));
       }
     }
-    return next.process(context, request.toBuilder().topicData(plain).build())
+    return next.handle(context, request.toBuilder().topicData(plain).build())
         .thenCombine(
             Futures.all(views),
             (reply, topics) ->

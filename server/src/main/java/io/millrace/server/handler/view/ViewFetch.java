@@ -11,11 +11,11 @@ import io.millrace.protocol.message.FetchResponse.FetchableTopicResponse;
 import io.millrace.protocol.message.FetchResponse.PartitionData;
 import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.server.handler.QueueView;
+import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.handler.view.ViewContext.Found;
 import io.millrace.server.handler.view.ViewContext.Source;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
-import io.millrace.server.network.RequestProcessor;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Answers a fetch that names a view. It never gets a fetch session. */
-record ViewFetch(RequestProcessor next, ViewContext broker, Receivers receivers, GroupSetup setup) {
+record ViewFetch(ViewContext broker, Receivers receivers, GroupSetup setup) {
 
   private static final int MAX_WAIT_MS = 5_000;
   private static final int NO_SESSION_EPOCH = -1;
@@ -35,7 +35,8 @@ record ViewFetch(RequestProcessor next, ViewContext broker, Receivers receivers,
    */
   private static final int POLL_INTERVAL_MS = 50;
 
-  CompletableFuture<Reply> handle(RequestContext context, FetchRequest request) {
+  CompletableFuture<Reply> handle(
+      RequestContext context, FetchRequest request, RequestHandler<FetchRequest> next) {
     if (request.sessionEpoch() > 0) {
       return CompletableFuture.completedFuture(
           Reply.of(
@@ -50,10 +51,11 @@ record ViewFetch(RequestProcessor next, ViewContext broker, Receivers receivers,
       return CompletableFuture.completedFuture(Reply.of(FetchResponse.builder().build()));
     }
     return fetchAll(
-        context, request.toBuilder().maxBytes(Math.min(request.maxBytes(), quota)).build());
+        context, request.toBuilder().maxBytes(Math.min(request.maxBytes(), quota)).build(), next);
   }
 
-  private CompletableFuture<Reply> fetchAll(RequestContext context, FetchRequest request) {
+  private CompletableFuture<Reply> fetchAll(
+      RequestContext context, FetchRequest request, RequestHandler<FetchRequest> next) {
     boolean polls = request.topics().size() > 1;
     int maxWaitMs = polls ? 0 : Math.min(request.maxWaitMs(), MAX_WAIT_MS);
     List<FetchTopic> plain = new ArrayList<>();
@@ -69,7 +71,7 @@ record ViewFetch(RequestProcessor next, ViewContext broker, Receivers receivers,
     }
     return Futures.all(views)
         .thenComposeAsync(
-            topics -> addPlain(context, request, plain, topics), context.connectionLoop())
+            topics -> addPlain(context, request, next, plain, topics), context.connectionLoop())
         .thenCompose(
             topics -> {
               Reply reply = Reply.of(FetchResponse.builder().responses(topics).build());
@@ -84,12 +86,13 @@ record ViewFetch(RequestProcessor next, ViewContext broker, Receivers receivers,
   private CompletableFuture<List<FetchableTopicResponse>> addPlain(
       RequestContext context,
       FetchRequest request,
+      RequestHandler<FetchRequest> next,
       List<FetchTopic> plain,
       List<FetchableTopicResponse> views) {
     if (plain.isEmpty()) {
       return CompletableFuture.completedFuture(views);
     }
-    return next.process(
+    return next.handle(
             context,
             request.toBuilder().topics(plain).maxWaitMs(0).sessionEpoch(NO_SESSION_EPOCH).build())
         .thenApply(

@@ -11,10 +11,10 @@ import io.millrace.protocol.message.MetadataRequest.MetadataRequestTopic;
 import io.millrace.protocol.message.MetadataResponse;
 import io.millrace.protocol.message.MetadataResponse.MetadataResponseTopic;
 import io.millrace.server.handler.QueueView;
+import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import io.millrace.server.network.RequestLimits;
-import io.millrace.server.network.RequestProcessor;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -25,9 +25,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Makes a view look like an empty topic with the partitions and leaders of its real one. */
-record ViewMetadata(RequestProcessor next, ViewContext broker) {
+record ViewMetadata(ViewContext broker) {
 
-  CompletableFuture<Reply> describe(RequestContext context, MetadataRequest request) {
+  CompletableFuture<Reply> describe(
+      RequestContext context, MetadataRequest request, RequestHandler<MetadataRequest> next) {
     Set<MetadataRequestTopic> real = new LinkedHashSet<>();
     Map<String, Set<String>> askedAs = new HashMap<>();
     for (MetadataRequestTopic asked : Objects.requireNonNull(request.topics())) {
@@ -40,7 +41,7 @@ record ViewMetadata(RequestProcessor next, ViewContext broker) {
         askedAs.computeIfAbsent(topic, none -> new LinkedHashSet<>()).add(name);
       }
     }
-    return next.process(context, request.toBuilder().topics(List.copyOf(real)).build())
+    return next.handle(context, request.toBuilder().topics(List.copyOf(real)).build())
         .thenApply(
             reply ->
                 reply.message() instanceof MetadataResponse response
@@ -77,7 +78,8 @@ record ViewMetadata(RequestProcessor next, ViewContext broker) {
         .build();
   }
 
-  CompletableFuture<Reply> listOffsets(RequestContext context, ListOffsetsRequest request) {
+  CompletableFuture<Reply> listOffsets(
+      RequestContext context, ListOffsetsRequest request, RequestHandler<ListOffsetsRequest> next) {
     List<ListOffsetsTopic> plain = new ArrayList<>();
     List<ListOffsetsTopicResponse> topics = new ArrayList<>();
     for (ListOffsetsTopic topic : request.topics()) {
@@ -93,7 +95,7 @@ record ViewMetadata(RequestProcessor next, ViewContext broker) {
                     .toList()));
       }
     }
-    return next.process(context, request.toBuilder().topics(plain).build())
+    return next.handle(context, request.toBuilder().topics(plain).build())
         .thenApply(
             reply -> {
               if (reply.message() instanceof ListOffsetsResponse response) {
