@@ -81,6 +81,12 @@ final class Leadership {
         });
   }
 
+  /** Gives up a term without waiting for Ratis or the maintenance thread. Any thread. */
+  void resign(long term) {
+    onNotLeader(term);
+    applied.notLeader(term);
+  }
+
   /** This node will not lead again, because it stops or has failed. */
   void end() {
     synchronized (this) {

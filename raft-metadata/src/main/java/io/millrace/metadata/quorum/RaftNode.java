@@ -59,6 +59,7 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
 
   private final int nodeId;
   private final RaftServer server;
+  private final RaftTransport transport;
   private final MetadataStateMachine machine;
   private final NewVoter newVoter;
   private final RaftReceiver receiver;
@@ -73,11 +74,13 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
   private RaftNode(
       int nodeId,
       RaftServer server,
+      RaftTransport transport,
       MetadataStateMachine machine,
       NewVoter newVoter,
       Map<VoterIdentity, VoterIdentity> moved) {
     this.nodeId = nodeId;
     this.server = server;
+    this.transport = transport;
     this.machine = machine;
     this.newVoter = newVoter;
     this.receiver = new RaftReceiver(nodeId, server, machine, newVoter);
@@ -117,7 +120,8 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
         RaftSettings.of(
             config, VoterStorage.raftDirectory(config), config.directory().resolve("removed"));
     Parameters parameters = new Parameters();
-    new RaftTransport(Voters.address(self), members, directory).install(properties, parameters);
+    RaftTransport transport = new RaftTransport(Voters.address(self), members, directory);
+    transport.install(properties, parameters);
     RaftServer server =
         RaftServer.newBuilder()
             .setServerId(Voters.peerId(self))
@@ -135,7 +139,8 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
       if (members.isEmpty()) {
         newVoter.awaitAddition(server.getDivision(GROUP));
       }
-      return new RaftNode(config.nodeId(), server, machine, newVoter, differences(server, moved));
+      return new RaftNode(
+          config.nodeId(), server, transport, machine, newVoter, differences(server, moved));
     } catch (IOException | RuntimeException e) {
       server.close();
       throw e;
@@ -168,6 +173,22 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
 
   RaftReceiver receiver() {
     return receiver;
+  }
+
+  /** A silent voter neither sends nor answers requests; see {@link StallWatch}. */
+  void setSilent(boolean silent) {
+    transport.setSilent(silent);
+  }
+
+  boolean isSilent() {
+    return transport.isSilent();
+  }
+
+  /** Whether all entries of the log are on disk. */
+  boolean isFlushed() {
+    RaftServer.Division division = division();
+    return division != null
+        && division.getRaftLog().getFlushIndex() >= division.getRaftLog().getNextIndex() - 1;
   }
 
   long appliedIndex() {

@@ -69,6 +69,7 @@ final class RaftTransport implements RaftServerRpc, ServerFactory {
   private final Set<RaftPeerId> known;
   private final VoterDirectory directory;
   private final Map<RaftPeerId, Links> peers = new ConcurrentHashMap<>();
+  private volatile boolean silent;
 
   /**
    * @param known the voters whose current addresses are known at the start
@@ -83,6 +84,15 @@ final class RaftTransport implements RaftServerRpc, ServerFactory {
   void install(RaftProperties properties, Parameters parameters) {
     RaftConfigKeys.Rpc.setType(properties, getRpcType());
     parameters.put(PARAMETER, this, RaftTransport.class);
+  }
+
+  /** While this is set, all requests fail without being sent. */
+  void setSilent(boolean now) {
+    silent = now;
+  }
+
+  boolean isSilent() {
+    return silent;
   }
 
   /** Ratis creates this class from its name. */
@@ -183,6 +193,9 @@ final class RaftTransport implements RaftServerRpc, ServerFactory {
 
   private CompletableFuture<byte[]> send(
       Kind kind, RaftRpcRequestProto header, MessageLite request, Function<Links, Link> choice) {
+    if (silent) {
+      return CompletableFuture.failedFuture(new IOException("this voter has resigned"));
+    }
     RaftPeerId to = RaftPeerId.valueOf(header.getReplyId());
     Links links = peers.get(to);
     if (links == null) {

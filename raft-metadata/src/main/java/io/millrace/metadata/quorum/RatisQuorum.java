@@ -25,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -69,6 +70,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
   private final RemovalCheck removalCheck;
   private final Leadership leadership;
   private final LeaderWatch leaderWatch;
+  private final StallWatch stallWatch;
   private final ScheduledExecutorService maintenance;
   private final CompletableFuture<Void> started = new CompletableFuture<>();
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -114,6 +116,8 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
     this.maintenance = executor;
     this.leadership = new Leadership(applied, this::untilClosed);
     this.leaderWatch = new LeaderWatch(config.nodeId(), directory, this::onMaintenance);
+    this.stallWatch =
+        new StallWatch(leadership, task -> daemon(task, "metadata-stall-watch-" + config.nodeId()));
     this.removalCheck = new RemovalCheck(directory, this::onMaintenance, this::leave);
   }
 
@@ -158,6 +162,11 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
   /** Names the cluster of a voter that started with new directories. */
   public void joined(String cluster) {
     clusterId = cluster;
+  }
+
+  /** This voter resigns as the leader if the controller's loop no longer runs tasks. */
+  public void watchController(Executor loop) {
+    stallWatch.watchController(loop);
   }
 
   private void open() throws IOException {
@@ -232,6 +241,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
     proposals = submitting;
     node = running;
     leaderWatch.start(running);
+    stallWatch.start(running);
     LOG.info("Metadata quorum started, voter={}", Voters.describe(file.self()));
     maintenance.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     leadership.enable();
@@ -377,6 +387,10 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
   /** Handles {@link VoterDirectory.Link#call}. Fails if Ratis is not running. */
   public CompletableFuture<ByteString> receive(RaftCall call) {
     RaftNode running = node;
+    if (running != null && running.isSilent()) {
+      return CompletableFuture.failedFuture(
+          new IOException("node " + config.nodeId() + " has resigned"));
+    }
     return running == null
         ? CompletableFuture.failedFuture(
             new IOException("node " + config.nodeId() + " has no quorum yet"))
@@ -623,6 +637,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
     VoterStorage open = storage;
     leadership.end();
     leaderWatch.close();
+    stallWatch.close();
     started.completeExceptionally(new IllegalStateException("stopped"));
     try {
       if (submitting != null) {
