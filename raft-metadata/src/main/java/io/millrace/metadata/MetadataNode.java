@@ -1,6 +1,7 @@
 package io.millrace.metadata;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.LoopFailureHandler;
 import io.millrace.concurrent.ThreadEventLoop;
 import io.millrace.metadata.controller.Controller;
@@ -30,6 +31,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +60,7 @@ public final class MetadataNode implements AutoCloseable {
   private final RemoteMetadataClient client;
   private final CompletableFuture<Void> started;
   private final CompletableFuture<Void> removed = new CompletableFuture<>();
+  private final LongAdder failedTasks = new LongAdder();
   private final @Nullable KnownVoters known;
   private volatile List<VoterAddress> voters;
   private volatile @Nullable List<VoterAddress> learned;
@@ -225,6 +228,11 @@ public final class MetadataNode implements AutoCloseable {
     return removed.copy();
   }
 
+  /** How often a task of the controller, a replay or a listener has thrown. */
+  public long failedTasks() {
+    return failedTasks.sum() + client.failedTasks();
+  }
+
   /** Gives access to the metadata and the controller. */
   public MetadataClient client() {
     return client;
@@ -282,7 +290,8 @@ public final class MetadataNode implements AutoCloseable {
 
     Voter(QuorumConfig quorumConfig) {
       quorum = new RatisQuorum(quorumConfig, new NetworkVoterDirectory(network), fatal);
-      loop = new ThreadEventLoop("controller-" + config.nodeId(), clock, LoopFailureHandler::log);
+      loop = new ThreadEventLoop("controller-" + config.nodeId(), clock, this::taskFailed);
+      quorum.watchController(loop);
       // A new seed for each start, because ids must be unique.
       SplittableRandom random = new SplittableRandom(new SecureRandom().nextLong());
       controller =
@@ -294,6 +303,14 @@ public final class MetadataNode implements AutoCloseable {
               config.controller(),
               config.validator(),
               new NetworkPortProbe(network.loops()));
+    }
+
+    private void taskFailed(EventLoop on, Throwable failure) {
+      LoopFailureHandler.log(on, failure);
+      if (!LoopFailureHandler.isShutdown(failure)) {
+        failedTasks.increment();
+        controller.taskFailed(failure);
+      }
     }
 
     /** Stops the quorum and the controller. The loop is closed after the connections. */

@@ -5,12 +5,9 @@ import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.MetadataImage;
-import io.millrace.metadata.kv.KvView;
 import io.millrace.metadata.kv.MetadataLog;
-import io.millrace.metadata.kv.MetadataLogListener;
 import io.millrace.metadata.kv.NotLeaderException;
 import io.millrace.metadata.kv.QuorumStatus;
-import io.millrace.metadata.kv.proto.KvDelta;
 import io.millrace.metadata.placement.Elections;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.record.ImageReplay;
@@ -32,13 +29,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -75,6 +69,7 @@ public final class Controller implements AutoCloseable {
   private final SplittableRandom random;
   private final PortProbe probe;
   private final FrozenController frozen;
+  private final LogReplay replay;
   private final BatchWriter writer;
   private final BrokerSessions sessions;
   private final BrokerRevisions revisions = new BrokerRevisions();
@@ -89,7 +84,6 @@ public final class Controller implements AutoCloseable {
   private boolean closed;
   private @Nullable SlowBrokers slowBrokers;
   private long nextSessionCheck;
-  private MetadataLog.@Nullable Subscription subscription;
   private EventLoop.@Nullable Timer sessionTimer;
   private EventLoop.@Nullable Timer rebalanceTimer;
   private EventLoop.@Nullable Timer throttleTimer;
@@ -113,6 +107,7 @@ public final class Controller implements AutoCloseable {
     this.config = config;
     this.probe = probe;
     this.frozen = new FrozenController(log);
+    this.replay = new LogReplay(log, loop, this::replayed, this::activate, this::deactivate);
     this.random = random.split();
     this.writer =
         new BatchWriter(
@@ -144,14 +139,15 @@ public final class Controller implements AutoCloseable {
 
   /** Starts to follow the log. Call once. */
   public void start() {
-    MetadataLog.Subscription started = log.subscribe(-1, new Listener());
-    loop.execute(
-        () -> {
-          subscription = started;
-          if (closed) {
-            started.close();
-          }
-        });
+    replay.load();
+  }
+
+  /**
+   * A task of the loop has thrown, and may have left the state half changed or a timer stopped. The
+   * controller resigns and starts again from the store. Call it on the loop.
+   */
+  public void taskFailed(Throwable failure) {
+    replay.restart(failure);
   }
 
   /** Stops. Operations without an answer fail. */
@@ -161,9 +157,7 @@ public final class Controller implements AutoCloseable {
         () -> {
           closed = true;
           deactivate("closing");
-          if (subscription != null) {
-            subscription.close();
-          }
+          replay.close();
         });
   }
 
@@ -653,60 +647,6 @@ public final class Controller implements AutoCloseable {
       endMoveThrottle();
     } else if (active && MoveThrottle.mayBeNeededSoon(step.delta())) {
       endMoveThrottleLater();
-    }
-  }
-
-  /**
-   * Passes the calls of the log to the loop, in order. Only one task waits on the loop for all of
-   * them, so that a full queue cannot reject a call: a lost revision would make later decisions
-   * wrong.
-   */
-  private final class Listener implements MetadataLogListener {
-    private final Queue<Runnable> calls = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean waiting = new AtomicBoolean();
-
-    @Override
-    public void onApplied(KvDelta delta) {
-      pass(() -> replayed(ImageReplay.step(image, delta)));
-    }
-
-    @Override
-    public void onSnapshot(KvView view) {
-      pass(() -> replayed(ImageReplay.step(image, view)));
-    }
-
-    @Override
-    public void onLeaderReady(long term) {
-      pass(() -> activate(term));
-    }
-
-    @Override
-    public void onNotLeader() {
-      pass(() -> deactivate("the node no longer leads the quorum"));
-    }
-
-    private void pass(Runnable call) {
-      calls.add(call);
-      wake();
-    }
-
-    private void wake() {
-      if (!waiting.getAndSet(true)) {
-        loop.execute(this::run);
-      }
-    }
-
-    private void run() {
-      waiting.set(false);
-      try {
-        for (Runnable call = calls.poll(); call != null; call = calls.poll()) {
-          call.run();
-        }
-      } finally {
-        if (!calls.isEmpty()) {
-          wake(); // a call has failed
-        }
-      }
     }
   }
 }

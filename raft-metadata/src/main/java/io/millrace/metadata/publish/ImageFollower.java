@@ -16,6 +16,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +39,10 @@ final class ImageFollower {
   /** A voter sends a tick every 500 ms. */
   private static final long TICK_OVERDUE_NANOS = 600_000_000L;
 
+  private static final int MAX_LEADERLESS_TICKS = 3;
+  private static final long REPLAY_AGAIN_NANOS = 5_000_000_000L;
+
+  private final LongAdder failures = new LongAdder();
   private final VoterConnections connections;
   private final EventLoop loop;
   private final Clock clock;
@@ -56,6 +61,12 @@ final class ImageFollower {
   private long lastEvent;
   private boolean heard;
   private @Nullable ImageReplay snapshot;
+  private int leaderlessTicks;
+
+  /** Since the last image. */
+  private int failedReplays;
+
+  private long nextReplay;
 
   /** The last other cluster that was logged. */
   private String foreignCluster = "";
@@ -88,6 +99,16 @@ final class ImageFollower {
   /** Whether the watch shows a running quorum leader, in which case heartbeats can be rare. */
   boolean hearsLeader() {
     return isWatched(leaderHint) && clock.monotonicNanos() - lastEvent < TICK_OVERDUE_NANOS;
+  }
+
+  /** Whether the image is out of date, because even a snapshot could not be replayed. */
+  boolean isStuck() {
+    return failedReplays > 1;
+  }
+
+  /** How often a replay or a listener has thrown. Any thread. */
+  long failures() {
+    return failures.sum();
   }
 
   void close() {
@@ -126,7 +147,7 @@ final class ImageFollower {
       watched.close(); // no request on it would be answered either
       leave();
     }
-    if (watched == null && !connecting) {
+    if (watched == null && !connecting && (!isStuck() || now - nextReplay >= 0)) {
       connect();
     }
     completeWaiters(now);
@@ -217,8 +238,9 @@ final class ImageFollower {
     lastEvent = clock.monotonicNanos();
     snapshot = null;
     heard = false;
+    leaderlessTicks = 0;
     connection.watch(
-        seenAny ? image.revision() : -1,
+        seenAny && failedReplays == 0 ? image.revision() : -1,
         event -> {
           try {
             loop.execute(
@@ -238,8 +260,8 @@ final class ImageFollower {
   private void onEvent(WatchEvent event) {
     heard = true;
     switch (event.getKindCase()) {
-      case DELTA -> onDelta(event.getDelta());
-      case SNAPSHOT -> onSnapshot(event.getSnapshot());
+      case DELTA -> replay(() -> onDelta(event.getDelta()));
+      case SNAPSHOT -> replay(() -> onSnapshot(event.getSnapshot()));
       case TICK -> {
         if (leaveIfForeign(event.getTick().getClusterId())) {
           return;
@@ -254,8 +276,34 @@ final class ImageFollower {
                   .toList());
         }
         followLeader(leaderHint);
+        leaveIfLeaderless();
       }
       case KIND_NOT_SET -> LOG.debug("Metadata event of an unknown kind, voter={}", watched);
+    }
+  }
+
+  /** A source without a leader gets no changes. It may be cut off, or not be a voter after all. */
+  private void leaveIfLeaderless() {
+    leaderlessTicks = leaderHint < 0 ? leaderlessTicks + 1 : 0;
+    if (leaderlessTicks >= MAX_LEADERLESS_TICKS && connections.ids().size() > 1) {
+      leave();
+    }
+  }
+
+  /** After a failure, later events of the watch would give an image with a gap. */
+  private void replay(Runnable event) {
+    try {
+      event.run();
+    } catch (RuntimeException e) {
+      failures.increment();
+      failedReplays++;
+      nextReplay = clock.monotonicNanos() + REPLAY_AGAIN_NANOS;
+      LOG.error(
+          "Cannot replay the metadata, loading all of it again, revision={} attempts={}",
+          image.revision(),
+          failedReplays,
+          e);
+      leave();
     }
   }
 
@@ -320,6 +368,7 @@ final class ImageFollower {
 
   private void publish(ImageReplay.Step step) {
     seenAny = true;
+    failedReplays = 0;
     image = step.image();
     for (ImageListener listener : List.copyOf(listeners)) {
       tell(listener, step);
@@ -328,10 +377,11 @@ final class ImageFollower {
     tell(advanced, step);
   }
 
-  private static void tell(ImageListener listener, ImageReplay.Step step) {
+  private void tell(ImageListener listener, ImageReplay.Step step) {
     try {
       listener.onImage(step.delta(), step.image());
     } catch (RuntimeException bug) {
+      failures.increment();
       LOG.error(
           "Image listener failed, listener={} revision={}", listener, step.image().revision(), bug);
     }

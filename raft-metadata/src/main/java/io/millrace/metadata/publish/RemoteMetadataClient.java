@@ -81,11 +81,17 @@ public final class RemoteMetadataClient implements MetadataClient {
     this.session =
         new SessionKeeper(
             calls, connections, loop, clock, () -> follower.image().revision(), sessionTimeout);
+    session.pauseWhile(follower::isStuck);
   }
 
   /** Sets the time between the heartbeats of an unfenced broker. */
   public void heartbeatEvery(Duration interval) {
     loop.execute(() -> session.beatEvery(interval, follower::hearsLeader));
+  }
+
+  /** How often a replay or a listener has thrown. */
+  public long failedTasks() {
+    return follower.failures();
   }
 
   /** Starts to follow the metadata. Call once. */

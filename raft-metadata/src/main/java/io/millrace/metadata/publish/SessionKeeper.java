@@ -50,6 +50,7 @@ final class SessionKeeper {
   private String refusal = "";
   private long beatNanos = BEAT_NANOS;
   private BooleanSupplier hearsLeader = () -> false;
+  private BooleanSupplier paused = () -> false;
   private long term;
   private boolean beating;
   private boolean needsBeat;
@@ -80,6 +81,11 @@ final class SessionKeeper {
   void beatEvery(Duration interval, BooleanSupplier hearsLeader) {
     this.hearsLeader = hearsLeader;
     beatNanos = interval.toNanos();
+  }
+
+  /** No heartbeats are sent while the condition holds, so other brokers take over. */
+  void pauseWhile(BooleanSupplier condition) {
+    paused = condition;
   }
 
   CompletableFuture<Long> register(RegisterBroker request) {
@@ -212,11 +218,15 @@ final class SessionKeeper {
     if (closed || beating || own == null || epoch() < 0) {
       return;
     }
-    beating = true;
-    needsBeat = false;
     if (timer != null) {
       timer.cancel();
     }
+    if (paused.getAsBoolean()) {
+      timer = loop.schedule(this::beat, BEAT_NANOS);
+      return;
+    }
+    beating = true;
+    needsBeat = false;
     long sentAt = clock.monotonicNanos();
     long revision = imageRevision.getAsLong();
     calls

@@ -64,6 +64,35 @@ class ImageFollowerTest {
         });
   }
 
+  @Test
+  void sourceThatKnowsNoLeader_isLeft() throws Exception {
+    follow(
+        (follower, first, second) -> {
+          for (int i = 0; i < 3; i++) {
+            first.send(WatchEvent.newBuilder().setTick(Tick.newBuilder().setLeaderId(-1)));
+          }
+
+          assertThat(first.nextRequest().getWatch().getEnd()).isTrue();
+        });
+  }
+
+  @Test
+  void snapshotWithAChunkThatFails_isNotPublished_andIsRequestedAgain() throws Exception {
+    follow(
+        (follower, first, second) -> {
+          first.sendSnapshot("ours", 1);
+          KvEntry invalid = KvEntry.newBuilder().setKey("/brokers/9/state").build();
+          first.send(
+              WatchEvent.newBuilder()
+                  .setSnapshot(SnapshotChunk.newBuilder().setRevision(2).addEntries(invalid)));
+          first.sendSnapshot("ours", 2);
+
+          assertThat(second.nextRequest().getWatch().getAfterRevision()).isEqualTo(-1);
+          assertThat(follower.image().revision()).isEqualTo(1);
+          assertThat(follower.failures()).isEqualTo(1);
+        });
+  }
+
   private interface Scenario {
     void run(ImageFollower follower, Voter first, Voter second) throws Exception;
   }
