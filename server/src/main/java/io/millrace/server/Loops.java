@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * The event loops of a node. Their names end with the node's id, because a process can have several
@@ -26,6 +27,7 @@ final class Loops {
   private final List<ThreadEventLoop> all = new ArrayList<>();
   private final List<IdleThreadExecutor> readers = new ArrayList<>();
   private final LongAdder failedTasks = new LongAdder();
+  private volatile LongSupplier otherFailures = () -> 0;
   private volatile boolean ignoresFailures;
 
   Loops(int nodeId, Clock clock) {
@@ -75,7 +77,12 @@ final class Loops {
 
   /** The number of tasks that have thrown, for metrics. */
   long failedTasks() {
-    return failedTasks.sum();
+    return failedTasks.sum() + otherFailures.getAsLong();
+  }
+
+  /** Includes the failed tasks of loops that were not started here. */
+  void countFailuresOf(LongSupplier others) {
+    otherFailures = others;
   }
 
   /** The number of reads that wait for a disk, for metrics. */

@@ -67,6 +67,7 @@ final class QuorumService implements NodeService {
                 security),
             context.clock(),
             context::fatal);
+    context.loops().countFailuresOf(metadata::failedTasks);
     security.follow(metadata.client());
     if (directories.ofLogs().areOfFirstRelease()) {
       awaitUpgradedController();
