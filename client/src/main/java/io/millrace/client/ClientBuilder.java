@@ -120,7 +120,9 @@ public abstract sealed class ClientBuilder<B extends ClientBuilder<B>>
   }
 
   /**
-   * Applies settings with Kafka's names. Ignored settings are listed in one warning in the log.
+   * Applies settings with Kafka's names. Ignored settings are listed in one warning in the log. As
+   * with Kafka's client, a value can be a string, number, boolean, list, class or {@code Password}.
+   * Null leaves a setting as it is.
    *
    * @throws IllegalArgumentException if a value is invalid
    */
@@ -133,7 +135,10 @@ public abstract sealed class ClientBuilder<B extends ClientBuilder<B>>
     List<String> unused = new ArrayList<>();
     settings.forEach(
         (key, value) -> {
-          PropertyText text = new PropertyText(key, String.valueOf(value));
+          if (value == null) {
+            return;
+          }
+          PropertyText text = new PropertyText(key, value);
           if (!applyShared(key, text) && !applyOwn(key, text)) {
             unused.add(key);
           }
