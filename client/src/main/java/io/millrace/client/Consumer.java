@@ -14,8 +14,13 @@ import java.util.concurrent.Flow;
  * bounded memory.
  *
  * <p>Not thread-safe: concurrent calls fail with {@link java.util.ConcurrentModificationException}.
- * Any thread may call {@link #wakeup()}, the offset queries, {@link #commitAsync(Map)}, {@link
- * #committed} and {@link #memberIdentity}.
+ * Any thread may call {@link #wakeup()}, {@link #close()}, the offset queries, {@link
+ * #commitAsync(Map)}, {@link #committed} and {@link #memberIdentity}.
+ *
+ * <p>{@link #poll}, {@link #position} and {@link #commitSync()} wait. An interrupt ends the wait
+ * with a {@link MillraceException} whose cause is an {@link InterruptedException}, and the thread
+ * stays interrupted. {@link #wakeup()} or a close from another thread ends it with {@link
+ * WakeupException}. A commit that ends so may still take effect.
  *
  * <p>There are three ways to read, of which one can be used at a time: {@link #poll}, {@link
  * #publisher} for reactive streams, and {@link #process} for a handler that runs in parallel.
@@ -23,8 +28,8 @@ import java.util.concurrent.Flow;
  * <p>In a group, reading starts at the committed offsets, or as {@code auto.offset.reset} says if
  * there are none. With {@code enable.auto.commit}, the offsets of processed records are committed
  * every {@code auto.commit.interval.ms}, before partitions are revoked, and on close. A record from
- * {@link #poll} counts as processed at the next poll, a record from {@link #publisher} or {@link
- * #process} when {@code onNext} or the handler has returned.
+ * {@link #poll} counts as processed at the next poll or at {@link #close(Duration)}, a record from
+ * {@link #publisher} or {@link #process} when {@code onNext} or the handler has returned.
  */
 public interface Consumer<K, V> extends AutoCloseable {
 
@@ -78,11 +83,14 @@ public interface Consumer<K, V> extends AutoCloseable {
 
   /**
    * Leaves the group, after a commit with {@code enable.auto.commit}, or undoes {@link #assign}.
+   * Commits and waits as {@link #close(Duration)} does, up to {@code default.api.timeout.ms}. A
+   * close from another thread waits for this call.
    */
   void unsubscribe();
 
   /**
-   * Commits the offsets of all processed records. Waits up to {@code default.api.timeout.ms}.
+   * Commits the offsets of all records that {@link #poll} has returned or a handler has processed.
+   * Fails after {@code default.api.timeout.ms}.
    *
    * @throws MillraceException with {@code UNKNOWN_MEMBER_ID} or {@code FENCED_MEMBER_EPOCH} if the
    *     group has removed this member; other members may already read its partitions
@@ -207,7 +215,19 @@ public interface Consumer<K, V> extends AutoCloseable {
   /**
    * Closes the consumer: waits for records that are being handled, commits with {@code
    * enable.auto.commit}, calls the listener and leaves the group. If the time runs out, skips the
-   * remaining steps except for the listener. A second call does nothing.
+   * remaining steps except for the listener. An interrupt does not shorten this, and the thread
+   * stays interrupted. A second call waits for the first. A handler of {@link #process} would wait
+   * for itself, so it should call {@link Processing#stop} instead.
+   *
+   * <p><b>The commit includes all records that {@link #poll} has returned, even if an exception
+   * kept the application from processing them.</b> To lose none, use {@code autoCommit(false)} with
+   * {@link #commitSync()} after the work, or {@link #process}. The records of the last poll are
+   * left out only if the thread that polled is interrupted, or is another thread that is still
+   * alive.
+   *
+   * @throws java.util.ConcurrentModificationException if another thread stays in the listener or in
+   *     {@link #unsubscribe} for the whole timeout, and at least 5 seconds. The consumer is then
+   *     still open
    */
   void close(Duration timeout);
 }

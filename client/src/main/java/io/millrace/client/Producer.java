@@ -39,7 +39,8 @@ public interface Producer<K, V> extends AutoCloseable {
   /**
    * Sends a record. While {@code buffer.memory} is full, waits up to {@code max.block.ms}. After
    * that, or if the thread is interrupted, the future fails with {@link BufferExhaustedException}.
-   * All failures are reported through the future.
+   * It also fails if another thread closes the producer meanwhile. All failures are reported
+   * through the future.
    *
    * @throws IllegalStateException if the producer has a transactional id and no transaction is open
    */
@@ -63,7 +64,11 @@ public interface Producer<K, V> extends AutoCloseable {
   /** Sends all buffered records at once. Completes when each is acknowledged or has failed. */
   CompletableFuture<Void> flushAsync();
 
-  /** Same as {@link #flushAsync()}, but waits. */
+  /**
+   * Same as {@link #flushAsync()}, but waits, at most until the records fail after {@code
+   * delivery.timeout.ms} or because another thread has closed the producer. Only their futures
+   * report that. An interrupt does not end the wait, and the thread stays interrupted.
+   */
   void flush();
 
   /**
@@ -112,7 +117,8 @@ public interface Producer<K, V> extends AutoCloseable {
   /**
    * Sends all buffered records and closes the producer. Records that are not sent within the
    * timeout fail. An open transaction is aborted. A second call waits for the first. A call on the
-   * producer's event loop does not wait.
+   * producer's event loop does not wait. An interrupt does not end the wait, and the thread stays
+   * interrupted.
    */
   void close(Duration timeout);
 }

@@ -36,16 +36,17 @@ public interface Queue<K, V> {
   }
 
   /**
-   * Calls the handler for each message, and blocks until {@link #stop} or an interrupt. If the
-   * handler returns, the message is accepted. If the handler or a deserializer throws, the message
-   * is released for another attempt. An {@link Error} also ends this call.
+   * Calls the handler for each message, and blocks until {@link #stop} or an interrupt. Both wait
+   * for the running handlers, and an interrupted thread stays interrupted. If the handler returns,
+   * the message is accepted. If the handler or a deserializer throws, the message is released for
+   * another attempt. An {@link Error} also ends this call.
    *
    * <p>Waits for the topic if it does not exist, and for brokers that fail. A new group starts with
    * the oldest message: this call sets the group config {@code share.auto.offset.reset} to {@code
    * earliest} if it is not set and the client is allowed to.
    *
-   * @throws MillraceException if no broker answers at the start, or after a permanent error such as
-   *     a missing permission
+   * @throws MillraceException if no broker answers within {@code default.api.timeout.ms} at the
+   *     start, or after a permanent error such as a missing permission
    * @throws IllegalStateException if this queue was already started
    */
   default void receive(QueueHandler<K, V> handler) {

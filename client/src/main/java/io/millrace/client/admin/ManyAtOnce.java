@@ -25,6 +25,9 @@ import java.util.function.Function;
  */
 final class ManyAtOnce<K, T> {
 
+  /** Lets a request that ends with the deadline report its own, more exact failure. */
+  private static final long GRACE_NANOS = 1_000_000_000;
+
   private final ClusterClient cluster;
   private final String operation;
   private final Function<List<K>, CompletableFuture<ResponseMessage>> send;
@@ -68,12 +71,28 @@ final class ManyAtOnce<K, T> {
         cluster.runOnLoop(
             () -> {
               results.values().forEach(cluster::failOnClose);
+              many.limitTo(timeoutNanos);
               many.round();
             });
     if (!started) {
       results.values().forEach(result -> result.completeExceptionally(Failures.closed()));
     }
     return results;
+  }
+
+  /** A silent broker would otherwise hold the call for a whole request timeout after its end. */
+  private void limitTo(long timeoutNanos) {
+    var timer = cluster.loop().schedule(() -> giveUp(timeoutNanos), timeoutNanos + GRACE_NANOS);
+    CompletableFuture.allOf(results.values().toArray(CompletableFuture<?>[]::new))
+        .whenComplete((done, failure) -> cluster.runOnLoop(timer::cancel));
+  }
+
+  private void giveUp(long timeoutNanos) {
+    var reason =
+        new MillraceException(
+            ErrorCode.REQUEST_TIMED_OUT,
+            operation + " was not answered within " + timeoutNanos / 1_000_000 + " ms");
+    open().forEach(key -> failed(key, reason));
   }
 
   void succeeded(K key, T value) {
@@ -142,7 +161,8 @@ final class ManyAtOnce<K, T> {
   private void again() {
     if (!open().isEmpty() && !cluster.isClosed()) {
       cluster.refresh();
-      cluster.loop().schedule(this::round, cluster.backoffNanos(rounds));
+      long left = Math.max(0, deadlineNanos - cluster.clock().monotonicNanos());
+      cluster.loop().schedule(this::round, Math.min(left, cluster.backoffNanos(rounds)));
     }
   }
 }

@@ -88,6 +88,10 @@ public final class ClientRuntime {
 
   /** Waits for the loop to stop. Must not be called on the loop. */
   public void awaitEnd() {
+    Interrupts.suspendFor(this::joinLoop);
+  }
+
+  private void joinLoop() {
     if (loop instanceof ThreadEventLoop thread
         && !thread.awaitTermination(Duration.ofSeconds(10))) {
       LOG.warn("loop did not end loop={}", loop.name());

@@ -7,6 +7,7 @@ import io.millrace.client.OffsetAndMetadata;
 import io.millrace.client.RebalanceListener;
 import io.millrace.client.TopicPartition;
 import io.millrace.client.cluster.ClientRuntime;
+import io.millrace.client.cluster.Interrupts;
 import io.millrace.client.consumer.TransactionalReader.Offsets;
 import io.millrace.client.group.GroupClient;
 import io.millrace.client.group.GroupEvent;
@@ -426,7 +427,8 @@ final class GroupReader {
       }
     }
     if (!all.isEmpty() && subscription != null && (listenerThread == null || isTelling())) {
-      tell(isMember ? each -> each.onRevoked(all) : each -> each.onLost(all));
+      Interrupts.suspendFor(
+          () -> tell(isMember ? each -> each.onRevoked(all) : each -> each.onLost(all)));
     }
     if (isMember) { // waits for pending commits, including those of the listener
       gate.await(commit(Map.of(), deadline - now()), deadline - now(), this::drain, false);

@@ -151,10 +151,16 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
 
   @Override
   public void unsubscribe() {
-    enterAfterListener(config.client().apiTimeout());
+    gate.lock();
+    try {
+      awaitListener(config.client().apiTimeout());
+      gate.enter();
+    } finally {
+      gate.unlock();
+    }
     try {
       if (group != null && group.subscription() != null) {
-        group.leave(config.client().apiTimeout().toNanos());
+        leave(group, apiNanos());
         toLoop(() -> fetcher.subscribed(Set.of()));
       } else {
         assignment.replace(List.of());
@@ -277,6 +283,7 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
     try {
       readers.requireNone();
       readers.back();
+      readers.lastPoll().begin();
       try {
         return pollUntil(runtime.clock().monotonicNanos() + Timeouts.nanos(timeout));
       } finally {
@@ -327,8 +334,7 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
   public CompletableFuture<Void> commitAsync() {
     gate.enter();
     try {
-      GroupReader members = requireGroup("commit");
-      return members.commit(members.positions(), apiNanos());
+      return commitAsync(requireGroup("commit").positions());
     } finally {
       gate.leave();
     }
@@ -336,6 +342,7 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
 
   @Override
   public CompletableFuture<Void> commitAsync(Map<TopicPartition, OffsetAndMetadata> offsets) {
+    readers.lastPoll().forget();
     return requireGroup("commit").commit(Map.copyOf(offsets), apiNanos());
   }
 
@@ -343,7 +350,7 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
   public void commitSync() {
     gate.enter();
     try {
-      commitSync(requireGroup("commit").positions());
+      commitAndWait(requireGroup("commit").positions());
     } finally {
       gate.leave();
     }
@@ -353,14 +360,14 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
   public void commitSync(Map<TopicPartition, OffsetAndMetadata> offsets) {
     gate.enter();
     try {
-      await(commitAsync(offsets));
-      requireGroup("commit").committedOutsideTransaction(offsets);
+      commitAndWait(offsets);
     } finally {
       gate.leave();
     }
   }
 
-  private void await(CompletableFuture<Void> commit) {
+  private void commitAndWait(Map<TopicPartition, OffsetAndMetadata> offsets) {
+    CompletableFuture<Void> commit = commitAsync(offsets);
     if (!gate.await(commit, apiNanos(), reader::takeEvents, true)) {
       throw new MillraceException(
           ErrorCode.REQUEST_TIMED_OUT,
@@ -368,6 +375,7 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
               + config.client().apiTimeout().toMillis());
     }
     ReadGate.resultOf(commit);
+    requireGroup("commit").committedOutsideTransaction(offsets);
   }
 
   @Override
@@ -452,15 +460,22 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
       return;
     }
     long deadline = runtime.clock().monotonicNanos() + Timeouts.nanos(timeout);
-    enterAfterListener(timeout);
-    if (group != null && group.isTelling()) {
-      gate.leave();
-      throw new IllegalStateException("a rebalance listener cannot close its consumer");
+    gate.lock();
+    try {
+      if (group != null && group.isTelling()) {
+        throw new IllegalStateException("a rebalance listener cannot close its consumer");
+      }
+      awaitListener(timeout);
+      if (!gate.enterToClose(deadline - runtime.clock().monotonicNanos())) {
+        return;
+      }
+    } finally {
+      gate.unlock();
     }
     try {
       readers.stop(deadline - runtime.clock().monotonicNanos());
       if (group != null) {
-        group.leave(deadline - runtime.clock().monotonicNanos());
+        leave(group, deadline - runtime.clock().monotonicNanos());
       }
     } finally {
       gate.close();
@@ -471,16 +486,17 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
     }
   }
 
+  private void leave(GroupReader members, long nanos) {
+    if (members.commitsByItself()) {
+      readers.lastPoll().rewindIfUnfinished(assignment);
+    }
+    members.leave(nanos);
+  }
+
   /** A listener on the executor of a stream or of handlers may still need to call the consumer. */
-  private void enterAfterListener(Duration timeout) {
-    gate.lock();
-    try {
-      if (group != null && (!gate.isBusy() || readers.hasReader())) {
-        group.awaitListener(Timeouts.nanos(timeout));
-      }
-      gate.enter();
-    } finally {
-      gate.unlock();
+  private void awaitListener(Duration timeout) {
+    if (group != null && (!gate.isBusy() || readers.hasReader())) {
+      group.awaitListener(Timeouts.nanos(timeout));
     }
   }
 

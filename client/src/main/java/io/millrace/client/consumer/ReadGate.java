@@ -2,12 +2,15 @@ package io.millrace.client.consumer;
 
 import io.millrace.client.MillraceException;
 import io.millrace.client.WakeupException;
+import io.millrace.client.cluster.Interrupts;
 import io.millrace.client.network.Failures;
 import io.millrace.concurrent.Clock;
 import io.millrace.protocol.ErrorCode;
 import java.util.ConcurrentModificationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -17,12 +20,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReadGate {
 
+  /** How long a woken call may take to return, even if the close has no time. */
+  private static final long MIN_TAKEOVER_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   private final EventQueue events;
   private final Clock clock;
   private final ReentrantLock lock = new ReentrantLock();
+  private final Condition free = lock.newCondition();
   private final AtomicBoolean wakeup = new AtomicBoolean();
   private @Nullable Thread caller; // guarded by lock
   private int calls; // guarded by lock
+  private int waitingToClose; // guarded by lock
+  private boolean closing; // guarded by lock
   private volatile boolean closed;
 
   ReadGate(EventQueue events, Clock clock) {
@@ -33,22 +42,53 @@ final class ReadGate {
   /** Starts a call. No other call is allowed meanwhile, except for the records of a stream. */
   void enter() {
     lock.lock();
-    if (closed || (caller != null && caller != Thread.currentThread())) {
-      boolean isBusy = !closed;
+    if (closed || isTakenByAnother()) {
+      RuntimeException refusal = closing ? closedFailure() : busy();
       lock.unlock();
-      if (isBusy) {
-        throw busy();
-      }
-      requireOpen();
+      throw refusal;
     }
     caller = Thread.currentThread();
     calls++;
+  }
+
+  /**
+   * Starts the last call, after ending the wait of another thread's call. Under the lock.
+   *
+   * @return false if another call closes the consumer
+   */
+  boolean enterToClose(long nanos) {
+    waitingToClose++;
+    awaitFree(Math.max(nanos, MIN_TAKEOVER_NANOS));
+    waitingToClose--;
+    if (closing) {
+      return false;
+    }
+    enter();
+    closing = true;
+    return true;
+  }
+
+  private void awaitFree(long nanos) {
+    boolean interrupted = false;
+    long left = nanos;
+    while (isTakenByAnother() && left > 0) {
+      events.wake();
+      try {
+        left = free.awaitNanos(left);
+      } catch (InterruptedException e) {
+        interrupted = true;
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   void leave() {
     calls--;
     if (calls == 0) {
       caller = null;
+      free.signalAll();
     }
     lock.unlock();
   }
@@ -77,8 +117,12 @@ final class ReadGate {
 
   void requireOpen() {
     if (closed) {
-      throw new IllegalStateException("the consumer is closed");
+      throw closedFailure();
     }
+  }
+
+  private static IllegalStateException closedFailure() {
+    return new IllegalStateException("the consumer is closed");
   }
 
   /** Rejects new calls and ends waiting ones. */
@@ -94,11 +138,21 @@ final class ReadGate {
   }
 
   /**
-   * @throws WakeupException after {@link #wakeup}, once
+   * Ends a call that should not go on. A close never ends the calls of a listener, which saves the
+   * application's work.
+   *
+   * @throws WakeupException once after {@link #wakeup}, or if another thread wants to close
+   * @throws MillraceException if the thread is interrupted
    */
   void throwIfWoken() {
-    if (wakeup.getAndSet(false)) {
+    if (!closing && (wakeup.getAndSet(false) || (waitingToClose > 0 && calls == 1))) {
       throw new WakeupException();
+    }
+    if (Thread.currentThread().isInterrupted()) {
+      throw new MillraceException(
+          ErrorCode.NETWORK_EXCEPTION,
+          "the consumer's thread was interrupted",
+          new InterruptedException());
     }
   }
 
@@ -115,7 +169,7 @@ final class ReadGate {
    *
    * @param meanwhile runs between waits, under the lock: consumes the events that would end the
    *     next wait
-   * @param interruptible whether {@link #wakeup} ends it
+   * @param interruptible whether {@link #throwIfWoken} ends it
    * @return whether it is done
    */
   boolean await(
@@ -130,8 +184,10 @@ final class ReadGate {
       meanwhile.run();
       if (interruptible) {
         throwIfWoken();
+        waitWithoutLock(left);
+      } else {
+        Interrupts.suspendFor(() -> waitWithoutLock(left));
       }
-      waitWithoutLock(left);
     }
     return true;
   }
@@ -151,8 +207,6 @@ final class ReadGate {
       events.await(nanos);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new MillraceException(
-          ErrorCode.NETWORK_EXCEPTION, "interrupted while waiting for records", interrupted);
     } finally {
       lock.lock();
     }

@@ -29,6 +29,7 @@ final class Readers<K, V> {
   private final RecordReader<K, V> reader;
   private final Assignment assignment;
   private final @Nullable GroupReader group;
+  private final LastPoll lastPoll = new LastPoll();
   private @Nullable RecordSubscription<K, V> subscription;
   private @Nullable RecordProcessing<K, V> processing;
 
@@ -43,6 +44,10 @@ final class Readers<K, V> {
     this.reader = reader;
     this.assignment = assignment;
     this.group = group;
+  }
+
+  LastPoll lastPoll() {
+    return lastPoll;
   }
 
   void requireNone() {
@@ -94,6 +99,7 @@ final class Readers<K, V> {
           if (records == null) {
             records = found.isEmpty() ? new ArrayList<>(Math.min(most, 512)) : new ArrayList<>();
             found.put(cursor.partition, records);
+            lastPoll.add(cursor, record.offset());
           }
           records.add(record);
           count++;
@@ -132,14 +138,19 @@ final class Readers<K, V> {
   Flow.Publisher<ConsumerRecord<K, V>> publisher(Executor executor) {
     return subscriber -> {
       Objects.requireNonNull(subscriber, "subscriber");
+      Stream stream = new Stream();
       RecordSubscription<K, V> fresh =
-          new RecordSubscription<>(subscriber, executor, new Stream(), this::ended);
+          new RecordSubscription<>(subscriber, executor, stream, former -> ended(former, stream));
       boolean isTaken;
       gate.lock();
       try {
         isTaken = subscription != null || processing != null || gate.isBusy() || gate.isClosed();
         if (!isTaken) {
           subscription = fresh;
+          lastPoll.forget();
+          if (group != null) {
+            group.progress(stream);
+          }
           back();
           events.listen(fresh::somethingChanged);
         }
@@ -156,10 +167,14 @@ final class Readers<K, V> {
     };
   }
 
-  private void ended(RecordSubscription<K, V> former) {
+  private void ended(RecordSubscription<K, V> former, Stream stream) {
     gate.lock();
     try {
+      stream.delivered();
       if (subscription == former) {
+        if (group != null) {
+          group.progress(null);
+        }
         subscription = null;
         events.listen(null);
         away();
@@ -172,6 +187,7 @@ final class Readers<K, V> {
   Processing process(Executor executor, int queued, RecordHandler<K, V> handler) {
     RecordProcessing<K, V> fresh = new RecordProcessing<>(new Host(), executor, queued, handler);
     processing = fresh;
+    lastPoll.forget();
     back();
     if (group != null) {
       group.progress(fresh);
@@ -211,7 +227,41 @@ final class Readers<K, V> {
   }
 
   /** One record after another; asking for the next one completes the previous one. */
-  private final class Stream implements RecordSubscription.Source<K, V> {
+  private final class Stream implements RecordSubscription.Source<K, V>, Progress {
+    private @Nullable ConsumerRecord<K, V> delivering;
+    private @Nullable Thread deliverer;
+    private @Nullable CompletableFuture<Void> awaited;
+
+    private void delivered() {
+      delivering = null;
+      if (awaited != null) {
+        awaited.complete(null);
+        awaited = null;
+      }
+    }
+
+    /** The record in another thread's {@code onNext}, while this thread leaves the group. */
+    private @Nullable ConsumerRecord<K, V> unfinished() {
+      return isOver() && deliverer != Thread.currentThread() ? delivering : null;
+    }
+
+    @Override
+    public @Nullable OffsetAndMetadata of(PartitionCursor cursor) {
+      ConsumerRecord<K, V> record = unfinished();
+      return record != null && record.topicPartition().equals(cursor.partition)
+          ? new OffsetAndMetadata(record.offset())
+          : HANDED_OVER.of(cursor);
+    }
+
+    @Override
+    public CompletableFuture<Void> quiesce(Collection<TopicPartition> partitions) {
+      if (unfinished() == null) {
+        return HANDED_OVER.quiesce(partitions);
+      }
+      awaited = new CompletableFuture<>();
+      return awaited;
+    }
+
     /** Whether the consumer is being closed or is leaving the group. */
     private boolean isOver() {
       return gate.isClosed() || (group != null && group.isLeaving());
@@ -221,6 +271,7 @@ final class Readers<K, V> {
     public void attend() {
       gate.lock();
       try {
+        delivered();
         if (!isOver()) {
           back();
           Readers.this.attend();
@@ -234,7 +285,7 @@ final class Readers<K, V> {
     public void putBack(ConsumerRecord<K, V> record) {
       gate.lock();
       try {
-        if (!isOver() && assignment.partitions().contains(record.topicPartition())) {
+        if (!gate.isClosed() && assignment.partitions().contains(record.topicPartition())) {
           assignment.seek(List.of(record.topicPartition()), StartAt.offset(record.offset()));
         }
       } finally {
@@ -246,6 +297,7 @@ final class Readers<K, V> {
     public @Nullable ConsumerRecord<K, V> next() {
       gate.lock();
       try {
+        delivered();
         if (isOver()) {
           return null;
         }
@@ -254,6 +306,8 @@ final class Readers<K, V> {
         ConsumerRecord<K, V> record = mayRead() ? reader.next() : null;
         if (record != null) {
           away();
+          delivering = record;
+          deliverer = Thread.currentThread();
         }
         return record;
       } catch (MillraceException failure) {

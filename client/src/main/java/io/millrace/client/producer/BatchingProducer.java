@@ -11,6 +11,7 @@ import io.millrace.client.Serializer;
 import io.millrace.client.Transaction;
 import io.millrace.client.TransactionBody;
 import io.millrace.client.cluster.ClientRuntime;
+import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.Inbox;
 import io.millrace.concurrent.Timeouts;
 import io.millrace.protocol.ErrorCode;
@@ -219,6 +220,10 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
   }
 
   // for transactions
+
+  Clock clock() {
+    return runtime.clock();
+  }
 
   ProducerConfig config() {
     return config;

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,9 @@ final class OpenTransaction<K, V> implements Transaction<K, V>, SendCallback {
   private final AtomicLong unfinished = new AtomicLong();
 
   private final CompletableFuture<Void> over = new CompletableFuture<>();
-  private volatile boolean ended;
+
+  /** Set by the one call that ends the transaction, because a close can race with a commit. */
+  private final AtomicBoolean ended = new AtomicBoolean();
 
   /**
    * @param onEnd runs when another transaction can begin
@@ -140,16 +143,21 @@ final class OpenTransaction<K, V> implements Transaction<K, V>, SendCallback {
   }
 
   private void requireOpen() {
-    if (ended) {
-      throw new IllegalStateException("the transaction has ended; begin another one");
+    if (ended.get()) {
+      throw alreadyEnded();
     }
+  }
+
+  private static IllegalStateException alreadyEnded() {
+    return new IllegalStateException("the transaction has ended; begin another one");
   }
 
   @Override
   public void commit() {
     producer.requireOtherThread("commit()");
-    requireOpen();
-    ended = true;
+    if (ended.getAndSet(true)) {
+      throw alreadyEnded();
+    }
     List<CompletableFuture<?>> parts = new ArrayList<>(offsets);
     parts.add(producer.flushAsync());
     CompletableFuture<Void> complete =
@@ -185,17 +193,15 @@ final class OpenTransaction<K, V> implements Transaction<K, V>, SendCallback {
 
   /** Aborts, or waits for the end that another thread has begun. */
   void abortOrAwait(long nanos) {
-    if (ended) {
-      over.copy().completeOnTimeout(null, nanos, TimeUnit.NANOSECONDS).join();
-    } else {
-      abort(nanos);
-    }
+    abort(nanos);
+    over.copy().completeOnTimeout(null, nanos, TimeUnit.NANOSECONDS).join();
   }
 
   private void abort(long nanos) {
-    if (!ended) {
+    if (!ended.get()) {
       producer.requireOtherThread("abort()");
-      ended = true;
+    }
+    if (!ended.getAndSet(true)) {
       rollBack(
           new MillraceException(ErrorCode.INVALID_TXN_STATE, "the transaction was aborted"), nanos);
     }

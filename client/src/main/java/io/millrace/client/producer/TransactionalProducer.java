@@ -125,6 +125,7 @@ public final class TransactionalProducer<K, V> implements Producer<K, V> {
 
   @Override
   public void close(Duration timeout) {
+    long deadline = producer.clock().monotonicNanos() + Timeouts.nanos(timeout);
     OpenTransaction<K, V> current = open.get();
     if (current != null && !producer.isOnLoop()) {
       try {
@@ -136,6 +137,6 @@ public final class TransactionalProducer<K, V> implements Producer<K, V> {
             notAborted.getMessage());
       }
     }
-    producer.close(timeout);
+    producer.close(Duration.ofNanos(deadline - producer.clock().monotonicNanos()));
   }
 }

@@ -85,12 +85,8 @@ public final class ShareQueue<K, V> implements Queue<K, V> {
       stopRequested.thenRun(() -> runtime.cluster().runOnLoop(receiver::stop));
       await(receiver.ended());
     } finally {
-      boolean interrupted = Thread.interrupted();
       runtime.end();
       runtime.awaitEnd();
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
     }
   }
 

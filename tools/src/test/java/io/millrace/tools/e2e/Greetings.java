@@ -27,11 +27,13 @@ public class Greetings {
             .bootstrapServers(bootstrap)
             .groupId("readers")
             .offsetReset(OffsetReset.EARLIEST)
+            .autoCommit(false)
             .build()) {
       consumer.subscribe(List.of("greetings"));
       for (var record : consumer.poll(Duration.ofSeconds(5))) {
         System.out.println(record.key() + ": " + record.value());
       }
-    } // commits the offsets and leaves the group
+      consumer.commitSync(); // not reached if the loop throws, so its records come again
+    }
   }
 }
