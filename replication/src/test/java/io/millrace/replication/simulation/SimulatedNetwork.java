@@ -61,7 +61,6 @@ final class SimulatedNetwork {
 
   void healAll() {
     cuts.clear();
-    refusing.clear();
   }
 
   /**

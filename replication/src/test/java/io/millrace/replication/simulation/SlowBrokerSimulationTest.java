@@ -124,7 +124,7 @@ class SlowBrokerSimulationTest {
           cluster.time().runFor(25 * SECOND);
           assertThat(states(cluster).get(0).isr()).containsOnly(2, 3);
 
-          cluster.network().healAll();
+          cluster.network().refuse(1, from -> false);
           cluster
               .time()
               .runUntil("leads again", () -> states(cluster).get(0).leader() == 1, 45 * SECOND);
@@ -145,7 +145,7 @@ class SlowBrokerSimulationTest {
           cluster.time().runFor(15 * SECOND);
 
           assertThat(states(cluster).get(0).isr()).containsOnly(2, 3);
-          cluster.network().healAll();
+          cluster.network().refuse(1, from -> false);
           cluster.time().runFor(30 * SECOND);
         });
   }
