@@ -17,8 +17,6 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -45,13 +43,15 @@ class ReleaseDataTest {
     "292c6e8,1,kill",
     "292c6e8,3,stop",
     "292c6e8,3,kill",
-    "bea99cb,1,kill"
+    "bea99cb,1,kill",
+    "42c2daba,1,stop",
+    "42c2daba,3,kill"
   })
   void dataOfARelease_opensWhole(String release, int count, String ending) throws Exception {
-    List<Properties> configs = unpack(release + "-" + count + "-" + ending, count);
-    assertOpensWhole(configs);
+    ReleaseArchive archive = unpack(release + "-" + count + "-" + ending, count);
+    assertOpensWhole(archive);
     if (count == 1) {
-      assertOpensWhole(configs);
+      assertOpensWhole(archive);
     }
   }
 
@@ -70,7 +70,7 @@ class ReleaseDataTest {
     assertThat(steps).contains(Path.of("meta.properties"));
 
     for (int done = 0; done < steps.size(); done++) {
-      List<Properties> configs = unpack("292c6e8-1-kill", 1);
+      ReleaseArchive archive = unpack("292c6e8-1-kill", 1);
       Files.move(data.resolve(METADATA), directory.resolve("metadata-" + done));
       for (Path file : files(upgraded)) {
         if (file.startsWith(METADATA) || steps.subList(0, done).contains(file)) {
@@ -82,7 +82,7 @@ class ReleaseDataTest {
       byte[] next = Files.readAllBytes(upgraded.resolve(steps.get(done)));
       Files.write(data.resolve(steps.get(done) + ".tmp"), Arrays.copyOf(next, next.length / 2));
 
-      assertThatCode(() -> assertOpensWhole(configs))
+      assertThatCode(() -> assertOpensWhole(archive))
           .as("cut at %s", steps.get(done))
           .doesNotThrowAnyException();
       Files.move(data, directory.resolve("cut-" + done));
@@ -92,7 +92,7 @@ class ReleaseDataTest {
   @Test
   void nodeThatNeverJoins_leavesTheFilesOfTheFirstReleaseAlone() throws Exception {
     Path data = directory.resolve("node-1");
-    Properties config = unpack("292c6e8-3-stop", 3).get(0);
+    Properties config = unpack("292c6e8-3-stop", 3).configs().get(0);
     Path old = Files.move(data, directory.resolve("old"));
     unpack("292c6e8-3-stop", 3);
     CompletableFuture<String> waiting = new CompletableFuture<>();
@@ -148,9 +148,8 @@ class ReleaseDataTest {
   }
 
   /** Starts the nodes, checks their content, and kills them. */
-  private static void assertOpensWhole(List<Properties> configs) throws Exception {
-    List<CompletableFuture<Node>> nodes =
-        configs.stream().map(config -> Node.start(NodeConfig.from(config))).toList();
+  private static void assertOpensWhole(ReleaseArchive archive) throws Exception {
+    List<CompletableFuture<Node>> nodes = archive.start();
     try {
       nodes.forEach(TestNodes::await);
       Map<String, Object> client =
@@ -208,28 +207,7 @@ class ReleaseDataTest {
     }
   }
 
-  /** Returns the configurations of the nodes. */
-  private List<Properties> unpack(String name, int count) throws IOException {
-    try (var zip =
-        new ZipInputStream(
-            Files.newInputStream(Path.of("src/test/resources/releases", name + ".zip")))) {
-      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-        Path path = directory.resolve(entry.getName());
-        if (entry.isDirectory()) {
-          Files.createDirectories(path);
-        } else {
-          Files.copy(zip, path, StandardCopyOption.REPLACE_EXISTING);
-        }
-      }
-    }
-    for (int id = 1; count > 1 && id <= count; id++) {
-      // The stored ports may be taken. A voter adopts new ones if they differ from those in this
-      // file.
-      Files.writeString(
-          directory.resolve("node-" + id + "/__metadata/configured-voters"),
-          "1@localhost:1\n2@localhost:2\n3@localhost:3\n");
-    }
-
-    return TestNodes.cluster(directory, count);
+  private ReleaseArchive unpack(String name, int count) throws IOException {
+    return ReleaseArchive.unpack(name, count, directory);
   }
 }

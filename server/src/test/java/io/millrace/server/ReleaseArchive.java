@@ -1,0 +1,74 @@
+package io.millrace.server;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.server.config.NodeConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+
+/**
+ * The unpacked data directories that a release wrote with {@code releases/make-data.py}. Nodes
+ * start on them just after they were written, so that nothing in them expires as the archive gets
+ * older.
+ */
+record ReleaseArchive(List<Properties> configs, Clock clock) {
+  /** A zip file rounds its times down to two seconds. */
+  private static final long DOWNTIME_MILLIS = 2_000;
+
+  static ReleaseArchive unpack(String name, int nodes, Path directory) throws IOException {
+    long writtenMillis = 0;
+    try (var zip =
+        new ZipInputStream(
+            Files.newInputStream(Path.of("src/test/resources/releases", name + ".zip")))) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        Path path = directory.resolve(entry.getName());
+        if (entry.isDirectory()) {
+          Files.createDirectories(path);
+        } else {
+          Files.copy(zip, path, StandardCopyOption.REPLACE_EXISTING);
+          Instant written = entry.getTimeLocal().toInstant(ZoneOffset.UTC);
+          Files.setLastModifiedTime(path, FileTime.from(written));
+          writtenMillis = Math.max(writtenMillis, written.toEpochMilli());
+        }
+      }
+    }
+    for (int id = 1; nodes > 1 && id <= nodes; id++) {
+      // The stored ports may be taken. A voter adopts new ones if they differ from those in this
+      // file.
+      Files.writeString(
+          directory.resolve("node-" + id + "/__metadata/configured-voters"),
+          "1@localhost:1\n2@localhost:2\n3@localhost:3\n");
+    }
+    return new ReleaseArchive(
+        TestNodes.cluster(directory, nodes),
+        new ShiftedClock(writtenMillis + DOWNTIME_MILLIS - Clock.system().wallMillis()));
+  }
+
+  List<CompletableFuture<Node>> start() {
+    NodeEnvironment environment = NodeEnvironment.embedded().withClock(clock);
+    return configs.stream()
+        .map(config -> Node.start(NodeConfig.from(config), NodeProgress.SILENT, environment))
+        .toList();
+  }
+
+  private record ShiftedClock(long shiftMillis) implements Clock {
+    @Override
+    public long monotonicNanos() {
+      return Clock.system().monotonicNanos();
+    }
+
+    @Override
+    public long wallMillis() {
+      return Clock.system().wallMillis() + shiftMillis;
+    }
+  }
+}
