@@ -1,5 +1,6 @@
 package io.millrace.concurrent;
 
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,10 @@ import org.slf4j.LoggerFactory;
  * for all kinds at once. As memory fills up, newcomers are refused first, then the growth of what
  * exists, and last the loading of stored state.
  *
+ * <p>A full budget still has a reserve, so that the user who filled it does not lock out the
+ * others. A user is admitted while it has less than what is left of the reserve. So the largest
+ * users are refused first, and none can take all of it.
+ *
  * <p>Checking and counting are separate steps, because stored state must load even if it is over
  * the limit. Threads that check at the same time can exceed the limit by one addition each.
  */
@@ -22,11 +27,13 @@ public final class HeapBudget {
   private static final int GUARANTEED_PERCENT = 2;
 
   private static final int POOL_PERCENT_TO_GROW = 110;
+  private static final int POOL_PERCENT_WITH_RESERVE = 115;
   private static final int POOL_PERCENT_TO_LOAD = 120;
 
   private final @Nullable HeapBudget pool;
   private final String name;
   private final long limit;
+  private final BudgetUsers users;
   private final AtomicLong used = new AtomicLong();
   private final AtomicLong refused = new AtomicLong();
   private final AtomicBoolean warned = new AtomicBoolean();
@@ -40,6 +47,7 @@ public final class HeapBudget {
     this.pool = pool;
     this.name = name;
     this.limit = limitBytes;
+    this.users = new BudgetUsers(limitBytes / 100);
   }
 
   public static HeapBudget unlimited() {
@@ -63,6 +71,22 @@ public final class HeapBudget {
     return bytes <= free();
   }
 
+  /**
+   * Whether the bytes fit into the budget, or into the part of its reserve that the user may take.
+   */
+  public boolean hasRoomFor(BudgetUser user, long bytes) {
+    return hasRoomFor(bytes) || usedBy(user) + bytes <= reserve();
+  }
+
+  /**
+   * What is left for small users of a full budget: a quarter of the limit at first. It does not
+   * shrink when the largest user alone grows beyond the limit.
+   */
+  public long reserve() {
+    long excess = Math.max(0, used() - Math.max(limit, usedByLargest()));
+    return Math.min(limit / 4 - excess, freeInPool(POOL_PERCENT_WITH_RESERVE));
+  }
+
   /** Existing clients may use twice the limit, because a node takes over those of failed nodes. */
   public boolean hasRoomToGrow(long bytes) {
     return (used() + bytes) / 2 <= limit && bytes <= freeInPool(POOL_PERCENT_TO_GROW);
@@ -83,9 +107,17 @@ public final class HeapBudget {
     return counted(hasRoomFor(bytes));
   }
 
+  public boolean admitsNew(BudgetUser user, long bytes) {
+    return counted(hasRoomFor(user, bytes));
+  }
+
   /** Like {@link #hasRoomToGrow}, and counts a refusal. What does not grow is always admitted. */
   public boolean admitsGrowth(long bytes) {
     return bytes <= 0 || counted(hasRoomToGrow(bytes));
+  }
+
+  public boolean admitsGrowth(BudgetUser user, long bytes) {
+    return bytes <= 0 || counted(hasRoomToGrow(bytes) || hasRoomFor(user, bytes));
   }
 
   private boolean counted(boolean admitted) {
@@ -103,9 +135,18 @@ public final class HeapBudget {
         + used()
         + " bytes are in use, and the limit is "
         + (used() + free())
+        + largestUser()
+            .map(user -> "; its largest user is " + user + " with " + usedBy(user) + " bytes")
+            .orElse("")
         + "; "
         + remedy
         + " or raise MILLRACE_HEAP";
+  }
+
+  /** Like {@link #add(long)}, and charges them to a user. */
+  public void add(BudgetUser user, long bytes) {
+    attribute(user, bytes);
+    add(bytes);
   }
 
   /** Counts bytes, also beyond the limit. A negative number releases them. */
@@ -123,9 +164,16 @@ public final class HeapBudget {
     } else if (total >= limit - limit / 5 && warned.compareAndSet(false, true)) {
       log()
           .warn(
-              "memory budget is at least 80% full: budget={} usedBytes={} limitBytes={};"
+              "memory budget is at least 80% full: budget={} usedBytes={} limitBytes={} largestUser={};"
                   + " raise MILLRACE_HEAP or see docs/limits.md",
-              name, total, limit);
+              name, total, limit, largestName());
+    }
+  }
+
+  /** Charges a user for bytes that are counted separately. */
+  public void attribute(BudgetUser user, long bytes) {
+    if (bytes != 0) {
+      users.add(user, bytes);
     }
   }
 
@@ -135,15 +183,49 @@ public final class HeapBudget {
     if (Long.bitCount(count) == 1) {
       log()
           .warn(
-              "memory budget is full: budget={} usedBytes={} refused={}; raise MILLRACE_HEAP or see docs/limits.md",
+              "memory budget is full: budget={} usedBytes={} refused={} largestUser={}; raise MILLRACE_HEAP or see docs/limits.md",
               name,
               used(),
-              count);
+              count,
+              largestName());
     }
   }
 
   public long used() {
     return used.get();
+  }
+
+  public long usedBy(BudgetUser user) {
+    return users.bytesOf(user);
+  }
+
+  /** Empty if no user is {@linkplain #isNotable notable}. */
+  public Optional<BudgetUser> largestUser() {
+    return users.largest();
+  }
+
+  /** Whether a user has at least a hundredth of the limit. */
+  public boolean isNotable(BudgetUser user) {
+    return users.isNotable(user);
+  }
+
+  /**
+   * Whether a user should be among the first to give up idle state. If none stands out, all are.
+   */
+  public boolean isAmongLargest(BudgetUser user) {
+    return usedBy(user) >= usedByLargest() / 2;
+  }
+
+  private long usedByLargest() {
+    return largestUser().map(this::usedBy).orElse(0L);
+  }
+
+  private String largestName() {
+    return largestUser().map(BudgetUser::toString).orElse("none");
+  }
+
+  public String name() {
+    return name;
   }
 
   public long limit() {
