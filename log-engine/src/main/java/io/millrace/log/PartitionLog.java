@@ -86,6 +86,17 @@ public interface PartitionLog {
   /** The producers that the log remembers, in no order. */
   List<ProducerState> producers();
 
+  /** Producers that have written nothing from this offset on have expired. Any thread. */
+  default long producerHorizon() {
+    return 0;
+  }
+
+  /**
+   * Forgets the producers that have expired in the log that this one copies. Call it after each
+   * {@link #appendAsFollower}, with that log's {@link #producerHorizon}.
+   */
+  default void followProducerHorizon(long horizon) {}
+
   /**
    * Notes that a batch of an idempotent producer was refused and will be sent again. Later batches
    * of the producer then wait for it.

@@ -2,6 +2,7 @@ package io.millrace.log;
 
 import io.millrace.concurrent.ManualClock;
 import io.millrace.concurrent.ManualLoop;
+import io.millrace.concurrent.ShiftedClock;
 import io.millrace.config.TopicConfigs;
 import io.millrace.config.TopicValues;
 import io.millrace.log.directory.DirectoryLogManager;
@@ -27,6 +28,10 @@ final class LogFixture {
   final ManualLoop appendLoop = new ManualLoop("append", clock);
   final ManualLoop flushLoop = new ManualLoop("flush", clock);
   final ManualLoop cleanerLoop = new ManualLoop("cleaner", clock);
+
+  /** What the logs see of {@link #clock}. */
+  final ShiftedClock nodeClock = new ShiftedClock(clock);
+
   Executor readers = Runnable::run;
   LogManagerConfig managerConfig = LogManagerConfig.DEFAULT;
 
@@ -103,7 +108,7 @@ final class LogFixture {
                 List.of(cleanerLoop),
                 cleanerLoop,
                 task -> readers.execute(task))),
-        clock);
+        nodeClock);
   }
 
   /** Runs all due tasks on all loops. */

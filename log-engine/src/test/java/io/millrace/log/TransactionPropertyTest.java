@@ -102,13 +102,13 @@ final class TransactionPropertyTest {
           compacted
               ? CompactedLog.open("segment.bytes", "700", "delete.retention.ms", "300")
               : new LogFixture("segment.bytes", "700", "index.interval.bytes", "90");
-      if (random.nextBoolean()) { // checkpoints while segments are rolled
+      if (random.nextBoolean()) { // checkpoints and producer snapshots while segments are rolled
         LogManagerConfig node = fixture.managerConfig;
         fixture.managerConfig =
             new LogManagerConfig(
                 node.defaults(),
                 node.tailCacheBytes(),
-                node.producers(),
+                new ProducerExpiration(Long.MAX_VALUE, 20),
                 node.retentionCheckIntervalMs(),
                 20,
                 node.cleaner());

@@ -285,6 +285,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     if (data.records().sizeInBytes() > 0 && !append(data.records())) {
       return false;
     }
+    log.followProducerHorizon(data.producerHorizon());
     leadersHighWatermark = data.highWatermark();
     leadersLogStart = data.logStartOffset();
     return true;

@@ -290,7 +290,7 @@ final class DirectoryOpener {
               checkpointLost ? checkpointCopy.get(name) : known,
               durableEnd,
               clock.wallMillis());
-      runtime.catalog().adopt(id, config.defaults(), recovery.recover());
+      runtime.catalog().adopt(id, config.defaults(), recovery.recover(config.producers().budget()));
       return true;
     } catch (DiskFullException e) {
       throw e; // nothing is wrong with the log

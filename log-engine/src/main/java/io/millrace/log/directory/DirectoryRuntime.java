@@ -343,7 +343,9 @@ final class DirectoryRuntime implements LogHost {
   void start() {
     scheduleCheckpoint();
     scheduleRetention();
-    scheduleProducerExpiration();
+    new ProducerExpiry(
+            config.producers(), clock, appendLoop, this::logs, () -> isOnline() && !stopped)
+        .start();
     scheduleJournalErasure();
     cleaner.start();
     scrubber.start();
@@ -410,20 +412,6 @@ final class DirectoryRuntime implements LogHost {
           }
         },
         TimeUnit.MILLISECONDS.toNanos(config.retentionCheckIntervalMs()));
-  }
-
-  private void scheduleProducerExpiration() {
-    appendLoop.schedule(
-        () -> {
-          if (isOnline() && !stopped) {
-            long now = clock.wallMillis();
-            logs()
-                .forEach(
-                    log -> log.expireProducers(now, config.producers().expirationMs().getAsLong()));
-            scheduleProducerExpiration();
-          }
-        },
-        TimeUnit.MILLISECONDS.toNanos(config.producers().checkIntervalMs()));
   }
 
   void retain() {

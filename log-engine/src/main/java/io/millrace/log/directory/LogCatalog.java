@@ -129,7 +129,7 @@ final class LogCatalog {
 
   private LogState stateOf(
       TopicPartitionId id, LogConfig logConfig, LogRecovery.RecoveredLog recovered) {
-    recovered.producers().memory().countIn(producerBudget);
+    recovered.producers().memory().countIn(producerBudget, id.topic());
     return new LogState(id, storage, clock, logConfig, recovered, new LogTail(tails));
   }
 
@@ -447,7 +447,7 @@ final class LogCatalog {
   private LogRecovery.RecoveredLog recover(OffsetsCheckpoint.Entry known, LogConfig logConfig)
       throws IOException {
     return new LogRecovery(storage, known.id(), logConfig, false, known, 0, clock.wallMillis())
-        .recover();
+        .recover(producerBudget);
   }
 
   /**

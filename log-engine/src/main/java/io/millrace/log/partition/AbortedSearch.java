@@ -1,7 +1,6 @@
 package io.millrace.log.partition;
 
 import io.millrace.log.AbortedTransaction;
-import io.millrace.log.producer.ProducerStateTable;
 import io.millrace.log.segment.AbortedIndex;
 import io.millrace.log.segment.Segment;
 import java.io.IOException;
@@ -71,18 +70,15 @@ final class AbortedSearch {
     state.recent.forgetBefore(segment.nextOffset());
     List<Segment> upToIt = new ArrayList<>(state.segments.snapshot());
     upToIt.removeIf(other -> other.baseOffset() > segment.baseOffset());
-    ProducerStateTable producers = new ProducerStateTable();
-    producers.replicatedTo(Long.MAX_VALUE);
+
     AbortedIndex found =
-        ProducerReplay.replay(
+        ProducerReplay.findAborted(
             state.storage,
             state.directory(),
             state.producerSnapshots().stream()
                 .filter(offset -> offset <= segment.baseOffset())
                 .toList(),
             upToIt,
-            producers,
-            0,
             0);
     segment.aborted().cache(found);
     return found;

@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,7 @@ public final class FlushUnit {
   private final List<IndexToStore> indexes = new ArrayList<>(0);
   private final List<Snapshot> snapshots = new ArrayList<>(0);
   private byte @Nullable [] epochs;
+  private @Nullable LongPredicate isSuperseded;
   private boolean namesChanged;
   private boolean directoryNew;
 
@@ -71,6 +73,15 @@ public final class FlushUnit {
   void producers(long offset, byte[] bytes) {
     snapshots.add(new Snapshot(offset, bytes));
     namesChanged = true;
+  }
+
+  boolean hasSnapshot() {
+    return !snapshots.isEmpty();
+  }
+
+  /** Has the producer snapshots at some offsets deleted, except for the newest of them. */
+  void supersedeSnapshots(LongPredicate offsets) {
+    isSuperseded = offsets;
   }
 
   void epochs(byte[] bytes) {
@@ -206,8 +217,25 @@ public final class FlushUnit {
           AtomicFile.join(directory, SegmentFiles.name(snapshot.offset(), SegmentFiles.PRODUCERS));
       AtomicFile.updateUnsynced(storage, path, snapshot.bytes());
     }
+    if (isSuperseded != null) {
+      deleteSnapshots(storage, isSuperseded);
+    }
     if (epochs != null) {
       AtomicFile.updateUnsynced(storage, AtomicFile.join(directory, EPOCHS_FILE), epochs);
+    }
+  }
+
+  /** The newest stays, because a truncation or a power cut can take its successor. */
+  private void deleteSnapshots(LogStorage storage, LongPredicate offsets) throws IOException {
+    long[] found =
+        storage.list(directory).stream()
+            .mapToLong(name -> SegmentFiles.offsetOf(name, SegmentFiles.PRODUCERS))
+            .filter(offset -> offset >= 0 && offsets.test(offset))
+            .sorted()
+            .toArray();
+    for (int i = 0; i < found.length - 1; i++) {
+      storage.delete(
+          AtomicFile.join(directory, SegmentFiles.name(found[i], SegmentFiles.PRODUCERS)));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.log.partition;
 
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.log.LogConfig;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.directory.LogScrubber;
@@ -99,6 +100,7 @@ public final class LogRecovery {
   /** As the last flush before a crash wrote them; newer ones can be missing. */
   private LeaderEpochs flushedEpochs = LeaderEpochs.EMPTY;
 
+  private HeapBudget producerBudget = HeapBudget.unlimited();
   private long walkedTo;
   private long gapBeforeEnd = -1;
   private @Nullable LogDamage damage;
@@ -143,6 +145,12 @@ public final class LogRecovery {
         closeSegments();
       }
     }
+  }
+
+  /** Like {@link #recover()}, with a bound on the producers that are replayed. */
+  public RecoveredLog recover(HeapBudget producers) throws IOException {
+    producerBudget = producers;
+    return recover();
   }
 
   private void closeSegments() {
@@ -563,14 +571,19 @@ public final class LogRecovery {
     }
     ProducerStateTable producers = new ProducerStateTable();
     producers.replicatedTo(Math.min(checkpoint.highWatermark(), logEnd));
-    ProducerReplay.rebuild(
-        storage,
-        directory,
-        usable,
-        segments,
-        producers,
-        Math.min(checkpoint.cleanedTo(), logEnd),
-        nowMs);
+    producers.memory().countIn(producerBudget, checkpoint.id().topic());
+    try {
+      ProducerReplay.rebuild(
+          storage,
+          directory,
+          usable,
+          segments,
+          producers,
+          Math.min(checkpoint.cleanedTo(), logEnd),
+          nowMs);
+    } finally {
+      producers.memory().release(); // the log may never go into service
+    }
     return producers;
   }
 }

@@ -44,16 +44,34 @@ final class ProducerReplay {
       long nowMs)
       throws IOException {
     Segment last = segments.get(segments.size() - 1);
-    if (last.aborted().read() != null) {
-      replay(storage, directory, snapshots, segments, table, cleanedTo, nowMs);
-      return;
-    }
     List<Long> before = snapshots.stream().filter(offset -> offset <= last.baseOffset()).toList();
-    last.aborted().keep(replay(storage, directory, before, segments, table, cleanedTo, nowMs));
+    AbortedIndex found = replay(storage, directory, snapshots, segments, table, cleanedTo, nowMs);
+    if (last.aborted().read() == null) {
+      boolean sawWholeSegment = before.size() == snapshots.size();
+      last.aborted()
+          .keep(
+              sawWholeSegment
+                  ? found
+                  : findAborted(storage, directory, before, segments, cleanedTo));
+    }
+  }
+
+  /** Like {@link #replay}, but keeps only the open transactions in memory. */
+  static AbortedIndex findAborted(
+      LogStorage storage,
+      String directory,
+      List<Long> snapshots,
+      List<Segment> segments,
+      long cleanedTo)
+      throws IOException {
+    ProducerStateTable open = new ProducerStateTable();
+    open.replicatedTo(Long.MAX_VALUE);
+    open.forgetBefore(Long.MAX_VALUE);
+    return replay(storage, directory, snapshots, segments, open, cleanedTo, 0);
   }
 
   /**
-   * Fills the table.
+   * Fills the table. Producers that it has forgotten stay forgotten.
    *
    * @return the transactions aborted by markers in the last segment that come after the snapshot
    */
@@ -66,7 +84,9 @@ final class ProducerReplay {
       long cleanedTo,
       long nowMs)
       throws IOException {
+    long horizon = Math.min(table.horizon(), segments.get(segments.size() - 1).nextOffset());
     long from = load(storage, directory, snapshots, table);
+    table.forgetBefore(horizon);
     Replay replay =
         new Replay(table, from, cleanedTo, segments.get(segments.size() - 1).baseOffset(), nowMs);
     for (Segment segment : segments) {
@@ -128,6 +148,7 @@ final class ProducerReplay {
       }
       if (batch.producerId() >= 0 && batch.baseOffset() >= from) {
         AbortedTransaction ended = table.update(describe(batch), nowMs);
+        table.shedIfOverrun();
         if (ended != null && ended.lastOffset() >= lastSegment) {
           aborted.add(ended);
         }

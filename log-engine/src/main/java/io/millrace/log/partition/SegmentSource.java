@@ -86,6 +86,7 @@ record SegmentSource(SegmentedLog log, LogState state, Segment segment, long end
     upToHere.add(segment);
     ProducerStateTable producers = new ProducerStateTable();
     producers.replicatedTo(Long.MAX_VALUE);
+    producers.forgetBefore(state.producers.horizon());
     ProducerReplay.replay(
         state.storage,
         state.directory(),

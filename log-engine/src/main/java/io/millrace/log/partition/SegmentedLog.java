@@ -588,9 +588,23 @@ public final class SegmentedLog implements PartitionLog {
   }
 
   public void expireProducers(long nowMs, long expirationMs) {
-    if (state.isConfigured) {
-      state.producers.expire(nowMs, expirationMs);
-    }
+    producerUpkeep().expire(nowMs, expirationMs);
+  }
+
+  public LogProducers producerUpkeep() {
+    return new LogProducers(this, state, host);
+  }
+
+  @Override
+  public long producerHorizon() {
+    return state.producers.horizon();
+  }
+
+  @Override
+  public void followProducerHorizon(long horizon) {
+    assert appendLoop.owns("followProducerHorizon");
+    state.producers.forgetBefore(Math.min(horizon, state.nextOffset));
+    state.producers.shedIfOverrun();
   }
 
   public void retain(long nowMs) throws IOException {

@@ -23,6 +23,12 @@ final class ProducerEntry {
   long lastActiveMs;
   long transactionStart = -1;
 
+  /** Of the last batch or marker; -1 if the snapshot of an earlier release does not tell. */
+  long lastOffset = -1;
+
+  /** Whether it has ever remembered more than one batch. Short-lived producers often have not. */
+  boolean isBusy;
+
   /** Of the last batch. Clients choose it, so it does not decide when the entry expires. */
   long lastTimestamp;
 
@@ -89,6 +95,10 @@ final class ProducerEntry {
     return nothingSent && epochStart < offset;
   }
 
+  long heapBytes() {
+    return isBusy ? ProducerMemory.BUSY_PRODUCER_BYTES : ProducerMemory.PRODUCER_BYTES;
+  }
+
   /** Notes the first batch of a producer. */
   void begin(long offset) {
     epochStart = offset;
@@ -114,5 +124,7 @@ final class ProducerEntry {
       batches.removeFirst();
     }
     batches.addLast(sent);
+    isBusy |= batches.size() > 1;
+    lastOffset = sent.lastOffset();
   }
 }

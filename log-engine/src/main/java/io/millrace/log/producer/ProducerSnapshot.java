@@ -20,13 +20,16 @@ import java.util.zip.CRC32C;
  *   decided transactions : int32
  *   decided: firstOffset : int64 | markerOffset : int64
  *   for each entry: lastTimestamp : int64 (optional; earlier releases ignore it)
+ *   horizon : int64 | for each entry: lastOffset : int64 (optional in the same way)
  * </pre>
  *
  * <p>Version 1 has neither coordinator epochs nor decided transactions.
  *
  * @param decided transactions whose markers may not be replicated yet
+ * @param horizon see {@link ProducerStateTable#horizon}
  */
-record ProducerSnapshot(Collection<ProducerEntry> entries, Collection<Decided> decided) {
+record ProducerSnapshot(
+    Collection<ProducerEntry> entries, Collection<Decided> decided, long horizon) {
 
   /** A transaction whose marker is in the log. */
   record Decided(long firstOffset, long markerOffset) {}
@@ -40,9 +43,9 @@ record ProducerSnapshot(Collection<ProducerEntry> entries, Collection<Decided> d
   private static final int DECIDED_BYTES = 8 + 8;
 
   byte[] encode() {
-    int size = HEADER_BYTES + Integer.BYTES + decided.size() * DECIDED_BYTES;
+    int size = HEADER_BYTES + Integer.BYTES + decided.size() * DECIDED_BYTES + Long.BYTES;
     for (ProducerEntry entry : entries) {
-      size += ENTRY_BYTES + Long.BYTES + entry.batches.size() * BATCH_BYTES;
+      size += ENTRY_BYTES + 2 * Long.BYTES + entry.batches.size() * BATCH_BYTES;
     }
     byte[] bytes = new byte[size];
     ByteBuffer out = ByteBuffer.wrap(bytes).position(4).putShort(VERSION).putInt(entries.size());
@@ -61,6 +64,8 @@ record ProducerSnapshot(Collection<ProducerEntry> entries, Collection<Decided> d
       out.putLong(transaction.firstOffset()).putLong(transaction.markerOffset());
     }
     entries.forEach(entry -> out.putLong(entry.lastTimestamp));
+    out.putLong(horizon);
+    entries.forEach(entry -> out.putLong(entry.lastOffset));
     out.putInt(0, checksum(bytes));
     return bytes;
   }
@@ -98,7 +103,12 @@ record ProducerSnapshot(Collection<ProducerEntry> entries, Collection<Decided> d
       if (in.hasRemaining()) {
         entries.forEach(entry -> entry.lastTimestamp = in.getLong());
       }
-      return new ProducerSnapshot(entries, decided);
+      long horizon = 0;
+      if (in.hasRemaining()) {
+        horizon = in.getLong();
+        entries.forEach(entry -> entry.lastOffset = in.getLong());
+      }
+      return new ProducerSnapshot(entries, decided, horizon);
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException(
           "producer snapshot of " + bytes.length + " bytes is truncated", e);

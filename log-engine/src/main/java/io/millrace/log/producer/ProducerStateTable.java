@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 @ConfinedTo("the append loop")
 public final class ProducerStateTable {
 
+  /** {@link #shedIfOverrun} leaves a table with so few producers alone. */
+  private static final int NEVER_SHED = 128;
+
   private final Map<Long, ProducerEntry> entries = new HashMap<>();
   private final TreeSet<Long> openTransactions = new TreeSet<>();
 
@@ -45,8 +50,25 @@ public final class ProducerStateTable {
 
   private final ProducerMemory memory = new ProducerMemory();
 
+  private volatile long horizon;
+  private boolean needsSnapshot;
+
   public ProducerMemory memory() {
     return memory;
+  }
+
+  /**
+   * The offset before which producers have expired: one that has written nothing since is
+   * forgotten, unless its transaction is open. Batches do not say when they were appended, so this
+   * is how a replay or another replica knows which producers to leave out. Any thread.
+   */
+  public long horizon() {
+    return horizon;
+  }
+
+  /** Whether producers have come or gone since the last {@link #takeSnapshot}. */
+  public boolean needsSnapshot() {
+    return needsSnapshot;
   }
 
   /** Checks a batch. Changes no producer. */
@@ -201,9 +223,24 @@ public final class ProducerStateTable {
       entry = new ProducerEntry(batch.producerId(), batch.producerEpoch(), nowMs);
       entry.begin(batch.baseOffset());
       entries.put(batch.producerId(), entry);
-      memory.resize(entries.size());
+      memory.add(entry.heapBytes());
+      needsSnapshot = true;
     }
+    long bytesBefore = entry.heapBytes();
+    AbortedTransaction aborted = apply(entry, batch, nowMs);
+    if (entry.heapBytes() != bytesBefore) {
+      memory.add(entry.heapBytes() - bytesBefore);
+    }
+    if (entry.lastOffset < horizon && entry.transactionStart < 0) {
+      entries.remove(entry.producerId);
+      memory.add(-entry.heapBytes());
+    }
+    return aborted;
+  }
+
+  private @Nullable AbortedTransaction apply(ProducerEntry entry, ProducerBatch batch, long nowMs) {
     entry.lastActiveMs = nowMs;
+    entry.lastOffset = batch.lastOffset();
     entry.lastTimestamp = batch.maxTimestamp();
     entry.advanceEpoch(batch.producerEpoch(), batch.baseOffset());
     if (batch.control()) {
@@ -265,14 +302,64 @@ public final class ProducerStateTable {
 
   /** Forgets producers that were idle for longer than allowed and have no transaction open. */
   public void expire(long nowMs, long expirationMs) {
+    long end = forget(entry -> nowMs - entry.lastActiveMs > expirationMs);
+    if (end > horizon) {
+      // After a change of the clock, the order of the times can differ from that of the offsets.
+      long firstKept = expirable().mapToLong(entry -> entry.lastOffset).min().orElse(end);
+      horizon = Math.max(horizon, Math.min(end, firstKept));
+    }
+  }
+
+  /** Corrects the times of a clock that was ahead, which would keep producers for too long. */
+  public void limitTimesTo(long nowMs) {
+    entries.values().forEach(entry -> entry.lastActiveMs = Math.min(entry.lastActiveMs, nowMs));
+  }
+
+  /** When the producer that expires next was last active; {@link Long#MAX_VALUE} without one. */
+  public long oldestActivityMs() {
+    return expirable().mapToLong(entry -> entry.lastActiveMs).min().orElse(Long.MAX_VALUE);
+  }
+
+  /** Advances the {@link #horizon}. New batches must not be appended below it. */
+  public void forgetBefore(long offset) {
+    if (offset > horizon) {
+      horizon = offset;
+      forget(entry -> 0 <= entry.lastOffset && entry.lastOffset < offset);
+    }
+  }
+
+  /**
+   * Forgets the older half of the producers if the heap is in danger. The last resort for batches
+   * that cannot be refused and come without a horizon, such as those of an earlier release.
+   */
+  public void shedIfOverrun() {
+    if (entries.size() - openTransactions.size() > NEVER_SHED && memory.isOverrun()) {
+      long[] offsets = expirable().mapToLong(entry -> entry.lastOffset).sorted().toArray();
+      long median = offsets[offsets.length / 2];
+      horizon = Math.max(horizon, forget(entry -> entry.lastOffset <= median));
+    }
+  }
+
+  private Stream<ProducerEntry> expirable() {
+    return entries.values().stream().filter(entry -> entry.transactionStart < 0);
+  }
+
+  /** Returns the offset after the last batch of the producers that it has removed. */
+  private long forget(Predicate<ProducerEntry> isOver) {
+    long end = 0;
+    long bytes = 0;
     Iterator<ProducerEntry> each = entries.values().iterator();
     while (each.hasNext()) {
       ProducerEntry entry = each.next();
-      if (entry.transactionStart < 0 && nowMs - entry.lastActiveMs > expirationMs) {
+      if (entry.transactionStart < 0 && isOver.test(entry)) {
         each.remove();
+        end = Math.max(end, entry.lastOffset + 1);
+        bytes += entry.heapBytes();
+        needsSnapshot = true;
       }
     }
-    memory.resize(entries.size());
+    memory.add(-bytes);
+    return end;
   }
 
   /**
@@ -286,7 +373,9 @@ public final class ProducerStateTable {
         decided.stream().allMatch(transaction -> transaction.markerOffset() < offset)
             && entries.values().stream().allMatch(entry -> entry.isKnownBefore(offset));
     if (known) {
+      horizon = Math.min(horizon, offset);
       for (ProducerEntry entry : entries.values()) {
+        entry.lastOffset = Math.min(entry.lastOffset, offset - 1);
         entry.batches.removeIf(sent -> sent.lastOffset() >= offset);
         if (entry.transactionStart >= offset) {
           openTransactions.remove(entry.transactionStart);
@@ -299,7 +388,8 @@ public final class ProducerStateTable {
 
   public void clear() {
     entries.clear();
-    memory.resize(0);
+    memory.clear();
+    horizon = 0;
     openTransactions.clear();
     decided.clear();
   }
@@ -341,7 +431,13 @@ public final class ProducerStateTable {
 
   /** The bytes of a snapshot file. */
   public byte[] encode() {
-    return new ProducerSnapshot(entries.values(), decided).encode();
+    return new ProducerSnapshot(entries.values(), decided, horizon).encode();
+  }
+
+  /** Like {@link #encode}, for a caller that stores the bytes. */
+  public byte[] takeSnapshot() {
+    needsSnapshot = false;
+    return encode();
   }
 
   /**
@@ -359,6 +455,7 @@ public final class ProducerStateTable {
         openTransactions.add(entry.transactionStart);
       }
     }
-    memory.resize(entries.size());
+    horizon = content.horizon();
+    memory.add(entries.values().stream().mapToLong(ProducerEntry::heapBytes).sum());
   }
 }

@@ -69,7 +69,15 @@ final class FetchAnswer {
       memory.release();
       return null;
     }
-    return new FetchedData(asked, memory, data.highWatermark(), data.logStartOffset(), null, false);
+    return new FetchedData(
+        asked,
+        memory,
+        data.highWatermark(),
+        data.logStartOffset(),
+        null,
+        false,
+        false,
+        data.producerHorizon());
   }
 
   private static @Nullable String problemWith(MemoryRecords records) {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param outOfRange whether the leader no longer has the requested offset: the follower restarts at
  *     the leader's log start
  * @param movedToRemote whether it restarts after the uploaded records instead
+ * @param producerHorizon the offset before which the leader's producers have expired
  */
 public record FetchedData(
     FetchPosition position,
@@ -22,7 +23,19 @@ public record FetchedData(
     long logStartOffset,
     @Nullable EpochEnd diverging,
     boolean outOfRange,
-    boolean movedToRemote) {
+    boolean movedToRemote,
+    long producerHorizon) {
+
+  public FetchedData(
+      FetchPosition position,
+      MemoryRecords records,
+      long highWatermark,
+      long logStartOffset,
+      @Nullable EpochEnd diverging,
+      boolean outOfRange,
+      boolean movedToRemote) {
+    this(position, records, highWatermark, logStartOffset, diverging, outOfRange, movedToRemote, 0);
+  }
 
   public FetchedData(
       FetchPosition position,

@@ -9,6 +9,7 @@ import io.millrace.protocol.message.FetchResponse.FetchableTopicResponse;
 import io.millrace.protocol.message.FetchResponse.LeaderIdAndEpoch;
 import io.millrace.protocol.message.FetchResponse.NodeEndpoint;
 import io.millrace.protocol.message.FetchResponse.PartitionData;
+import io.millrace.replication.ReadIsolation;
 import io.millrace.replication.ReadResult;
 import io.millrace.server.network.RequestContext;
 import java.util.ArrayList;
@@ -28,18 +29,18 @@ final class FetchAnswer {
   private final RequestContext context;
   private final PartitionLookup partitions;
   private final @Nullable FetchSession session;
-  private final boolean committedOnly;
+  private final ReadIsolation isolation;
   private final LeaderHints hints;
 
   FetchAnswer(
       RequestContext context,
       PartitionLookup partitions,
       @Nullable FetchSession session,
-      boolean committedOnly) {
+      ReadIsolation isolation) {
     this.context = context;
     this.partitions = partitions;
     this.session = session;
-    this.committedOnly = committedOnly;
+    this.isolation = isolation;
     this.hints =
         new LeaderHints(
             partitions.image(), context.listener(), context.version() >= FIRST_WITH_LEADERS);
@@ -115,9 +116,12 @@ final class FetchAnswer {
             .highWatermark(result.highWatermark())
             .lastStableOffset(result.lastStableOffset())
             .logStartOffset(result.logStartOffset())
-            .abortedTransactions(committedOnly ? aborted(result) : null)
+            .abortedTransactions(isolation == ReadIsolation.COMMITTED ? aborted(result) : null)
             .preferredReadReplica(outcome.nearest())
             .records(result.records());
+    if (isolation == ReadIsolation.LOG_END && outcome.partition() != null && outcome.hasRecords()) {
+      data.producerHorizon(outcome.partition().log().producerHorizon());
+    }
     EpochEnd diverging = result.diverging();
     if (diverging != null && context.version() >= FIRST_WITH_LEADERS) {
       data.divergingEpoch(new EpochEndOffset(diverging.epoch(), diverging.endOffset()));

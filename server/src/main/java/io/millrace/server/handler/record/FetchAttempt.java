@@ -295,9 +295,7 @@ final class FetchAttempt {
   private void answer(List<Outcome> outcomes) {
     context.peer().fetchEnded(clock.monotonicNanos());
     done.complete(
-        Reply.of(
-            new FetchAnswer(context, partitions, session, isolation == ReadIsolation.COMMITTED)
-                .build(outcomes)));
+        Reply.of(new FetchAnswer(context, partitions, session, isolation).build(outcomes)));
   }
 
   private List<Outcome> read() {

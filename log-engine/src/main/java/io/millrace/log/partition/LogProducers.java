@@ -1,0 +1,62 @@
+package io.millrace.log.partition;
+
+import io.millrace.concurrent.BudgetUser;
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.log.producer.ProducerStateTable;
+
+/** Expires the producers of one log, and stores which ones are left. */
+@ConfinedTo("the append loop")
+public final class LogProducers {
+  private final SegmentedLog log;
+  private final LogState state;
+  private final LogHost host;
+
+  LogProducers(SegmentedLog log, LogState state, LogHost host) {
+    this.log = log;
+    this.state = state;
+    this.host = host;
+  }
+
+  /** Who is charged for them. */
+  public BudgetUser user() {
+    return BudgetUser.topic(state.id.topic());
+  }
+
+  /** See {@link ProducerStateTable#oldestActivityMs}. */
+  public long oldestActivityMs() {
+    return state.isConfigured ? state.producers.oldestActivityMs() : Long.MAX_VALUE;
+  }
+
+  /** Does nothing before the metadata are known, because they can set a longer time. */
+  public void expire(long nowMs, long expirationMs) {
+    if (state.isConfigured) {
+      state.producers.limitTimesTo(state.clock.wallMillis());
+      state.producers.expire(nowMs, expirationMs);
+    }
+  }
+
+  public boolean needsSnapshot() {
+    return state.producers.needsSnapshot();
+  }
+
+  /**
+   * Adds a snapshot at the log end to the next flush, unless one is already waiting for the disk.
+   */
+  public void storeSnapshot() {
+    long end = state.nextOffset;
+    // A truncation deletes a snapshot that is being written, and this one could not be rebuilt.
+    boolean isIrreplaceable =
+        state.config.tier().enabled() && end == state.segments.first().baseOffset();
+    if (state.unit.hasSnapshot() || isIrreplaceable) {
+      return;
+    }
+    log.whileServing(
+        () -> {
+          log.writeStaged();
+          state.unit.producers(end, state.producers.takeSnapshot());
+          state.unit.supersedeSnapshots(
+              offset -> offset < end && state.segments.floor(offset).baseOffset() < offset);
+          host.flushSoon(log);
+        });
+  }
+}
