@@ -139,6 +139,12 @@ public interface PartitionLog {
    */
   void advanceLogStart(long offset);
 
+  /**
+   * Sets whether the log leaves retention to its leader, and removes only the records before {@link
+   * #advanceLogStart}. Local copies of uploaded segments expire either way. Any thread.
+   */
+  default void followLogStart(boolean follows) {}
+
   /** Stores the log start on disk, then runs a task on the append loop; not if the disk fails. */
   void storeLogStart(Runnable then);
 

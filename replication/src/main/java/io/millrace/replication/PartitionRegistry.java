@@ -372,6 +372,8 @@ public final class PartitionRegistry implements ImageListener {
   }
 
   private void applyAll(MetadataImage image) {
+    logs.logs().forEach(log -> log.followLogStart(true)); // before they get their retention
+
     Set<TopicPartitionId> expected = new HashSet<>();
     for (TopicImage topic : image.topics().byName()) {
       for (PartitionImage partition : topic.partitions()) {
@@ -608,6 +610,7 @@ public final class PartitionRegistry implements ImageListener {
   }
 
   private ReplicatedPartition attached(Key key, PartitionLog log, int endedEpoch) {
+    log.followLogStart(true); // until it leads
     ReplicatedPartition partition = new ReplicatedPartition(log, context, endedEpoch);
     partition.attach(leadership);
     broken.remove(key);

@@ -296,6 +296,7 @@ final class ReplicaRole {
         log.highWatermark());
     // Publish the new role before the old one ends, so that clients that retry find it.
     role = next;
+    log.followLogStart(leader == null);
     String reason =
         (state.hasLeader() ? "broker " + state.leader() + " is the leader" : "there is no leader")
             + " in leader epoch "
@@ -367,6 +368,7 @@ final class ReplicaRole {
   private void end(RoleSnapshot.Role kind, String reason) {
     PartitionRole before = role;
     tier.onLeadership(null);
+    log.followLogStart(true);
     role = new IdlePartition(new RoleSnapshot(kind, -1, before.leaderEpoch(), List.of()));
     LOG.info(
         "role ends partition={} from={} because={}", log.id(), before.snapshot().role(), reason);

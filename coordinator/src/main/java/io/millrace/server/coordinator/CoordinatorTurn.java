@@ -19,6 +19,7 @@ public final class CoordinatorTurn<R> {
   private final int leaderEpoch;
   private final long nowMillis;
   private final long wallMillis;
+  private final long earliestMillis;
   private final MetadataImage image;
   private final CoordinatorTimer timers;
   private final CoordinatorShard<R> shard;
@@ -29,6 +30,7 @@ public final class CoordinatorTurn<R> {
   private final List<Call<R, ?>> pending = new ArrayList<>();
   private boolean replacesLog;
 
+  /** A turn whose wall clock is not in doubt. */
   public CoordinatorTurn(
       int leaderEpoch,
       long nowMillis,
@@ -36,9 +38,21 @@ public final class CoordinatorTurn<R> {
       MetadataImage image,
       CoordinatorTimer timers,
       CoordinatorShard<R> shard) {
+    this(leaderEpoch, nowMillis, wallMillis, wallMillis, image, timers, shard);
+  }
+
+  CoordinatorTurn(
+      int leaderEpoch,
+      long nowMillis,
+      long wallMillis,
+      long earliestMillis,
+      MetadataImage image,
+      CoordinatorTimer timers,
+      CoordinatorShard<R> shard) {
     this.leaderEpoch = leaderEpoch;
     this.nowMillis = nowMillis;
     this.wallMillis = wallMillis;
+    this.earliestMillis = earliestMillis;
     this.image = image;
     this.timers = timers;
     this.shard = shard;
@@ -57,6 +71,11 @@ public final class CoordinatorTurn<R> {
   /** Milliseconds since the epoch, for stored timestamps. */
   public long wallMillis() {
     return wallMillis;
+  }
+
+  /** The time by which state expires; see {@link io.millrace.concurrent.Clock#earliestMillis}. */
+  public long earliestMillis() {
+    return earliestMillis;
   }
 
   /** The newest cluster image on this broker. */

@@ -182,7 +182,8 @@ final class ShardHost<S extends CoordinatorShard<R>, R> {
         new CoordinatorTurn<>(
             leaderEpoch,
             nowMillis(),
-            setup.clock().wallMillis(),
+            setup.clock().latestMillis(),
+            setup.clock().earliestMillis(),
             setup.image().get(),
             timers,
             shard);

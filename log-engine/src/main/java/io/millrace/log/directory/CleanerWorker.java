@@ -124,7 +124,7 @@ final class CleanerWorker {
 
   /** Cleaner loop. */
   private void choose(List<CleaningInput> inputs) {
-    long now = cleaner.clock.wallMillis();
+    long now = cleaner.clock.earliestMillis();
     CleaningInput.Choice best = null;
     double maxRatio = 0;
     for (CleaningInput input : inputs) {
@@ -178,7 +178,6 @@ final class CleanerWorker {
       return;
     }
     LogConfig config = input.config();
-    long now = cleaner.clock.wallMillis();
     Compaction compaction;
     try {
       Compaction.Task task =
@@ -192,8 +191,8 @@ final class CleanerWorker {
               config.segmentBytes(),
               config.indexIntervalBytes(),
               memory,
-              now,
-              input.expiredMs(now),
+              cleaner.clock.latestMillis(),
+              input.expiredMs(cleaner.clock.earliestMillis()),
               config.compaction().deleteRetentionMs());
       compaction = new Compaction(task, SECRETS.nextLong(), SECRETS.nextLong());
     } catch (IOException | RuntimeException | Error e) { // most likely out of memory

@@ -415,7 +415,7 @@ final class DirectoryRuntime implements LogHost {
   }
 
   void retain() {
-    long now = clock.wallMillis();
+    long now = clock.earliestMillis();
     try {
       for (SegmentedLog log : logs()) {
         if (!log.isOffline()) {

@@ -47,6 +47,9 @@ final class LogTrimmer {
   /** Uploaded segments before this offset are removed early, because the disk is filling up. */
   private long evictedEnd = -1;
 
+  /** See {@link SegmentedLog#followLogStart}. Set by any thread. */
+  private volatile boolean followsLeader;
+
   LogTrimmer(SegmentedLog log, LogState state, LogHost host) {
     this.log = log;
     this.state = state;
@@ -253,12 +256,16 @@ final class LogTrimmer {
         start);
     state.startAt(start);
     state.changeEpochs(state.epochs.startingAt(start));
-    removeExpired(state.clock.wallMillis());
+    removeExpired(state.clock.earliestMillis());
+  }
+
+  void followLogStart(boolean follows) {
+    followsLeader = follows;
   }
 
   void evictBefore(long offset) throws IOException {
     evictedEnd = Math.max(evictedEnd, offset);
-    removeExpired(state.clock.wallMillis());
+    removeExpired(state.clock.earliestMillis());
   }
 
   /** Applies the topic's retention, or its local retention if it is tiered. */
@@ -267,7 +274,8 @@ final class LogTrimmer {
     Segment active = state.segments.active();
     if (active.endPosition() > 0
         && active.nextOffset() <= state.offsets.highWatermarkAcquire()
-        && isExpired(active, config, nowMs)) {
+        && (isExpired(active, config, nowMs)
+            || (followsLeader && active.nextOffset() <= state.offsets.logStartAcquire()))) {
       state.rollIfPossible();
     }
     removeExpired(nowMs);
@@ -311,7 +319,7 @@ final class LogTrimmer {
   void flushed(FlushUnit unit) throws IOException {
     if (unit.equals(removal)) {
       removalIsDurable();
-      removeExpired(state.clock.wallMillis());
+      removeExpired(state.clock.earliestMillis());
     }
   }
 
@@ -356,7 +364,7 @@ final class LogTrimmer {
           if (state.generation == generation) {
             storedStart = start;
           }
-          log.whileServing(() -> removeExpired(state.clock.wallMillis()));
+          log.whileServing(() -> removeExpired(state.clock.earliestMillis()));
         });
   }
 
@@ -450,8 +458,7 @@ final class LogTrimmer {
             && !(config.hold().againstSize() && isUnfinished(segment));
     return isCommitted(segment)
         && (segment.nextOffset() <= state.offsets.logStartAcquire()
-            || tooMuch
-            || isExpired(segment, config, nowMs));
+            || (!followsLeader && (tooMuch || isExpired(segment, config, nowMs))));
   }
 
   /**

@@ -401,6 +401,11 @@ public final class SegmentedLog implements PartitionLog {
   }
 
   @Override
+  public void followLogStart(boolean follows) {
+    trimmer.followLogStart(follows);
+  }
+
+  @Override
   public void storeLogStart(Runnable then) {
     host.checkpointSoon(then);
   }

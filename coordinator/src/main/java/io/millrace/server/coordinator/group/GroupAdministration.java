@@ -292,7 +292,7 @@ public final class GroupAdministration {
             turn.image(),
             key.topic(),
             offset,
-            turn.wallMillis(),
+            turn.earliestMillis(),
             config.offsets().retentionMs());
   }
 

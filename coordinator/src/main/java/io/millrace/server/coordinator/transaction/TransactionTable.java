@@ -84,7 +84,7 @@ final class TransactionTable {
     }
     boolean open = value.state() == TransactionState.ONGOING;
     long duration = open ? value.timeoutMs() : idExpirationMs;
-    long age = turn.wallMillis() - (open ? value.startedMs() : value.updatedMs());
+    long age = turn.earliestMillis() - (open ? value.startedMs() : value.updatedMs());
     // The clock of the former coordinator may have been ahead.
     long left = Math.max(0, Math.min(duration, duration - age));
     turn.timers().set(id, turn.nowMillis() + left);
