@@ -1,11 +1,13 @@
 package io.millrace.log;
 
+import io.millrace.protocol.Uuid;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,6 +87,34 @@ public interface LogManager {
    * is no log of that topic id.
    */
   CompletableFuture<Void> delete(TopicPartitionId id);
+
+  /**
+   * Closes the log of a deleted topic and frees its name, but keeps its records, also across
+   * restarts. {@link #getOrCreate} opens it again. The log must be out of service, or unused since
+   * the start. Blocks on the disk; any thread.
+   *
+   * @throws LogStorageException if the disk fails
+   */
+  default void keep(TopicPartitionId id) {
+    throw new UnsupportedOperationException("keep");
+  }
+
+  /**
+   * Removes logs that {@link #keep} has kept. Any thread.
+   *
+   * @param obsolete chooses them by topic id and partition
+   */
+  default void eraseKept(BiPredicate<Uuid, Integer> obsolete) {}
+
+  /**
+   * Closes a log that is unused since the start, and durably gives its directory a name that is
+   * never deleted. Does nothing if there is no such log. Blocks on the disk; any thread.
+   *
+   * @throws LogStorageException if the disk fails
+   */
+  default void setAside(TopicPartitionId id) {
+    throw new UnsupportedOperationException("setAside");
+  }
 
   /**
    * Creates an empty log for a copy of a replica in another directory. It is not among {@link

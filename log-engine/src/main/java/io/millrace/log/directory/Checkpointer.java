@@ -61,6 +61,11 @@ final class Checkpointer {
     file.write(checkpoint.sequence(), checkpoint.entries());
   }
 
+  /** Adds one entry to the checkpoint on disk. Blocking. */
+  void writeEntry(OffsetsCheckpoint.Entry entry) throws IOException {
+    file.add(entry);
+  }
+
   /** The log start in the last checkpoint that this process wrote; -1 if it has none. */
   long storedStart(TopicPartitionId id) {
     return file.writtenStart(id);

@@ -14,6 +14,8 @@ import io.millrace.log.ScrubStats;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.partition.LogDamage;
 import io.millrace.log.partition.SegmentedLog;
+import io.millrace.log.segment.DamagedSegmentException;
+import io.millrace.protocol.Uuid;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -30,6 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,6 +69,9 @@ public final class DirectoryLogManager implements LogManager {
 
   /** Replicas whose logs were probably in a missing directory. */
   private final Set<TopicPartitionId> lost = ConcurrentHashMap.newKeySet();
+
+  /** Kept logs that still have their names, because they or their directories are out of order. */
+  private final Set<TopicPartitionId> keptInPlace = new HashSet<>();
 
   private final boolean anyMissing;
   private boolean knowsReplicas;
@@ -235,6 +241,7 @@ public final class DirectoryLogManager implements LogManager {
   @Override
   public synchronized PartitionLog getOrCreate(
       TopicPartitionId id, LogConfig config, boolean isNew) {
+    keptInPlace.remove(id);
     SegmentedLog existing = log(id);
     if (existing != null) {
       if (existing.isOffline()) {
@@ -247,6 +254,12 @@ public final class DirectoryLogManager implements LogManager {
     Unopened damaged = unopened.get(id);
     if (damaged != null) {
       throw new LogStorageException(damaged.log().reason());
+    }
+    for (Served served : directories) {
+      KeptLog kept = served.runtime().catalog().kept().get(id);
+      if (kept != null) {
+        return reopenKept(served.runtime(), kept, id, config);
+      }
     }
     if (!isNew && !failedAtStart.isEmpty()) {
       throw new LogStorageException(
@@ -269,10 +282,29 @@ public final class DirectoryLogManager implements LogManager {
     return create(id, config);
   }
 
+  private PartitionLog reopenKept(
+      DirectoryRuntime runtime, KeptLog kept, TopicPartitionId id, LogConfig config) {
+    if (!runtime.isOnline()) {
+      throw new LogStorageException("log " + id + " is offline with its directory");
+    }
+    deleteLogsOfEarlierTopics(id);
+    try {
+      return runtime.catalog().reopen(kept, id, config);
+    } catch (DamagedSegmentException e) {
+      String reason = "log " + id + " cannot be recovered: " + e.getMessage();
+      LogDamage damage = new LogDamage(e.offset(), reason);
+      unopened.put(
+          id, new Unopened(runtime, new DirectoryOpener.Unopened(reason, damage, kept.entry(id))));
+      throw new LogStorageException(reason, e);
+    }
+  }
+
   private void deleteLogsOfEarlierTopics(TopicPartitionId id) {
     for (Served served : directories) {
       SegmentedLog log = served.runtime().catalog().log(id.directoryName());
-      if (log != null && !log.id().equals(id)) {
+      if (log != null && keptInPlace.contains(log.id())) {
+        keep(log.id()); // its directory may be back in service
+      } else if (log != null && !log.id().equals(id)) {
         LOG.info("deleting the log of an earlier topic old={} new={}", log.id(), id);
         served.runtime().catalog().delete(log);
       }
@@ -393,6 +425,46 @@ public final class DirectoryLogManager implements LogManager {
   }
 
   @Override
+  public synchronized void keep(TopicPartitionId id) {
+    lost.remove(id);
+    keptInPlace.add(id);
+    SegmentedLog log = log(id);
+    if (log == null || closed || !holderOf(log).isOnline()) {
+      return;
+    }
+    if (log.logEndOffset() == 0 && log.damage() == null) {
+      deleteFrom(log);
+    } else {
+      holderOf(log).catalog().keep(log);
+    }
+    keptInPlace.remove(id);
+  }
+
+  @Override
+  public synchronized void setAside(TopicPartitionId id) {
+    SegmentedLog log = log(id);
+    if (log != null) {
+      holderOf(log).catalog().keepAsStray(log);
+    }
+  }
+
+  @Override
+  public synchronized void eraseKept(BiPredicate<Uuid, Integer> obsolete) {
+    directories.forEach(served -> served.runtime().catalog().kept().erase(obsolete));
+    for (TopicPartitionId id : List.copyOf(keptInPlace)) {
+      if (obsolete.test(id.topicId(), id.partition())) {
+        keptInPlace.remove(id);
+        SegmentedLog log = log(id);
+        if (log == null) {
+          delete(id);
+        } else {
+          holderOf(log).catalog().delete(log, 0);
+        }
+      }
+    }
+  }
+
+  @Override
   public synchronized PartitionLog createCopy(
       TopicPartitionId id, String directory, LogConfig config) {
     if (closed || copyHolder(id) != null) {
@@ -442,9 +514,13 @@ public final class DirectoryLogManager implements LogManager {
   }
 
   private CompletableFuture<Void> deleteFrom(SegmentedLog log) {
+    return holderOf(log).catalog().delete(log);
+  }
+
+  private DirectoryRuntime holderOf(SegmentedLog log) {
     for (Served served : directories) {
       if (served.runtime().catalog().log(log.directory()) == log) {
-        return served.runtime().catalog().delete(log);
+        return served.runtime();
       }
     }
     throw new IllegalStateException("log " + log.id() + " is not in any directory");

@@ -21,6 +21,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -143,7 +144,10 @@ final class DirectoryOpener {
         names,
         name -> {
           boolean isKnownLog = clean && checkpoint.containsKey(name);
-          if (isLeftover(name) || (!isKnownLog && isUnfinishedCopy(name))) {
+          KeptLog kept = KeptLog.parse(name);
+          if (kept != null) {
+            runtime.catalog().kept().add(kept, CompletableFuture.completedFuture(null));
+          } else if (isLeftover(name) || (!isKnownLog && isUnfinishedCopy(name))) {
             storage.delete(name);
           } else if (looksLikePartition(name) && open(runtime, name, clean, checkpoint)) {
             count.incrementAndGet();
@@ -188,6 +192,7 @@ final class DirectoryOpener {
       if (known.recoveryPoint() > known.logStart()
           && !storage.exists(id.directoryName())
           && !names.contains(deletedName(id))
+          && runtime.catalog().kept().get(id) == null
           && names.stream().noneMatch(name -> name.startsWith(strayPrefix(id)))) {
         boolean isInJournal = unreadable.contains(id.directoryName());
         refuse(runtime, id, known, "the directory is missing", isInJournal ? UNREADABLE : 0);

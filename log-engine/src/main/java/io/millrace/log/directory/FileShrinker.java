@@ -3,6 +3,8 @@ package io.millrace.log.directory;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
+import io.millrace.log.segment.SegmentFiles;
+import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.log.storage.TooManyOpenFilesException;
@@ -68,6 +70,22 @@ final class FileShrinker {
     jobs.add(new Job(renamedIn, new ArrayDeque<>(files), then));
     if (jobs.size() == 1) {
       loop.schedule(this::step, 0);
+    }
+  }
+
+  /** As {@link #shrink}, for all segments of a log whose directory was renamed. */
+  void shrinkLog(String directory, Runnable then) {
+    shrink("", segmentsIn(directory), then);
+  }
+
+  private List<String> segmentsIn(String directory) {
+    try {
+      return storage.list(directory).stream()
+          .filter(name -> name.contains(SegmentFiles.LOG))
+          .map(name -> AtomicFile.join(directory, name))
+          .toList();
+    } catch (IOException e) {
+      return List.of(); // it may be gone already; the deletion that follows reports a failed disk
     }
   }
 

@@ -69,6 +69,7 @@ final class LogCatalog {
   private final TailCache tails;
   private final Checkpointer checkpointer;
   private final HeapBudget producerBudget;
+  private final KeptLogs kept;
 
   LogCatalog(
       LogStorage storage,
@@ -89,6 +90,11 @@ final class LogCatalog {
     this.shrinker = shrinker;
     this.tails = tails;
     this.checkpointer = checkpointer;
+    this.kept = new KeptLogs(storage, disk, shrinker);
+  }
+
+  KeptLogs kept() {
+    return kept;
   }
 
   @Nullable SegmentedLog log(String directoryName) {
@@ -517,10 +523,10 @@ final class LogCatalog {
    * Takes a log out of service and renames its directory. The files are deleted after the delay, or
    * at once if it is a copy, which has no readers.
    */
-  CompletableFuture<Void> delete(SegmentedLog log) {
+  CompletableFuture<Void> delete(SegmentedLog log, long readersDelayMs) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     logs.remove(log.directory(), log);
-    long delayMs = copies.remove(log.directory(), log) ? 0 : log.config().fileDeleteDelayMs();
+    long delayMs = copies.remove(log.directory(), log) ? 0 : readersDelayMs;
     log.retire("log " + log.id() + " was deleted", true);
     String aside = DirectoryOpener.deletedName(log.id());
     deletions.merge(log.directory(), 1, Integer::sum);
@@ -549,6 +555,98 @@ final class LogCatalog {
           disk.runLater(() -> closeAndRemove(log), delayMs);
         });
     return done;
+  }
+
+  /** Deletes a log after the delay of its topic. */
+  CompletableFuture<Void> delete(SegmentedLog log) {
+    return delete(log, log.config().fileDeleteDelayMs());
+  }
+
+  /** Turns a log that nothing writes to into a {@link KeptLog}. */
+  void keep(SegmentedLog log) {
+    KeptLog aside = KeptLog.of(log.lastCheckpointEntry());
+    kept.add(aside, closeAs(log, aside.directory()));
+    LOG.info(
+        "keeping the log of a deleted topic partition={} path={}",
+        log.id(),
+        path(aside.directory()));
+  }
+
+  /** As {@link #setAside(SegmentedLog)}, while the directory is in service. */
+  void keepAsStray(SegmentedLog log) {
+    try {
+      String aside = DirectoryOpener.strayName(storage, log.id());
+      closeAs(log, aside);
+      storage.syncDirectory("");
+      LOG.warn(
+          "set a log aside; remove it when you no longer need it partition={} path={}",
+          log.id(),
+          path(aside));
+    } catch (IOException e) {
+      disk.failed(e);
+      throw new LogStorageException("cannot set log " + log.id() + " aside: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Frees the name of a log and keeps all its records.
+   *
+   * @return completes when its files are closed
+   */
+  private CompletableFuture<Void> closeAs(SegmentedLog log, String aside) {
+    releaseJournal(log.directory()); // a replay would not find the files
+    log.retire("log " + log.id() + " was deleted", true);
+    try {
+      storage.rename(log.directory(), aside);
+    } catch (IOException e) {
+      disk.failed(e);
+      throw new LogStorageException(
+          "cannot rename log " + path(log.directory()) + ": " + e.getMessage(), e);
+    }
+    logs.remove(log.directory(), log);
+    deletions.merge(log.directory(), 1, Integer::sum);
+    CompletableFuture<Void> closed = new CompletableFuture<>();
+    appendLoop.execute(log::dropTail);
+    disk.runLater(
+        () -> {
+          log.closeFiles();
+          closed.complete(null);
+          storage.syncDirectory("");
+          endDeletion(log.id());
+        },
+        log.config().fileDeleteDelayMs());
+    return closed;
+  }
+
+  /** Takes a kept log into service again. It is recovered as after a kill. */
+  SegmentedLog reopen(KeptLog aside, TopicPartitionId id, LogConfig logConfig)
+      throws DamagedSegmentException {
+    String name = id.directoryName();
+    Occupant occupant = occupantOf(id);
+    releaseJournal(name);
+    if (occupant != Occupant.NOBODY) {
+      moveAway(name, id);
+    }
+    OffsetsCheckpoint.Entry known = aside.entry(id);
+    checkpointer.remember(known);
+    try {
+      if (known.logStart() > 0) { // or a crash would bring back the records before it
+        checkpointer.writeEntry(known);
+      }
+      kept.moveBack(aside, id);
+      SegmentedLog log =
+          new SegmentedLog(stateOf(id, logConfig, recover(known, logConfig)), appendLoop, host);
+      logs.put(name, log);
+      checkpointer.forget(name);
+      appendLoop.execute(() -> host.checkpointSoon(() -> {}));
+      LOG.info("opened the log of an undeleted topic partition={} end={}", id, log.logEndOffset());
+      return log;
+    } catch (DamagedSegmentException e) {
+      throw e;
+    } catch (IOException e) {
+      disk.failed(e);
+      throw new LogStorageException("cannot open log " + id + " again: " + e.getMessage(), e);
+    }
   }
 
   /** As {@link #delete}, of a log that could not be opened at start. */
@@ -585,19 +683,7 @@ final class LogCatalog {
     if (log.sizeInBytes() <= FileShrinker.STEP_BYTES) {
       removeDeleted(id);
     } else {
-      shrinker.shrink(
-          "", segmentsIn(DirectoryOpener.deletedName(id)), () -> disk.run(() -> removeDeleted(id)));
-    }
-  }
-
-  private List<String> segmentsIn(String directory) {
-    try {
-      return storage.list(directory).stream()
-          .filter(name -> name.contains(SegmentFiles.LOG))
-          .map(name -> AtomicFile.join(directory, name))
-          .toList();
-    } catch (IOException e) {
-      return List.of(); // it may be gone already; the deletion that follows reports a failed disk
+      shrinker.shrinkLog(DirectoryOpener.deletedName(id), () -> disk.run(() -> removeDeleted(id)));
     }
   }
 
@@ -609,6 +695,10 @@ final class LogCatalog {
     host.journal().releaseCreation(id.directoryName());
     storage.delete(aside);
     storage.syncDirectory("");
+    endDeletion(id);
+  }
+
+  private void endDeletion(TopicPartitionId id) {
     deletions.computeIfPresent(id.directoryName(), (name, count) -> count == 1 ? null : count - 1);
   }
 

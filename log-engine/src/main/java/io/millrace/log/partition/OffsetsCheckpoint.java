@@ -97,6 +97,15 @@ public final class OffsetsCheckpoint {
     }
   }
 
+  /** Adds or replaces one line, unless the file is missing or damaged. Blocking. */
+  public synchronized void add(Entry entry) throws IOException {
+    Map<String, Entry> entries = read();
+    if (entries != null) {
+      entries.put(entry.id().directoryName(), entry);
+      AtomicFile.write(storage, "", FILE, encode(entries.values()));
+    }
+  }
+
   /** The log start that was last written; -1 if there is none. Wait-free. */
   public long writtenStart(TopicPartitionId id) {
     return writtenStarts.getOrDefault(id, -1L);

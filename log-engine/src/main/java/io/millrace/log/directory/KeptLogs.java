@@ -1,0 +1,69 @@
+package io.millrace.log.directory;
+
+import io.millrace.log.TopicPartitionId;
+import io.millrace.log.partition.PartitionMetadata;
+import io.millrace.log.storage.LogStorage;
+import io.millrace.protocol.Uuid;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The {@link KeptLog}s of a directory. Any thread. */
+final class KeptLogs {
+  private static final Logger LOG = LoggerFactory.getLogger(KeptLogs.class);
+
+  /**
+   * @param closed completes when the last readers have had their time
+   */
+  private record Entry(KeptLog log, CompletableFuture<Void> closed) {}
+
+  private final Map<KeptLog.Key, Entry> entries = new ConcurrentHashMap<>();
+  private final LogStorage storage;
+  private final FlushLoopWork disk;
+  private final FileShrinker shrinker;
+
+  KeptLogs(LogStorage storage, FlushLoopWork disk, FileShrinker shrinker) {
+    this.storage = storage;
+    this.disk = disk;
+    this.shrinker = shrinker;
+  }
+
+  void add(KeptLog log, CompletableFuture<Void> closed) {
+    entries.put(log.key(), new Entry(log, closed));
+  }
+
+  @Nullable KeptLog get(TopicPartitionId id) {
+    Entry entry = entries.get(KeptLog.Key.of(id));
+    return entry == null ? null : entry.log;
+  }
+
+  /** Gives the directory the name of a log again, durably. */
+  void moveBack(KeptLog log, TopicPartitionId id) throws IOException {
+    storage.rename(log.directory(), id.directoryName());
+    entries.remove(log.key());
+    if (!id.equals(PartitionMetadata.read(storage, id.directoryName()))) {
+      PartitionMetadata.restore(storage, id); // the power failed before the log's first flush
+    }
+    storage.syncDirectory("");
+  }
+
+  /** Removes the files of these partitions in the background. */
+  void erase(BiPredicate<Uuid, Integer> obsolete) {
+    entries.forEach(
+        (key, entry) -> {
+          if (obsolete.test(key.topicId(), key.partition()) && entries.remove(key, entry)) {
+            entry.closed.thenRun(() -> disk.run(() -> erase(entry.log.directory())));
+          }
+        });
+  }
+
+  private void erase(String directory) {
+    LOG.info("erasing the log of a deleted topic path={}/{}", storage.describe(), directory);
+    shrinker.shrinkLog(directory, () -> disk.run(() -> storage.delete(directory)));
+  }
+}
