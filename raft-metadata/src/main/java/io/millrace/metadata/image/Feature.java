@@ -34,6 +34,12 @@ public enum Feature {
   /** At level 1, all nodes refuse the keys in {@link RevokedKey#CONFIG}. */
   REVOCATION("millrace.revocation", 0, 1, 0);
 
+  /**
+   * Among the {@link #supported} names of a node that keeps the data of deleted topics. It has no
+   * level in force, because earlier releases can still join.
+   */
+  public static final String UNDELETE = "millrace.undelete";
+
   private static final String OWN_PREFIX = "millrace.";
 
   private final String key;
@@ -90,6 +96,7 @@ public enum Feature {
     for (Feature feature : values()) {
       levels.put(feature.key, feature.highest);
     }
+    levels.put(UNDELETE, 1);
     return levels;
   }
 

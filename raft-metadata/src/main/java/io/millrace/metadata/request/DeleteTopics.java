@@ -15,12 +15,21 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes topics with their configs. */
-public record DeleteTopics(List<TopicRef> topics)
+/**
+ * Deletes topics with their configs.
+ *
+ * @param grace null if they cannot be undeleted
+ */
+public record DeleteTopics(List<TopicRef> topics, @Nullable GracePeriod grace)
     implements ControllerRequest<DeleteTopics.Response> {
 
   public DeleteTopics {
     topics = List.copyOf(topics);
+  }
+
+  /** Deletes topics for good. */
+  public DeleteTopics(List<TopicRef> topics) {
+    this(topics, null);
   }
 
   /** In the order of the request. */
@@ -62,6 +71,9 @@ public record DeleteTopics(List<TopicRef> topics)
         changes.add(MetadataChange.delete(new RecordKey.Config(resource, set.getKey())));
       }
       changes.add(MetadataChange.delete(new RecordKey.Topic(topic.id())));
+      if (grace != null) {
+        changes.addAll(grace.begin(topic, image, context));
+      }
       answers.add(new DeletedTopic(topic.id(), topic.name(), Result.OK));
     }
     return new ControlDecision<>(changes, new Response(answers));

@@ -39,6 +39,8 @@ public final class Operations {
           new Operation<>(28, RestoreTopic.class, Result.class),
           new Operation<>(51, HoldStorage.class, Result.class),
           new Operation<>(52, ReplaceRemoteLog.class, Result.class),
+          new Operation<>(41, UndeleteTopic.class, UndeleteTopic.Response.class),
+          new Operation<>(42, PurgeTopics.class, Result.class),
           new Operation<>(30, CreateAcls.class, Result.class),
           new Operation<>(31, DeleteAcls.class, DeleteAcls.Response.class),
           new Operation<>(29, CommitRemoteLog.class, Result.class));

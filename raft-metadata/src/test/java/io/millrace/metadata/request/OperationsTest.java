@@ -114,6 +114,10 @@ class OperationsTest {
             new DeleteTopics(List.of(TopicRef.of("t"), TopicRef.of(ID))),
             new DeleteTopics.Response(List.of(new DeleteTopics.DeletedTopic(null, "t", ERROR)))),
         new Example<>(
+            new UndeleteTopic(ID, new GracePeriod(1, 2, true)),
+            new UndeleteTopic.Response(ERROR, List.of(3))),
+        new Example<>(new PurgeTopics(Map.of(ID, 1L)), ERROR),
+        new Example<>(
             new CreatePartitions(
                 List.of(new CreatePartitions.Growth("t", 3, List.of(List.of(1), List.of(2)))),
                 false),

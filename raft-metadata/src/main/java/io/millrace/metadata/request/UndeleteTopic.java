@@ -1,0 +1,131 @@
+package io.millrace.metadata.request;
+
+import io.millrace.metadata.image.BrokerImage;
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.DeletedTopicImage;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.placement.LeaderElector;
+import io.millrace.metadata.placement.Partitions;
+import io.millrace.metadata.record.MetadataChange;
+import io.millrace.metadata.record.MetadataRecord.ConfigRecord;
+import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
+import io.millrace.metadata.record.MetadataRecord.TopicRecord;
+import io.millrace.metadata.record.RecordKey;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.Uuid;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings back a deleted topic with its id, replicas and configs. Can be repeated.
+ *
+ * @param replace if not null, a topic that has taken the name is deleted with this grace period
+ */
+public record UndeleteTopic(Uuid id, @Nullable GracePeriod replace)
+    implements ControllerRequest<UndeleteTopic.Response> {
+  /**
+   * @param incomplete the partitions that may lack records, because all their in-sync replicas were
+   *     lost after the deletion
+   */
+  public record Response(Result result, List<Integer> incomplete) implements ControllerResponse {
+    public Response {
+      incomplete = List.copyOf(incomplete);
+    }
+  }
+
+  @Override
+  public boolean waitsForBrokers() {
+    return true;
+  }
+
+  @Override
+  public ControlDecision<Response> decide(MetadataImage image, DecisionContext context) {
+    DeletedTopicImage deleted = image.topics().deleted().get(id);
+    if (deleted == null) {
+      return answer(
+          image.topics().topic(id) != null
+              ? Result.OK
+              : Result.of(
+                  ErrorCode.UNKNOWN_TOPIC_ID, "the grace period of topic " + id + " is over"));
+    }
+    String name = deleted.topic().name();
+    Result allowed = check(name, image, context);
+    if (!allowed.isOk()) {
+      return answer(allowed);
+    }
+    List<MetadataChange> changes = new ArrayList<>();
+    if (replace != null) {
+      changes.addAll(
+          new DeleteTopics(List.of(TopicRef.of(name)), replace).decide(image, context).changes());
+    }
+    changes.add(MetadataChange.delete(new RecordKey.DeletedTopic(id)));
+    changes.add(MetadataChange.put(new TopicRecord(id, name)));
+    deleted
+        .configs()
+        .forEach(
+            (key, value) ->
+                changes.add(
+                    MetadataChange.put(new ConfigRecord(ConfigResource.topic(name), key, value))));
+    IntPredicate intact = broker -> hasItsData(broker, deleted, image);
+    List<Integer> incomplete = new ArrayList<>();
+    for (PartitionImage state : deleted.topic().partitions()) {
+      IntPredicate active = Partitions.serving(image, deleted.topic(), state);
+      changes.add(MetadataChange.put(new PartitionRecord(id, resume(state, intact, active))));
+      if (Stream.concat(state.isr().stream(), state.eligible().stream()).noneMatch(intact::test)) {
+        incomplete.add(state.partition());
+      }
+    }
+    return new ControlDecision<>(changes, new Response(Result.OK, incomplete));
+  }
+
+  private Result check(String name, MetadataImage image, DecisionContext context) {
+    if (replace == null && image.topics().topic(name) != null) {
+      return Result.of(ErrorCode.TOPIC_ALREADY_EXISTS, "a new topic has taken the name " + name);
+    }
+    if (CreateTopics.collision(image.topics().idsByName(), name) != null) {
+      return Result.of(
+          ErrorCode.INVALID_TOPIC_EXCEPTION,
+          "topic "
+              + name
+              + " collides with a new topic that differs only in '.' and '_': delete that one first");
+    }
+    List<Integer> outdated = GracePeriod.outdatedBrokers(image, context);
+    return outdated.isEmpty()
+        ? Result.OK
+        : Result.of(
+            ErrorCode.INVALID_REQUEST,
+            "the brokers "
+                + outdated
+                + " run a release that cannot undelete topics: upgrade or stop them");
+  }
+
+  private static boolean hasItsData(int id, DeletedTopicImage deleted, MetadataImage image) {
+    BrokerImage broker = image.cluster().broker(id);
+    return broker != null && broker.directory().equals(deleted.directories().get(id));
+  }
+
+  /** Applies what has happened to the brokers since the deletion, in a new leader epoch. */
+  private static PartitionImage resume(
+      PartitionImage saved, IntPredicate intact, IntPredicate active) {
+    PartitionImage state = saved.nextLeaderEpoch();
+    for (int broker : saved.replicas()) {
+      if (!intact.test(broker)) {
+        state = LeaderElector.withoutLostBroker(state, broker, intact.and(active));
+      }
+    }
+    for (int broker : saved.replicas()) {
+      if (!active.test(broker)) {
+        state = LeaderElector.withoutBroker(state, broker, active, false);
+      }
+    }
+    return LeaderElector.elect(state, active, false);
+  }
+
+  private static ControlDecision<Response> answer(Result result) {
+    return ControlDecision.answer(new Response(result, List.of()));
+  }
+}
