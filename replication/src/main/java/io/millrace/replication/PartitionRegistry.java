@@ -210,6 +210,7 @@ public final class PartitionRegistry implements ImageListener {
     loop.execute(
         () -> {
           if (!closed && started) {
+            eraseKeptLogs();
             for (TopicImage topic : applied.topics().byName()) {
               for (PartitionImage state : topic.partitions()) {
                 if (state.replicas().contains(context.nodeId())) {
@@ -343,6 +344,9 @@ public final class PartitionRegistry implements ImageListener {
     applied = image;
     change(delta);
     reconfigure(delta);
+    if (!delta.before().topics().deleted().equals(image.topics().deleted())) {
+      eraseKeptLogs();
+    }
     if (delta.brokers().stream().anyMatch(image::isSlow)) {
       partitions.values().forEach(ReplicatedPartition::dropSlowFollowers);
     }
@@ -359,8 +363,11 @@ public final class PartitionRegistry implements ImageListener {
       PartitionImage after = change.after();
       if (after != null && change.isOn(context.nodeId())) {
         PartitionImage before = change.before();
-        applyState(
-            idOf(change), after, before == null || !before.replicas().contains(context.nodeId()));
+        boolean isNew =
+            before == null
+                ? !delta.before().topics().deleted().containsKey(change.topicId())
+                : !before.replicas().contains(context.nodeId());
+        applyState(idOf(change), after, isNew);
       }
     }
   }
@@ -372,7 +379,13 @@ public final class PartitionRegistry implements ImageListener {
   }
 
   private void applyAll(MetadataImage image) {
-    logs.logs().forEach(log -> log.followLogStart(true)); // before they get their retention
+    for (PartitionLog log : logs.logs()) {
+      log.followLogStart(true); // before it gets its retention
+      if (image.topics().deleted().containsKey(log.id().topicId())) {
+        keep(log.id());
+      }
+    }
+    eraseKeptLogs();
 
     Set<TopicPartitionId> expected = new HashSet<>();
     for (TopicImage topic : image.topics().byName()) {
@@ -642,17 +655,52 @@ public final class PartitionRegistry implements ImageListener {
       leading.remove(key);
       namesInUse.add(id.directoryName());
       // Deleting may block, so it must not run on the append loop.
-      log.stopped.thenRunAsync(() -> deleteAndOpenSuccessor(id), loop);
+      endWrites(log).thenRunAsync(() -> deleteAndOpenSuccessor(id), loop);
     }
   }
 
+  /** A log that is kept may be opened again, so this instance must not write to its files later. */
+  private CompletableFuture<Void> endWrites(MovedLog removed) {
+    PartitionLog log = logs.log(removed.id);
+    if (log == null || !applied.topics().isKept(removed.id.topicId())) {
+      return removed.stopped;
+    }
+    return removed.stopped.thenRunAsync(
+        () -> log.takeOutOfService("its topic was deleted"),
+        task -> log.appendLoop().schedule(task, 0)); // is never rejected
+  }
+
+  private void keep(TopicPartitionId id) {
+    try {
+      logs.keep(id);
+    } catch (LogStorageException e) {
+      LOG.error("cannot put the log of a deleted topic aside partition={}", id, e);
+    }
+  }
+
+  /** Erases the logs of purged topics, and those that an undeleted topic does not need here. */
+  private void eraseKeptLogs() {
+    logs.eraseKept(
+        (topicId, partition) -> {
+          PartitionImage state = applied.topics().partition(topicId, partition);
+          return state == null
+              ? !applied.topics().isKept(topicId)
+              : !state.replicas().contains(context.nodeId());
+        });
+  }
+
   /**
-   * Deletes the log of a deleted topic, and opens that of a new topic with the same name. Files are
-   * addressed by their paths, so the old role could otherwise change the files of the new log.
+   * Keeps or deletes the log of a deleted topic, and opens that of a new topic with the same name.
+   * Files are addressed by their paths, so the old role could otherwise change the files of the new
+   * log.
    */
   private void deleteAndOpenSuccessor(TopicPartitionId deleted) {
     try {
-      delete(deleted);
+      if (applied.topics().isKept(deleted.topicId())) {
+        keep(deleted);
+      } else {
+        delete(deleted);
+      }
     } finally {
       openSuccessor(deleted.directoryName());
     }

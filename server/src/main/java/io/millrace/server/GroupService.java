@@ -154,10 +154,9 @@ final class GroupService implements ImageListener {
 
   @Override
   public void onImage(MetadataDelta delta, MetadataImage image) {
-    if (!delta.deletedTopics().isEmpty()) {
-      Set<Uuid> deleted = new HashSet<>();
-      delta.deletedTopics().forEach(topic -> deleted.add(topic.id()));
-      coordinator.onTopicsDeleted(deleted);
+    Set<Uuid> purged = delta.purgedTopics(image);
+    if (!purged.isEmpty()) {
+      coordinator.onTopicsDeleted(purged);
     }
     Set<Uuid> grown = new HashSet<>();
     for (PartitionChange change : delta.partitions()) {

@@ -159,7 +159,7 @@ final class ShareService implements ImageListener {
     if (!delta.partitions().isEmpty()) {
       upkeep.hurry();
     }
-    if (!delta.deletedTopics().isEmpty()) {
+    if (!delta.purgedTopics(image).isEmpty()) {
       runtime.tellAll(ShareStateShard::forgetDeletedTopics);
     }
   }

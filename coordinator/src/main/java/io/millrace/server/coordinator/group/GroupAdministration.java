@@ -160,6 +160,7 @@ public final class GroupAdministration {
     if (subscribed == null) { // not consumers, so the topics are unknown
       return OffsetDeleteResponse.builder().errorCode(ErrorCode.NON_EMPTY_GROUP.code()).build();
     }
+    offsets.restoreUndeleted(turn, group.id());
     List<OffsetDeleteResponseTopic> topics = new ArrayList<>();
     for (OffsetDeleteRequestTopic topic : request.topics()) {
       boolean inUse = subscribed.contains(topic.name());
@@ -197,6 +198,7 @@ public final class GroupAdministration {
   public List<Expiring> expiring(CoordinatorTurn<GroupRecord> turn) {
     List<Expiring> due = new ArrayList<>();
     for (Group group : groups.all()) {
+      offsets.restoreUndeleted(turn, group.id());
       offsets
           .of(group.id())
           .forEach(
@@ -287,6 +289,7 @@ public final class GroupAdministration {
   private boolean isDue(
       CoordinatorTurn<GroupRecord> turn, Group group, Key key, CommittedOffset offset) {
     return !offsets.isPending(group.id(), key)
+        && !turn.image().topics().deleted().containsKey(offset.topicId())
         && OffsetRetention.isDue(
             group,
             turn.image(),

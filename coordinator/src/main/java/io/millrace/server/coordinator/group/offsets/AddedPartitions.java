@@ -8,7 +8,6 @@ import io.millrace.protocol.Uuid;
 import io.millrace.server.coordinator.CoordinatorTurn;
 import io.millrace.server.coordinator.group.record.CommittedOffset;
 import io.millrace.server.coordinator.group.record.GroupRecord;
-import io.millrace.server.coordinator.group.record.GroupRecord.OffsetRecord;
 import io.millrace.server.coordinator.group.record.GroupRecord.SeenRecord;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -101,7 +100,7 @@ final class AddedPartitions {
         CommittedOffset known = offsets.of(group).get(key);
         if (known == null || !known.topicId().equals(topic.id())) {
           CommittedOffset start = new CommittedOffset(0, -1, "", turn.wallMillis(), -1, topic.id());
-          turn.append(new OffsetRecord(group, topic.name(), partition, start));
+          offsets.store(turn, group, key, start);
           started++;
         }
       }

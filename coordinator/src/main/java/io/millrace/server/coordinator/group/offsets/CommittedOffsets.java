@@ -65,6 +65,7 @@ public final class CommittedOffsets {
 
   private final AddedPartitions added;
   private final PendingOffsets pending = new PendingOffsets();
+  private final DisplacedOffsets displaced = new DisplacedOffsets(this);
   private String lastTopic = "";
   private Uuid lastTopicId = Uuid.ZERO;
 
@@ -166,7 +167,7 @@ public final class CommittedOffsets {
           added.catchUp(turn, request.groupId(), topic);
           added.note(turn, request.groupId(), topic);
           pending.drop(turn, request.groupId(), new Key(topic.name(), partition));
-          turn.append(new OffsetRecord(request.groupId(), topic.name(), partition, offset));
+          store(turn, request.groupId(), new Key(topic.name(), partition), offset);
         });
   }
 
@@ -189,6 +190,15 @@ public final class CommittedOffsets {
                     topic.name(),
                     partition,
                     new PendingValue(epoch, offset))));
+  }
+
+  void store(CoordinatorTurn<GroupRecord> turn, String group, Key key, CommittedOffset offset) {
+    displaced.store(turn, group, key, offset);
+  }
+
+  /** Must be called before the offsets of a group are read or deleted by their topics' names. */
+  public void restoreUndeleted(CoordinatorTurn<GroupRecord> turn, String group) {
+    displaced.restore(turn, group);
   }
 
   /** Stores a valid offset. */
@@ -301,8 +311,7 @@ public final class CommittedOffsets {
           added.catchUp(turn, record.group(), topic);
           added.note(turn, record.group(), topic);
         }
-        turn.append(
-            new OffsetRecord(record.group(), record.topic(), record.partition(), value.offset()));
+        store(turn, record.group(), new Key(record.topic(), record.partition()), value.offset());
         pending.dropCommitted(turn, record);
       } else {
         turn.append(record.deletion());
@@ -326,6 +335,7 @@ public final class CommittedOffsets {
       boolean byId,
       boolean mayRetry,
       boolean requireStable) {
+    restoreUndeleted(turn, request.groupId());
     MetadataImage image = turn.image();
     if (request.topics() == null) {
       added.catchUpAll(turn, request.groupId());
@@ -352,7 +362,9 @@ public final class CommittedOffsets {
                   return noOffset(partition, ErrorCode.UNSTABLE_OFFSET_COMMIT);
                 }
                 CommittedOffset offset = offsets.get(new Key(name, partition));
-                if (offset != null && isOf(offset, known)) {
+                if (offset != null
+                    && isOf(offset, known)
+                    && !DisplacedOffsets.isHidden(image, new Key(name, partition), offset)) {
                   return fetched(partition, offset);
                 }
                 boolean retry =
@@ -384,7 +396,9 @@ public final class CommittedOffsets {
     offsets.forEach(
         (key, offset) -> {
           TopicImage topic = image.topics().topic(key.topic());
-          if (isOf(offset, topic) && (topic != null || !byId)) {
+          if (isOf(offset, topic)
+              && !DisplacedOffsets.isHidden(image, key, offset)
+              && (topic != null || !byId)) {
             byTopic
                 .computeIfAbsent(key.topic(), name -> new ArrayList<>())
                 .add(

@@ -208,8 +208,7 @@ public final class ShareStateShard implements CoordinatorShard<StateRecord> {
     new TreeMap<>(states)
         .forEach(
             (key, state) -> {
-              if (state.revision() <= image.revision()
-                  && image.topics().topic(key.topicId()) == null) {
+              if (state.revision() <= image.revision() && !image.topics().isKept(key.topicId())) {
                 LOG.info("deleting the state of a deleted topic sharePartition={}", key);
                 turn.append(new Delete(key, state.stateEpoch()));
               }
