@@ -27,6 +27,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -123,6 +124,14 @@ public final class MetadataNode implements AutoCloseable {
     joined = true;
     tellCluster();
     rememberVoters();
+  }
+
+  /** See {@link RatisQuorum#listVoters}. */
+  public void listVoters(Set<Integer> nodeIds) {
+    Voter own = voter;
+    if (own != null) {
+      own.quorum.listVoters(nodeIds);
+    }
   }
 
   private MetadataImage image() {

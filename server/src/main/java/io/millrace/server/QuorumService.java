@@ -11,8 +11,10 @@ import io.millrace.server.config.InitialUser;
 import io.millrace.server.config.NodeConfig;
 import java.net.BindException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -52,7 +54,9 @@ final class QuorumService implements NodeService {
   public void start() throws InterruptedException {
     isFirstStart = directories.ofLogs().clusterId() == null;
     List<VoterAddress> voters = discovery.currentVoters(security);
-    if (context.config().quorum().voters().isEmpty()) {
+    Set<Integer> listed = new HashSet<>();
+    context.config().quorum().voters().forEach(voter -> listed.add(voter.nodeId()));
+    if (listed.isEmpty()) {
       context.useVoters(VoterDiscovery.configured(voters));
     }
     context.step("joining the metadata quorum");
@@ -68,6 +72,7 @@ final class QuorumService implements NodeService {
             context.clock(),
             context::fatal);
     context.loops().countFailuresOf(metadata::failedTasks);
+    metadata.listVoters(listed);
     security.follow(metadata.client());
     if (directories.ofLogs().areOfFirstRelease()) {
       awaitUpgradedController();

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,14 +23,15 @@ final class Observers {
   private int age;
 
   /**
+   * @param listed the voters in its configuration
    * @param ticks the time since it announced itself
    */
-  private record Observer(VoterIdentity identity, int ticks) {}
+  private record Observer(VoterIdentity identity, Set<Integer> listed, int ticks) {}
 
   /** Call this once a second on the leader. */
   synchronized void tick() {
     age++;
-    byNode.replaceAll((id, one) -> new Observer(one.identity(), one.ticks() + 1));
+    byNode.replaceAll((id, one) -> new Observer(one.identity(), one.listed(), one.ticks() + 1));
     byNode.values().removeIf(one -> one.ticks() > FORGET_AFTER_TICKS);
   }
 
@@ -49,13 +51,13 @@ final class Observers {
    *
    * @return another node with the same id, which is kept instead; null if there is none
    */
-  synchronized @Nullable VoterIdentity announced(VoterIdentity node) {
+  synchronized @Nullable VoterIdentity announced(VoterIdentity node, Set<Integer> listed) {
     Observer known = byNode.get(node.getNodeId());
     if (known != null && !Voters.same(known.identity(), node)) {
       return known.identity();
     }
     if (known != null || byNode.size() < MAX_OBSERVERS) {
-      byNode.put(node.getNodeId(), new Observer(node, 0));
+      byNode.put(node.getNodeId(), new Observer(node, listed, 0));
     }
     return null;
   }
@@ -67,6 +69,11 @@ final class Observers {
   synchronized @Nullable VoterIdentity find(int nodeId) {
     Observer known = byNode.get(nodeId);
     return known == null ? null : known.identity();
+  }
+
+  synchronized Set<Integer> listedBy(int nodeId) {
+    Observer known = byNode.get(nodeId);
+    return known == null ? Set.of() : known.listed();
   }
 
   synchronized List<VoterIdentity> all() {

@@ -8,6 +8,7 @@ import io.millrace.metadata.quorum.proto.VoterStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -96,21 +97,27 @@ final class QuorumFormation {
   /**
    * Announces this node to the leader until {@code joined} is true. The leader adds it at once if
    * it replaces an earlier incarnation, and otherwise when an operator asks for it.
+   *
+   * @param listed the voters that this node asks for; see {@link VoterChangeRule#growsTo}
    */
-  void join(VoterIdentity self, BooleanSupplier joined) {
+  void join(VoterIdentity self, Supplier<Set<Integer>> listed, BooleanSupplier joined) {
     if (voters.isEmpty() || joined.getAsBoolean()) {
       return;
     }
     VoterAddress asked = voters.get(Math.floorMod(nextAsked, voters.size()));
     JoinRequest request =
-        JoinRequest.newBuilder().setJoiner(self).setClusterId(config.disk().clusterId()).build();
+        JoinRequest.newBuilder()
+            .setJoiner(self)
+            .addAllListedVoters(listed.get())
+            .setClusterId(config.disk().clusterId())
+            .build();
     guarded(() -> directory.join(asked, request))
         .orTimeout(JOIN_PATIENCE_SECONDS, TimeUnit.SECONDS)
         .whenCompleteAsync(
             (answer, failure) -> {
               boolean isLeader = chooseNext(asked, answer, failure);
               maintenance.schedule(
-                  () -> join(self, joined),
+                  () -> join(self, listed, joined),
                   isLeader ? JOIN_INTERVAL_MILLIS : PROBE_INTERVAL_MILLIS,
                   TimeUnit.MILLISECONDS);
             },

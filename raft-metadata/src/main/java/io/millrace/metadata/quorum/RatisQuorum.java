@@ -85,6 +85,8 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
 
   private volatile String clusterId;
 
+  private volatile Set<Integer> listedVoters = Set.of();
+
   // Maintenance thread only.
   private @Nullable VoterStorage storage;
   private long ticks;
@@ -169,6 +171,11 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
     stallWatch.watchController(loop);
   }
 
+  /** Names the voters that the operator has listed. A new node among them asks to be added. */
+  public void listVoters(Set<Integer> nodeIds) {
+    listedVoters = Set.copyOf(nodeIds);
+  }
+
   private void open() throws IOException {
     VoterStorage opened = VoterStorage.open(config);
     storage = opened;
@@ -248,9 +255,14 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
     started.complete(null);
   }
 
-  private void join(VoterFile file) {
+  private void join(VoterFile file) throws IOException {
+    // A voter that was removed must not return because its file still lists it.
+    boolean wasRemoved = VoterStorage.hasLeftAQuorum(config);
     new QuorumFormation(config, directory, maintenance)
-        .join(file.self(), () -> stopping.get() || isMember(file.self()));
+        .join(
+            file.self(),
+            () -> wasRemoved ? Set.of() : listedVoters,
+            () -> stopping.get() || isMember(file.self()));
   }
 
   private boolean isMember(VoterIdentity self) {
@@ -434,7 +446,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
               .setReason("node " + config.nodeId() + " has no quorum yet")
               .build());
     }
-    return changes.announced(running, status(), request.getJoiner());
+    return changes.announced(running, status(), request);
   }
 
   /** Whether this node can have the metadata: it is a voter, or will form the quorum. */

@@ -6,6 +6,8 @@ import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +62,21 @@ final class VoterChangeRule {
     requireReachable(next);
     requireMajority(next, voter -> voter.equals(observer) || isAlive.test(voter));
     return next;
+  }
+
+  /**
+   * Whether an edited list of voters is added without a request. It must keep all current voters
+   * and have an odd length. All new nodes must be running with the same list, so that the quorum
+   * does not stay at an even size.
+   *
+   * @param listedBy the list that a node has announced; empty if there is none
+   */
+  static boolean growsTo(
+      Set<Integer> listed, List<VoterIdentity> current, IntFunction<Set<Integer>> listedBy) {
+    List<Integer> voting = current.stream().map(VoterIdentity::getNodeId).toList();
+    return listed.size() % 2 == 1
+        && listed.containsAll(voting)
+        && listed.stream().allMatch(id -> voting.contains(id) || listedBy.apply(id).equals(listed));
   }
 
   /**

@@ -5,10 +5,12 @@ import io.millrace.metadata.kv.QuorumStatus;
 import io.millrace.metadata.kv.VoterChange;
 import io.millrace.metadata.kv.VoterChangeException;
 import io.millrace.metadata.quorum.proto.JoinAnswer;
+import io.millrace.metadata.quorum.proto.JoinRequest;
 import io.millrace.metadata.quorum.proto.VoterIdentity;
 import io.millrace.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
@@ -24,8 +26,9 @@ import org.slf4j.LoggerFactory;
  * metadata first, and counts its vote afterwards. If the leader fails before that, nothing has
  * changed. If it fails later, the next leader completes the change.
  *
- * <p>An operator adds and removes voters. Only a voter that has lost its storage is replaced
- * without a request: by the next incarnation of the same node.
+ * <p>An operator adds and removes voters, also by {@link VoterChangeRule#growsTo listing} them.
+ * Only a voter that has lost its storage is replaced without a request: by the next incarnation of
+ * the same node.
  *
  * <p>Any thread.
  */
@@ -54,8 +57,8 @@ final class VoterChanges {
   }
 
   /** Answers a node that does not vote, and asks to be added. */
-  CompletableFuture<JoinAnswer> announced(
-      RaftNode node, QuorumStatus status, VoterIdentity joiner) {
+  CompletableFuture<JoinAnswer> announced(RaftNode node, QuorumStatus status, JoinRequest request) {
+    VoterIdentity joiner = request.getJoiner();
     List<VoterIdentity> members = node.members();
     JoinAnswer.Builder answer =
         JoinAnswer.newBuilder().setLeaderId(status.leaderId()).addAllVoters(members);
@@ -74,7 +77,15 @@ final class VoterChanges {
             .findFirst()
             .orElse(null);
     if (former == null) {
-      VoterIdentity other = observers.announced(joiner);
+      Set<Integer> listed = Set.copyOf(request.getListedVotersList());
+      VoterIdentity other = observers.announced(joiner, listed);
+      if (other == null
+          && listed.contains(joiner.getNodeId())
+          && VoterChangeRule.growsTo(listed, members, observers::listedBy)) {
+        var addition =
+            new VoterChange(VoterChange.Kind.ADD, joiner.getNodeId(), Voters.directoryId(joiner));
+        return answerAfter(change(node, status, addition), answer);
+      }
       return other == null
           ? answer(answer, JoinAnswer.Status.OBSERVER, "")
           : answer(answer, JoinAnswer.Status.REFUSED, usedBy(other));
@@ -85,15 +96,19 @@ final class VoterChanges {
     List<VoterIdentity> next = new ArrayList<>(members);
     next.remove(former);
     next.add(joiner);
-    return start(node, null, members, next)
-        .handle(
-            (done, failure) ->
-                failure == null
-                    ? answer.setStatus(JoinAnswer.Status.ADDED).build()
-                    : answer
-                        .setStatus(JoinAnswer.Status.RETRY)
-                        .setReason(String.valueOf(causeOf(failure).getMessage()))
-                        .build());
+    return answerAfter(start(node, null, members, next), answer);
+  }
+
+  private static CompletableFuture<JoinAnswer> answerAfter(
+      CompletableFuture<Void> change, JoinAnswer.Builder answer) {
+    return change.handle(
+        (done, failure) ->
+            failure == null
+                ? answer.setStatus(JoinAnswer.Status.ADDED).build()
+                : answer
+                    .setStatus(JoinAnswer.Status.RETRY)
+                    .setReason(String.valueOf(causeOf(failure).getMessage()))
+                    .build());
   }
 
   private static String usedBy(VoterIdentity other) {

@@ -5,6 +5,7 @@ import io.millrace.metadata.quorum.proto.VoterStatus.Formation;
 import io.millrace.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import org.slf4j.Logger;
@@ -128,6 +129,15 @@ final class VoterStorage implements AutoCloseable {
     voter.rejoin(config.self(), config.disk().directoryId());
     appliedIndex.reset();
     DurableFiles.createDirectories(raftDirectory(config));
+  }
+
+  /** Whether {@link #leaveQuorum} was ever called for this directory. */
+  static boolean hasLeftAQuorum(QuorumConfig config) throws IOException {
+    try (var logs = Files.newDirectoryStream(config.directory().resolve("removed"), "raft.*")) {
+      return logs.iterator().hasNext();
+    } catch (NoSuchFileException never) {
+      return false;
+    }
   }
 
   /** Stores the members for the next start, if this voter is one of them. */

@@ -21,6 +21,17 @@ class VoterChangeRuleTest {
   private static final VoterIdentity FOUR = voter(4, "d");
 
   @Test
+  void editedList_isAdded_ifItIsOdd_keepsTheVoters_andAllNewNodesAgree() {
+    List<VoterIdentity> one = List.of(VoterIdentity.newBuilder().setNodeId(1).build());
+    Set<Integer> three = Set.of(1, 2, 3);
+
+    assertThat(VoterChangeRule.growsTo(three, one, id -> three)).isTrue();
+    assertThat(VoterChangeRule.growsTo(three, one, id -> id == 2 ? three : Set.of())).isFalse();
+    assertThat(VoterChangeRule.growsTo(Set.of(1, 2), one, id -> Set.of(1, 2))).isFalse();
+    assertThat(VoterChangeRule.growsTo(Set.of(2, 3, 4), one, id -> Set.of(2, 3, 4))).isFalse();
+  }
+
+  @Test
   void newVoter_isAddedToTheOthers() {
     assertThat(add(List.of(ONE), TWO)).containsExactly(ONE, TWO);
   }
