@@ -186,7 +186,7 @@ final class BrokerRuntime {
             producerIds,
             transactions.coordinator(),
             new TransactionQuestions(brokers),
-            budgets.of(HeapShare.FETCH_SESSIONS),
+            budgets,
             new ViewContext(
                 nodeId,
                 config.groups().rules().share().maxSessions(),

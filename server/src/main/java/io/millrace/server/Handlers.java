@@ -1,7 +1,6 @@
 package io.millrace.server;
 
 import io.millrace.concurrent.Clock;
-import io.millrace.concurrent.HeapBudget;
 import io.millrace.log.LogManager;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.replication.PartitionRegistry;
@@ -30,6 +29,8 @@ import io.millrace.server.handler.topic.TopicRoutes;
 import io.millrace.server.handler.transaction.TransactionRoutes;
 import io.millrace.server.handler.view.QueueViews;
 import io.millrace.server.handler.view.ViewContext;
+import io.millrace.server.metrics.HeapBudgets;
+import io.millrace.server.metrics.HeapShare;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -58,7 +59,7 @@ final class Handlers {
       ProducerIds producerIds,
       TransactionCoordinator transactions,
       TransactionGuard guard,
-      HeapBudget fetchSessions,
+      HeapBudgets budgets,
       ViewContext views,
       Clock clock,
       SplittableRandom random) {
@@ -75,7 +76,8 @@ final class Handlers {
             clock,
             random,
             new CoordinatorLinks(guard, groups::endTransaction),
-            fetchSessions));
+            budgets.of(HeapShare.FETCH_SESSIONS),
+            budgets.reads()));
     routes.addAll(ShareRecordRoutes.of(shares.partitions(), shares.coordinator(), metadata::image));
     routes.addAll(TopicRoutes.of(config, metadata, controller, registry::settled, clock));
     routes.addAll(

@@ -109,7 +109,8 @@ final class ShareService implements ImageListener {
             backlog.limit(),
             values,
             backlog,
-            budgets.of(HeapShare.QUEUES));
+            budgets.of(HeapShare.QUEUES),
+            budgets.reads());
     this.partitions = new SharePartitions(context, loops::ofPartition);
     this.upkeep =
         new QueueUpkeep(

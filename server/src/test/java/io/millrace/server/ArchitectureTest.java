@@ -3,6 +3,7 @@ package io.millrace.server;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -49,4 +50,24 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule noPackageCycles =
       slices().matching("io.millrace.(**)").should().beFreeOfCycles();
+
+  /**
+   * The exceptions decode what is already reserved and uncompressed, or at most a megabyte, or one
+   * chunk of an internal topic at a time.
+   */
+  @ArchTest
+  static final ArchRule recordsAreReadThroughALease =
+      noClasses()
+          .that()
+          .haveNameNotMatching(
+              ".*\\.(Receiver|DeadLetterWriter|ViewAcknowledge|ReplicatedCoordinatorLog)")
+          .should()
+          .callMethodWhere(
+              DescribedPredicate.describe(
+                  "records are loaded or decompressed",
+                  call ->
+                      call.getTarget()
+                          .getFullName()
+                          .matches(
+                              ".*(Records.toHeap|RecordCursor.over|IndexedBatch.of|RecordBatch.record(s|List)|Compression.decompress)\\(.*")));
 }

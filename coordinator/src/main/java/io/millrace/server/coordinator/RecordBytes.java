@@ -115,6 +115,11 @@ public final class RecordBytes {
     return buffer.flip().slice().asReadOnlyBuffer();
   }
 
+  /** Like {@link #done}, for a caller that needs the array behind the bytes. */
+  public ByteBuffer doneWritable() {
+    return buffer.flip().slice();
+  }
+
   private ByteBuffer room(int bytes) {
     if (buffer.remaining() < bytes) {
       int capacity = Math.max(buffer.capacity() * 2, buffer.position() + bytes);

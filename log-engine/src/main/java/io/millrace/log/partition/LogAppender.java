@@ -49,6 +49,7 @@ final class LogAppender {
     }
     LogConfig config = state.config;
     long now = state.clock.wallMillis();
+    long appendTime = config.logAppendTime() ? state.clock.latestMillis() : -1;
     long base = state.nextOffset;
     ByteBuffer source = records.nioBuffer();
     state.changeEpochs(state.epochs.with(leaderEpoch, base));
@@ -59,15 +60,12 @@ final class LogAppender {
       copy.setBaseOffset(state.nextOffset);
       copy.setPartitionLeaderEpoch(leaderEpoch);
       if (config.logAppendTime()) {
-        copy.setLogAppendTime(now);
+        copy.setLogAppendTime(appendTime);
       }
       stage(chunk, copy, now);
     }
     return new AppendResult.Appended(
-        base,
-        state.nextOffset - 1,
-        config.logAppendTime() ? now : -1,
-        state.offsets.logStartAcquire());
+        base, state.nextOffset - 1, appendTime, state.offsets.logStartAcquire());
   }
 
   /** The rejection or duplicate result for these batches; null if they can be appended. */

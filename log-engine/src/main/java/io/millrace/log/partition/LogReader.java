@@ -11,7 +11,7 @@ import io.millrace.log.segment.Segment;
 import io.millrace.log.tail.TailChunk;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.MemoryRecords;
-import io.millrace.protocol.record.Record;
+import io.millrace.protocol.record.RecordTimes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -324,12 +324,6 @@ final class LogReader {
     if (batch.baseOffset() >= offset) {
       return batch.maxTimestamp();
     }
-    long largest = -1;
-    for (Record record : batch.batch().records()) {
-      if (record.offset() >= offset) {
-        largest = Math.max(largest, record.timestamp());
-      }
-    }
-    return largest;
+    return RecordTimes.maxFrom(offset, batch.batch());
   }
 }

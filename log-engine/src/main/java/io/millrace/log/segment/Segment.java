@@ -7,7 +7,7 @@ import io.millrace.log.storage.LogStorage;
 import io.millrace.log.storage.TooManyOpenFilesException;
 import io.millrace.log.tail.TailChunk;
 import io.millrace.log.tail.WriteBehindFile;
-import io.millrace.protocol.record.Record;
+import io.millrace.protocol.record.RecordTimes;
 import io.millrace.protocol.record.Records;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
@@ -515,8 +515,12 @@ public final class Segment {
       if (!batches.isCrcValid()) {
         throw damaged(batches.baseOffset(), batches.position(), "the checksum is wrong");
       }
-      for (Record record : batches.batch().records()) {
-        if (record.timestamp() >= timestamp && record.offset() >= fromOffset) {
+      if (batches.recordCount() == 1 && batches.baseOffset() == batches.lastOffset()) {
+        // The header tells all, so a large message need not be read into memory.
+        return new Timed(batches.maxTimestamp(), batches.baseOffset(), batches.leaderEpoch());
+      }
+      try (RecordTimes record = new RecordTimes(batches.batch())) {
+        if (record.seek(fromOffset, timestamp)) {
           return new Timed(record.timestamp(), record.offset(), batches.leaderEpoch());
         }
       }

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Locale;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,6 +94,9 @@ public enum Compression {
 
   /** The level that stands for the codec's own default. */
   public static final int DEFAULT_LEVEL = Integer.MIN_VALUE;
+
+  /** Output up to this size needs no reservation, because a thread has only one at a time. */
+  private static final int UNMEASURED_BYTES = 2 << 20;
 
   private static final Compression[] BY_ID = values();
 
@@ -209,21 +213,82 @@ public enum Compression {
     return this == NONE ? in.slice() : decompress(in, maxBytes, new GrowingBytes(0));
   }
 
+  /**
+   * Like {@link #decompress(ByteBuffer, int)}, but measures a large output first, and then
+   * allocates exactly that. A growing buffer would need up to three times as much.
+   *
+   * @param reserve gets the size of a large output before it is allocated, and may throw
+   */
+  ByteBuffer decompressExactly(ByteBuffer in, int maxBytes, LongConsumer reserve) {
+    if (this == NONE) {
+      return in.slice();
+    }
+    GrowingBytes start = new GrowingBytes((int) Math.min(UNMEASURED_BYTES, 3L * in.remaining()));
+    int size = checked(in, maxBytes, () -> measure(in, maxBytes, start));
+    if (size == start.size()) {
+      return start.toByteBuffer();
+    }
+    reserve.accept(size);
+    GrowingBytes whole = new GrowingBytes(size + 1); // the read that finds the end needs room too
+    checked(
+        in,
+        maxBytes,
+        () -> {
+          decompressAsStream(whole, in.slice(), maxBytes);
+          return whole.size();
+        });
+    return whole.toByteBuffer();
+  }
+
+  /**
+   * The size of the output, counted to just beyond the limit. A small one is left in the buffer.
+   */
+  private long measure(ByteBuffer in, int maxBytes, GrowingBytes buffer) throws IOException {
+    try (InputStream source = decompressing(in.slice())) {
+      while (buffer.transferFrom(source, UNMEASURED_BYTES - 1)) {
+        // until the end of the stream, or until the buffer is full
+      }
+      long size = buffer.size();
+      int read = size < UNMEASURED_BYTES ? -1 : source.read(buffer.array());
+      for (; read >= 0 && size <= maxBytes; read = source.read(buffer.array())) {
+        size += read;
+      }
+      return size;
+    }
+  }
+
   /** Decompresses into {@code out}, overwriting its content. */
   ByteBuffer decompress(ByteBuffer in, int maxBytes, GrowingBytes out) {
     if (this == NONE) {
       return in.slice();
     }
+    checked(
+        in,
+        maxBytes,
+        () -> {
+          boolean isReused = out.size() > 0;
+          out.truncate(0);
+          out.ensure((int) Math.min(maxBytes, Math.max(512L, 3L * in.remaining())));
+          if (isReused) {
+            decompressInPlace(out, in.slice(), maxBytes);
+          } else {
+            decompressAsStream(out, in.slice(), maxBytes);
+          }
+          return out.size();
+        });
+    return out.toByteBuffer();
+  }
+
+  private interface Decompression {
+    /** Returns the size of the output. */
+    long run() throws IOException;
+  }
+
+  /** Checks the size of the output, and translates the failures of the codecs. */
+  private int checked(ByteBuffer in, int maxBytes, Decompression decompression) {
     try {
-      boolean isReused = out.size() > 0;
-      out.truncate(0);
-      out.ensure((int) Math.min(maxBytes, Math.max(512L, 3L * in.remaining())));
-      if (isReused) {
-        decompressInPlace(out, in.slice(), maxBytes);
-      } else {
-        decompressAsStream(out, in.slice(), maxBytes);
-      }
-      if (out.size() > maxBytes) {
+      long size = decompression.run();
+      if (size > maxBytes) {
         throw new CorruptRecordsException(
             configValue()
                 + " batch of "
@@ -231,7 +296,7 @@ public enum Compression {
                 + " bytes decompresses to more than "
                 + maxBytes);
       }
-      return out.toByteBuffer();
+      return (int) size;
     } catch (IOException | RuntimeException e) {
       if (e instanceof CorruptRecordsException corrupt) {
         throw corrupt;

@@ -31,7 +31,10 @@ public final class IndexedBatch {
    * @throws CorruptRecordsException if its records cannot be read
    */
   public static IndexedBatch of(RecordBatch batch) {
-    RecordCursor cursor = RecordCursor.over(batch, Compression.DEFAULT_MAX_DECOMPRESSED_BYTES);
+    return of(batch, RecordCursor.over(batch, Compression.DEFAULT_MAX_DECOMPRESSED_BYTES));
+  }
+
+  static IndexedBatch of(RecordBatch batch, RecordCursor cursor) {
     long[] offsets = new long[batch.recordCount()];
     int[] positions = new int[batch.recordCount() + 1];
     while (cursor.next()) {

@@ -2,6 +2,7 @@ package io.millrace.protocol.record;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +43,12 @@ public final class RecordCursor extends RecordBytes {
    * @throws CorruptRecordsException when the batch cannot be decompressed within the limit
    */
   public static RecordCursor over(RecordBatch batch, int maxDecompressedBytes) {
-    ByteBuffer payload = batch.compression().decompress(batch.payload(), maxDecompressedBytes);
+    return over(batch, maxDecompressedBytes, bytes -> {});
+  }
+
+  static RecordCursor over(RecordBatch batch, int maxDecompressedBytes, LongConsumer reserve) {
+    ByteBuffer payload =
+        batch.compression().decompressExactly(batch.payload(), maxDecompressedBytes, reserve);
     return new RecordCursor(batch, payload.slice().order(ByteOrder.LITTLE_ENDIAN));
   }
 

@@ -3,8 +3,8 @@ package io.millrace.replication.tier;
 import static io.millrace.replication.tier.RemoteReader.await;
 
 import io.millrace.log.TimestampOffset;
-import io.millrace.protocol.record.Record;
 import io.millrace.protocol.record.RecordBatch;
+import io.millrace.protocol.record.RecordTimes;
 import io.millrace.replication.tier.SegmentIndex.Block;
 import io.millrace.store.ChunkCache;
 import java.util.List;
@@ -58,8 +58,8 @@ record TimeSearch(RemoteObjects objects, ChunkCache cache, long start, long loca
         continue;
       }
       for (RecordBatch batch : batches(segment, index, block)) {
-        for (Record record : batch.records()) {
-          if (record.offset() >= start && record.timestamp() >= timestamp) {
+        try (RecordTimes record = new RecordTimes(batch)) {
+          if (record.seek(start, timestamp)) {
             return new TimestampOffset(
                 record.timestamp(), record.offset(), batch.partitionLeaderEpoch());
           }
@@ -80,9 +80,7 @@ record TimeSearch(RemoteObjects objects, ChunkCache cache, long start, long loca
     }
     long largest = blocks.stream().skip(1).mapToLong(Block::maxTimestamp).max().orElse(-1);
     for (RecordBatch batch : batches(extent, index, blocks.get(0))) {
-      for (Record record : batch.records()) {
-        largest = record.offset() >= start ? Math.max(largest, record.timestamp()) : largest;
-      }
+      largest = Math.max(largest, RecordTimes.maxFrom(start, batch));
     }
     return largest;
   }

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The shares of the heap for state that clients make a node keep. See docs/limits.md. */
 public enum HeapShare {
-  /** The pool of all shares except {@link #RESPONSES}. */
+  /** The pool of all shares except {@link #RESPONSES} and {@link #READS}. */
   TOTAL("total", 55),
   CONNECTIONS("connections", 15),
   WAITING_REQUESTS("waiting-requests", 5),
@@ -18,7 +18,9 @@ public enum HeapShare {
   TRANSACTIONS("transactions", 8),
   QUEUES("queues", 15),
   QUEUE_STATE("queue-state", 8),
-  QUEUE_BACKLOG("queue-backlog", 40);
+  QUEUE_BACKLOG("queue-backlog", 40),
+  /** Records that are being read. They pass quickly, so they are no reason to refuse state. */
+  READS("reads", 25);
 
   private final String label;
   private final int percent;

@@ -368,9 +368,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
           slot.allowance.isLimited()
               ? encodeAndCharge(ctx, slot, message)
               : encode(ctx, slot.context, message);
-      if (!sequencer.isNext(slot)) {
-        frame = PendingResponses.offHeap(frame, ctx.alloc());
-      }
+      frame = PendingResponses.offHeap(frame, ctx.alloc());
     } catch (RuntimeException | OutOfMemoryError e) { // out of direct memory
       LOG.error(
           "response cannot be encoded, closing its connection: api={} version={} remote={}",

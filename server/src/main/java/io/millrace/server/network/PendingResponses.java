@@ -168,11 +168,12 @@ final class PendingResponses {
   /**
    * Copies a frame's heap buffers to direct memory, as the socket would do later. A slice keeps its
    * whole array, such as a download from the object store, which {@link #memoryOf} does not count.
+   * And records keep their lease on the memory for reads, which must not depend on a slow client.
    * Consumes the frame, even if it fails.
    */
   static OutboundFrame offHeap(OutboundFrame frame, ByteBufAllocator allocator) {
-    if (frame.pieces().size() == 1) {
-      return frame; // it has no shared records
+    if (frame.pieces().size() == 1 || !usesHeap(frame)) {
+      return frame;
     }
     List<ReferenceCounted> pieces = new ArrayList<>(frame.pieces().size());
     try {
@@ -189,6 +190,15 @@ final class PendingResponses {
     } finally {
       frame.release();
     }
+  }
+
+  private static boolean usesHeap(OutboundFrame frame) {
+    for (Object piece : frame.pieces()) {
+      if (piece instanceof ByteBuf bytes && !bytes.isDirect()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   void keep(long bytes) {

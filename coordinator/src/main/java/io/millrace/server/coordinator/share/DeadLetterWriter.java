@@ -7,11 +7,12 @@ import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.Record;
 import io.millrace.protocol.record.RecordBatch;
 import io.millrace.protocol.record.RecordBatchBuilder;
+import io.millrace.server.coordinator.share.log.ReadLimits;
+import io.millrace.server.coordinator.share.log.Selection;
 import io.millrace.server.coordinator.share.partition.ShareMetric;
 import io.millrace.server.coordinator.share.partition.SharePartition;
 import io.millrace.server.coordinator.share.state.Attempts;
 import io.millrace.server.coordinator.share.state.OffsetRange;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,17 @@ final class DeadLetterWriter {
   private static final String HEADER_PREFIX = "__dlq.errors.";
   private static final int MAX_LETTERS = 256;
   private static final int MAX_COPIED_BYTES = 256 << 10;
+
+  /** A letter is built, and then compressed. */
+  private static final ReadLimits READ_LIMITS =
+      new ReadLimits(MAX_COPIED_BYTES, true, 2, () -> true);
+
+  /** Room for the headers that a letter adds, apart from the group id. */
+  private static final int ADDED_BYTES = 1_000;
+
+  /** What does not compress grows a little, which must not double the buffer. */
+  private static final double WORST_RATIO = 1.01;
+
   private static final long RETRY_MS = 250;
 
   /** Each attempt decompresses and compresses a large record again. */
@@ -76,83 +88,65 @@ final class DeadLetterWriter {
       busy = true;
       large = false;
       originals(owed)
-          .thenCompose(originals -> letters(owed, originals))
-          .thenCompose(
-              letters ->
-                  group.context().deadLetters().write(topic, host.key().partition(), letters))
+          .thenCompose(originals -> write(topic, owed, originals.records()))
           .whenComplete((done, failure) -> group.execute(() -> onWritten(topic, owed, failure)));
     }
   }
 
-  /** Reads the records to copy, and removes those from the batch that do not fit. */
-  private CompletableFuture<Map<Long, Record>> originals(NavigableMap<Long, Attempts> owed) {
+  /** Reads the records to copy. */
+  private CompletableFuture<Selection> originals(NavigableMap<Long, Attempts> owed) {
     List<OffsetRange> offsets = new ArrayList<>();
     if (partition.rules().group().deadLetters().copyRecords()) {
       owed.tailMap(host.log().readable(false).from())
           .keySet()
           .forEach(offset -> OffsetRange.append(offsets, offset, offset + 1));
     }
-    return running
-        .reader()
-        .select(offsets, MAX_COPIED_BYTES, true)
-        .thenApply(
-            selection -> {
-              NavigableMap<Long, Record> originals = unpack(selection.records());
-              if (!originals.isEmpty()) {
-                owed.tailMap(originals.lastKey(), false).clear();
-              }
-              return originals;
-            });
+    return running.reader().select(offsets, READ_LIMITS);
   }
 
-  /** The first record, and as many more as fit into {@link #MAX_COPIED_BYTES} uncompressed. */
-  private static NavigableMap<Long, Record> unpack(MemoryRecords selected) {
-    NavigableMap<Long, Record> records = new TreeMap<>();
-    long bytes = 0;
-    for (RecordBatch batch : selected.batches()) {
-      for (Record record : batch.records()) {
-        bytes += sizeOf(record);
-        if (bytes > MAX_COPIED_BYTES && !records.isEmpty()) {
-          return records;
-        }
-        records.put(record.offset(), record);
-      }
-    }
-    return records;
+  /** Releases the originals at the end, because their memory also covers the letters. */
+  private CompletableFuture<Void> write(
+      String topic, NavigableMap<Long, Attempts> owed, MemoryRecords originals) {
+    return CompletableFuture.completedFuture(originals)
+        .thenCompose(records -> letters(owed, records))
+        .thenCompose(
+            letters -> group.context().deadLetters().write(topic, host.key().partition(), letters))
+        .whenComplete((done, failure) -> originals.release());
   }
 
-  private static long sizeOf(Record record) {
-    long bytes = sizeOf(record.key()) + sizeOf(record.value());
-    for (Header header : record.headers()) {
-      bytes += header.key().length() + sizeOf(header.value());
-    }
-    return bytes;
-  }
-
-  private static long sizeOf(@Nullable ByteBuffer bytes) {
-    return bytes == null ? 0 : bytes.remaining();
-  }
-
-  /** Completes on the loop. */
+  /** Removes the letters whose originals did not fit from those owed. Completes on the loop. */
   private CompletableFuture<MemoryRecords> letters(
-      Map<Long, Attempts> owed, Map<Long, Record> originals) {
-    large = originals.values().stream().anyMatch(record -> sizeOf(record) > MAX_COPIED_BYTES);
+      NavigableMap<Long, Attempts> owed, MemoryRecords selected) {
+    NavigableMap<Long, Record> originals = new TreeMap<>();
+    for (RecordBatch batch : selected.batches()) {
+      batch.records().forEach(record -> originals.put(record.offset(), record));
+    }
+    if (!originals.isEmpty()) {
+      owed.tailMap(originals.lastKey(), false).clear();
+    }
+    int bytes = selected.sizeInBytes();
+    large = bytes > MAX_COPIED_BYTES;
     if (!large) {
-      return CompletableFuture.completedFuture(build(owed, originals, Compression.NONE));
+      return CompletableFuture.completedFuture(build(owed, originals, bytes, Compression.NONE));
     }
     // A large record may have fit into its topic only because it was compressed. Compressing it
     // takes too long for the loop, which all groups share.
     return CompletableFuture.supplyAsync(
-            () -> build(owed, originals, Compression.GZIP), host.log().readers())
+            () -> build(owed, originals, bytes, Compression.GZIP), host.log().readers())
         .thenApplyAsync(letters -> letters, group::execute);
   }
 
   /** Any thread. */
   private MemoryRecords build(
-      Map<Long, Attempts> owed, Map<Long, Record> originals, Compression compression) {
+      Map<Long, Attempts> owed,
+      Map<Long, Record> originals,
+      int originalBytes,
+      Compression compression) {
     RecordBatchBuilder batch =
-        new RecordBatchBuilder(compression, Compression.DEFAULT_LEVEL, Integer.MAX_VALUE);
-    long now = group.context().clock().wallMillis();
+        new RecordBatchBuilder(
+            compression, Compression.DEFAULT_LEVEL, Integer.MAX_VALUE, WORST_RATIO);
+    batch.reserve(originalBytes + ADDED_BYTES + 3 * host.key().groupId().length());
+    long now = group.context().clock().latestMillis();
     owed.forEach(
         (offset, attempts) -> {
           Record original =

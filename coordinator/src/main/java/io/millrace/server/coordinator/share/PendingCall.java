@@ -6,6 +6,7 @@ import io.millrace.protocol.ErrorCode;
 import io.millrace.server.coordinator.CoordinatorException;
 import io.millrace.server.coordinator.CoordinatorRuntime;
 import io.millrace.server.coordinator.share.ShareReply.Fetched;
+import io.millrace.server.coordinator.share.log.ReadLimits;
 import io.millrace.server.coordinator.share.log.Selection;
 import io.millrace.server.coordinator.share.partition.Acknowledgement;
 import io.millrace.server.coordinator.share.partition.Reservation;
@@ -36,6 +37,11 @@ final class PendingCall {
   private static final long TIMEOUT_MS = 15_000;
 
   private static final long MIN_HOLDER_WAIT_MS = 1;
+
+  /**
+   * Even a fetch that does not wait for records gets in line for memory, or others would starve it.
+   */
+  private static final long MIN_MEMORY_WAIT_MS = 200;
 
   private enum State {
     COMMITTING,
@@ -78,6 +84,9 @@ final class PendingCall {
 
   /** Whether it may still wait for a scan after its wait time, which it does only once. */
   private boolean mayAwaitScan;
+
+  /** Whether a read was given up because it got no memory. */
+  private boolean lacksMemory;
 
   private int recordsLeft;
   private int bytesLeft;
@@ -200,7 +209,7 @@ final class PendingCall {
     if (state != State.COLLECTING) {
       return;
     }
-    if (!parts.isEmpty() || !fetched.isEmpty()) {
+    if (!parts.isEmpty() || !fetched.isEmpty() || lacksMemory) {
       answer();
     } else if (lookAgain && !session.ended) {
       lookAgain = false;
@@ -274,13 +283,22 @@ final class PendingCall {
     }
     Part part = new Part(host, running, reserved);
     parts.add(part);
-    return running
-        .read(reserved, bytesLeft, alone)
-        .thenAccept(selection -> onRead(part, selection));
+    long began = group.nowMillis();
+    ReadLimits limits =
+        new ReadLimits(bytesLeft, alone, call.wish().copies(), () -> mayAwaitMemory(alone, began));
+    return running.read(reserved, limits).thenAccept(selection -> onRead(part, selection));
+  }
+
+  /** A call that already has records does not wait, because others may wait for their memory. */
+  private boolean mayAwaitMemory(boolean alone, long sinceMillis) {
+    long waitMs = Math.max(MIN_MEMORY_WAIT_MS, mayWait ? call.wish().maxWaitMs() : 0);
+    lacksMemory |= !alone || state == State.ANSWERED || group.nowMillis() - sinceMillis >= waitMs;
+    return !lacksMemory;
   }
 
   private void onRead(Part part, Selection selection) {
     if (state == State.ANSWERED) {
+      selection.records().release();
       return;
     }
     if (selection.present().isEmpty()) {
@@ -346,6 +364,8 @@ final class PendingCall {
     if (!acquired.isEmpty()) {
       session.lastAcquiredMillis = group.nowMillis();
       fetched.put(part.host.key(), new Fetched(ErrorCode.NONE, part.selection.records(), acquired));
+    } else {
+      part.selection.records().release();
     }
   }
 }

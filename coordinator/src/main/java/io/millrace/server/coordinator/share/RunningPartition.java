@@ -4,9 +4,12 @@ import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.HeapAccount;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.record.ReadMemory;
+import io.millrace.protocol.record.RecordTimes;
 import io.millrace.replication.delayed.DelayedFetch;
 import io.millrace.server.coordinator.CoordinatorException;
 import io.millrace.server.coordinator.share.SharePartitionAdmin.Description;
+import io.millrace.server.coordinator.share.log.ReadLimits;
 import io.millrace.server.coordinator.share.log.RecordReader;
 import io.millrace.server.coordinator.share.log.Selection;
 import io.millrace.server.coordinator.share.partition.DeliveryRules;
@@ -33,6 +36,9 @@ import org.slf4j.LoggerFactory;
 final class RunningPartition {
   private static final Logger LOG = LoggerFactory.getLogger(RunningPartition.class);
   private static final long READ_RETRY_MS = 200;
+
+  /** A description that gets no memory in this time goes without the age of the oldest record. */
+  private static final long DESCRIBE_WAIT_MS = 1_000;
 
   /** How many open offsets are tried for the oldest record: the first ones may be markers. */
   private static final int OLDEST_CANDIDATES = 1_000;
@@ -74,7 +80,11 @@ final class RunningPartition {
 
   private RecordReader newReader() {
     return new RecordReader(
-        host.log(), partition.rules(), group.context().openBatches(), group.loop());
+        host.log(),
+        partition.rules(),
+        group.context().openBatches(),
+        group.loop(),
+        group.context().reads());
   }
 
   /** The state machine, brought up to date. */
@@ -135,22 +145,28 @@ final class RunningPartition {
   }
 
   /** Reads reserved records. The selection is empty if that fails. */
-  CompletableFuture<Selection> read(Reservation reserved, int maxBytes, boolean atLeastOne) {
+  CompletableFuture<Selection> read(Reservation reserved, ReadLimits limits) {
     if (!reserved.lastAttempt()) {
-      return select(reserved.offsets(), maxBytes, atLeastOne);
+      return select(reserved.offsets(), limits);
     }
     return host.afterCommit(reserved.offsets())
-        .thenCompose(offsets -> select(offsets, maxBytes, atLeastOne))
+        .thenCompose(offsets -> select(offsets, limits))
         .exceptionally(closed -> Selection.EMPTY);
   }
 
-  private CompletableFuture<Selection> select(
-      List<OffsetRange> offsets, int maxBytes, boolean atLeastOne) {
+  private CompletableFuture<Selection> select(List<OffsetRange> offsets, ReadLimits limits) {
     RecordReader used = reader;
-    return used.select(offsets, maxBytes, atLeastOne)
+    return used.select(offsets, limits)
         .handle(
             (selection, failure) -> {
+              if (failure instanceof ReadMemory.ShortageException shortage
+                  && !shortage.isPermanent()) {
+                return Selection.EMPTY;
+              }
               if (!acceptRead(used, failure)) {
+                if (failure == null) {
+                  selection.records().release();
+                }
                 return Selection.EMPTY;
               }
               selection.absent().forEach(partition::skip);
@@ -287,21 +303,30 @@ final class RunningPartition {
   }
 
   CompletableFuture<Description> describe() {
+    long deadline = group.nowMillis() + DESCRIBE_WAIT_MS;
+    ReadLimits first = new ReadLimits(1, true, 0, () -> group.nowMillis() < deadline);
     return whenScanned()
-        .thenCompose(scanned -> select(scanned.openOffsets(0, OLDEST_CANDIDATES), 1, true))
+        .thenCompose(scanned -> select(scanned.openOffsets(0, OLDEST_CANDIDATES), first))
+        .thenApply(RunningPartition::firstTimestamp)
         .thenApply(
             oldest ->
                 new Description(
                     partition().status(),
                     host.log().leaderEpoch(),
-                    firstTimestamp(oldest),
+                    oldest,
                     join(problem(), losses())));
   }
 
+  /** Releases the records. */
   private static long firstTimestamp(Selection selection) {
-    return selection.present().isEmpty()
-        ? -1
-        : selection.records().batches().iterator().next().recordList().get(0).timestamp();
+    if (selection.present().isEmpty()) {
+      return -1;
+    }
+    try (RecordTimes record = new RecordTimes(selection.records().batches().iterator().next())) {
+      return record.next() ? record.timestamp() : -1;
+    } finally {
+      selection.records().release();
+    }
   }
 
   private String problem() {

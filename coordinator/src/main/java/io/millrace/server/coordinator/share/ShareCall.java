@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.share;
 
+import io.millrace.server.coordinator.share.log.ReadLimits;
 import io.millrace.server.coordinator.share.partition.Acknowledgement;
 import io.millrace.server.coordinator.share.state.SharePartitionKey;
 import java.util.List;
@@ -52,9 +53,15 @@ public record ShareCall(
    * How much to acquire from all partitions together.
    *
    * @param maxBytes does not apply to the first record
+   * @param copies see {@link ReadLimits}
    */
-  public record Wish(int maxRecords, int maxBytes, int maxWaitMs) {
+  public record Wish(int maxRecords, int maxBytes, int maxWaitMs, int copies) {
     /** Only acknowledges. */
     public static final Wish NOTHING = new Wish(0, 0, 0);
+
+    /** For records that are sent as they are. */
+    public Wish(int maxRecords, int maxBytes, int maxWaitMs) {
+      this(maxRecords, maxBytes, maxWaitMs, 0);
+    }
   }
 }

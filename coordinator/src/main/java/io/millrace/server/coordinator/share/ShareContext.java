@@ -3,6 +3,7 @@ package io.millrace.server.coordinator.share;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.HeapBudget;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.server.coordinator.share.log.OpenBatches;
 import io.millrace.server.coordinator.share.log.SourceLog;
 import io.millrace.server.coordinator.share.partition.ShareMetric;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param backlogMemoryBytes for the delayed records and the keys of all share partitions
  * @param backlogBudget counts the same, and can allow less
  * @param budget for everything else in sessions and loaded partitions
+ * @param reads for the records that are being read
  */
 public record ShareContext(
     ShareConfig config,
@@ -35,7 +37,38 @@ public record ShareContext(
     long backlogMemoryBytes,
     ShareMetric.Values metrics,
     HeapBudget backlogBudget,
-    HeapBudget budget) {
+    HeapBudget budget,
+    ReadMemory reads) {
+
+  /** Without a limit on reads. */
+  public ShareContext(
+      ShareConfig config,
+      Clock clock,
+      Supplier<MetadataImage> image,
+      Supplier<CompletableFuture<?>> refreshImage,
+      Function<SharePartitionKey, @Nullable SourceLog> logs,
+      StateStore store,
+      DeadLetterSink deadLetters,
+      OpenBatches openBatches,
+      long backlogMemoryBytes,
+      ShareMetric.Values metrics,
+      HeapBudget backlogBudget,
+      HeapBudget budget) {
+    this(
+        config,
+        clock,
+        image,
+        refreshImage,
+        logs,
+        store,
+        deadLetters,
+        openBatches,
+        backlogMemoryBytes,
+        metrics,
+        backlogBudget,
+        budget,
+        ReadMemory.unlimited());
+  }
 
   /** Without budgets. */
   public ShareContext(

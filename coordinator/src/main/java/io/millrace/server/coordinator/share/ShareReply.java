@@ -28,7 +28,7 @@ public record ShareReply(
   /**
    * What was fetched from a partition.
    *
-   * @param records exactly the acquired ones, in order, on the heap
+   * @param records exactly the acquired ones, in order, on the heap; the receiver releases them
    */
   public record Fetched(ErrorCode error, MemoryRecords records, List<Reservation.Run> acquired) {
     public static Fetched nothing(ErrorCode error) {

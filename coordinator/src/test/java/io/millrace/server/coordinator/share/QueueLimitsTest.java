@@ -7,9 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.concurrent.HeapBudget;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.server.coordinator.share.state.SharePartitionKey;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class QueueLimitsTest extends QueueFixture {
@@ -100,5 +103,25 @@ class QueueLimitsTest extends QueueFixture {
     log.lacksCodec = false;
     world.loop.advanceMillis(1_000);
     assertThat(ann.fetch(1)).containsEntry(0L, 1);
+  }
+
+  @Test
+  void fetchWithoutMemory_waits_andCostsNoAttempt() {
+    log.send(1);
+    List<ReadMemory.Lease> others = Stream.generate(world.reads::lease).limit(4).toList();
+    others.forEach(lease -> lease.take(world.reading.limit() / 16));
+    assertThat(ann.fetch(1)).isEmpty();
+    var waiting = ann.startFetch(1, 5_000);
+    world.loop.advanceMillis(1_000);
+    assertThat(waiting).isNotDone();
+
+    others.forEach(ReadMemory.Lease::close);
+
+    ShareReply reply = world.await(waiting);
+    assertThat(QueueWorld.acquired(reply, QueueWorld.KEY)).isEqualTo(Map.of(0L, 1));
+    assertThat(world.reading.used()).isPositive();
+    reply.fetched().values().forEach(fetched -> fetched.records().release());
+    world.describe();
+    assertThat(world.reading.used()).isZero();
   }
 }

@@ -10,6 +10,7 @@ import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.protocol.record.Record;
 import io.millrace.protocol.record.RecordBatch;
 import io.millrace.server.coordinator.CoordinatorRuntime;
@@ -61,6 +62,8 @@ final class QueueWorld {
   final ManualLoop loop = new ManualLoop();
   final HeapBudget stored = new HeapBudget("queue-state", 1 << 30);
   final HeapBudget loaded = new HeapBudget("queues", 1 << 30);
+  final HeapBudget reading = new HeapBudget("reads", 1 << 30);
+  final ReadMemory reads = new ReadMemory(reading, HeapBudget.unlimited(), Long.MAX_VALUE);
   final List<MemoryPartition> partitions = new ArrayList<>();
   final List<Position> deadLetters = new ArrayList<>();
   MetadataImage image = Images.with(MetadataImage.EMPTY, new Uuid(2, 2), ShareCoordinator.TOPIC, 1);
@@ -213,7 +216,8 @@ final class QueueWorld {
                 backlogMemoryBytes,
                 metrics,
                 HeapBudget.unlimited(),
-                loaded),
+                loaded,
+                reads),
             index -> this);
     private boolean alive = true;
 

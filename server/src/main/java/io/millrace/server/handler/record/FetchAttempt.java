@@ -8,6 +8,7 @@ import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.acl.AclOperation;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.replication.ReadIsolation;
 import io.millrace.replication.ReadRequest;
 import io.millrace.replication.ReadResult;
@@ -45,10 +46,13 @@ final class FetchAttempt {
   /** The time to wait for the disk, even if the client's maximum wait is shorter. */
   private static final int MIN_DISK_WAIT_MS = 1000;
 
+  /** The most that a read from remote storage returns, unless its first batch is larger. */
+  private static final int REMOTE_READ_BYTES = 4 << 20;
+
   /**
    * The result of reading one partition.
    *
-   * @param throttled whether the follower must wait before it gets records
+   * @param throttled whether the client must wait before it gets records
    * @param nearest the replica from which the consumer should read instead, or {@link
    *     NearestReplica#NONE}
    */
@@ -92,6 +96,10 @@ final class FetchAttempt {
   private final PartitionLookup partitions;
   private final int maxBytes;
   private final Clock clock;
+
+  /** For records from remote storage. Local ones are shared or sent from their files. */
+  private final ReadMemory.Lease memory;
+
   private final ReadIsolation isolation;
 
   /** The rack of a consumer that wants to read from the nearest replica, else "". */
@@ -138,7 +146,8 @@ final class FetchAttempt {
       @Nullable FetchSession session,
       PartitionLookup partitions,
       int maxBytes,
-      Clock clock) {
+      Clock clock,
+      ReadMemory reads) {
     this.context = context;
     this.request = request;
     this.replicaId = replicaId;
@@ -148,6 +157,7 @@ final class FetchAttempt {
     this.partitions = partitions;
     this.maxBytes = maxBytes;
     this.clock = clock;
+    this.memory = reads.lease();
     this.lastReadNanos = context.peer().fetchEndedNanos();
     this.isolation =
         replicaId >= 0
@@ -159,6 +169,13 @@ final class FetchAttempt {
   }
 
   CompletableFuture<Reply> start() {
+    try (memory) {
+      readFirst();
+    }
+    return done;
+  }
+
+  private void readFirst() {
     List<Outcome> outcomes = read();
     long bytes = 0;
     boolean urgent = false;
@@ -185,7 +202,6 @@ final class FetchAttempt {
       release(outcomes);
       await(outcomes, request.minBytes() - bytes);
     }
-    return done;
   }
 
   /** Whether the partition has records, but its next batch was too large for this response. */
@@ -279,7 +295,7 @@ final class FetchAttempt {
   }
 
   private void readAgain() {
-    try {
+    try (memory) {
       List<Outcome> outcomes = read();
       if (mustAwaitDisks()) {
         release(outcomes);
@@ -375,6 +391,10 @@ final class FetchAttempt {
     if (onDisk) {
       load(partition, wish.fetchOffset(), most);
     }
+    if (!throttled && !onDisk && !tryReserve(partition, wish.fetchOffset(), limit, minOneBatch)) {
+      throttled = true;
+      throttleNanos = Math.min(throttleNanos, ReadMemory.RETRY_NANOS);
+    }
     boolean leftOut = throttled || onDisk;
     ReadRequest read = readRequest(wish, leftOut ? 0 : Math.max(0, limit), minOneBatch && !leftOut);
     boolean nearby = !rack.isEmpty() && partition.servesNearby();
@@ -392,6 +412,14 @@ final class FetchAttempt {
   private @Nullable PartitionImage stateOf(FetchWish wish) {
     TopicImage topic = partitions.topic(wish.topic(), wish.topicId());
     return topic == null ? null : topic.partition(wish.partition());
+  }
+
+  /** The lease ends with this task of the loop, which also encodes the response and counts it. */
+  private boolean tryReserve(
+      ReplicatedPartition partition, long offset, int limit, boolean minOneBatch) {
+    return !partition.records().isRemote(offset)
+        || memory.tryTake(
+            minOneBatch ? REMOTE_READ_BYTES : Math.min(Math.max(0, limit), REMOTE_READ_BYTES));
   }
 
   private int nearest(FetchWish wish, ReplicatedPartition partition) {

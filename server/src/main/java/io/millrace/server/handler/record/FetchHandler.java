@@ -7,6 +7,7 @@ import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchRequest.FetchPartition;
 import io.millrace.protocol.message.FetchRequest.FetchTopic;
 import io.millrace.protocol.message.FetchResponse;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
@@ -26,12 +27,19 @@ final class FetchHandler implements RequestHandler<FetchRequest> {
   private final PartitionLookup partitions;
   private final FetchSessions sessions;
   private final Clock clock;
+  private final ReadMemory reads;
   private final int maxBytes;
 
-  FetchHandler(PartitionLookup partitions, FetchSessions sessions, Clock clock, int maxBytes) {
+  FetchHandler(
+      PartitionLookup partitions,
+      FetchSessions sessions,
+      Clock clock,
+      int maxBytes,
+      ReadMemory reads) {
     this.partitions = partitions;
     this.sessions = sessions;
     this.clock = clock;
+    this.reads = reads;
     this.maxBytes = maxBytes;
   }
 
@@ -131,7 +139,8 @@ final class FetchHandler implements RequestHandler<FetchRequest> {
             session,
             partitions,
             limit,
-            clock);
+            clock,
+            reads);
     return attempt.start();
   }
 

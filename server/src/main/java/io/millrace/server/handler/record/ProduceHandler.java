@@ -20,10 +20,12 @@ import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.ProduceLimits;
 import io.millrace.protocol.record.QueueHeaders;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.protocol.record.Recompression;
 import io.millrace.protocol.record.RecordBatch;
 import io.millrace.protocol.record.RecordBatchValidator;
 import io.millrace.protocol.record.RecordCursor;
+import io.millrace.protocol.record.RecordTimes;
 import io.millrace.protocol.record.Records;
 import io.millrace.replication.BatchId;
 import io.millrace.replication.ProduceResult;
@@ -64,18 +66,21 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
   private final Clock clock;
   private final TransactionGuard guard;
   private final ExpansionLimits expansion;
+  private final ReadMemory reads;
 
   ProduceHandler(
       PartitionLookup partitions,
       TopicSettings settings,
       Clock clock,
       TransactionGuard guard,
-      ExpansionLimits expansion) {
+      ExpansionLimits expansion,
+      ReadMemory reads) {
     this.partitions = partitions;
     this.settings = settings;
     this.clock = clock;
     this.guard = guard;
     this.expansion = expansion;
+    this.reads = reads;
   }
 
   // hot
@@ -299,9 +304,21 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
 
   private @Nullable ProduceResult checkQueueHeaders(
       MemoryRecords records, TopicSettings.Settings topic) {
+    try (ReadMemory.Lease memory = reads.lease()) {
+      return checkQueueHeaders(records, topic, memory);
+    } catch (ReadMemory.ShortageException shortage) {
+      String reason = String.valueOf(shortage.getMessage());
+      return shortage.isPermanent()
+          ? ProduceResult.failed(ErrorCode.MESSAGE_TOO_LARGE, reason)
+          : tryAgain(reason);
+    }
+  }
+
+  private @Nullable ProduceResult checkQueueHeaders(
+      MemoryRecords records, TopicSettings.Settings topic, ReadMemory.Lease memory) {
     long now = clock.wallMillis();
     for (RecordBatch batch : records.batches()) {
-      RecordCursor record = RecordCursor.over(batch, Compression.DEFAULT_MAX_DECOMPRESSED_BYTES);
+      RecordCursor record = memory.open(batch);
       while (record.next()) {
         String problem = QueueHeaders.problem(record, now, topic.shareDelayMaxMs());
         if (problem == null) {
@@ -355,10 +372,11 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
   private static List<Integer> indexesOf(MemoryRecords records, LongPredicate isInvalid) {
     List<Integer> indexes = new ArrayList<>();
     for (RecordBatch batch : records.batches()) {
-      RecordCursor record = RecordCursor.over(batch, Compression.DEFAULT_MAX_DECOMPRESSED_BYTES);
-      while (indexes.size() < MAX_BAD_RECORDS_PER_PARTITION && record.next()) {
-        if (isInvalid.test(record.timestamp())) {
-          indexes.add(record.index());
+      try (RecordTimes record = new RecordTimes(batch)) {
+        while (indexes.size() < MAX_BAD_RECORDS_PER_PARTITION && record.next()) {
+          if (isInvalid.test(record.timestamp())) {
+            indexes.add(record.index());
+          }
         }
       }
     }

@@ -11,6 +11,7 @@ import io.millrace.protocol.message.ListOffsetsRequest;
 import io.millrace.protocol.message.OffsetForLeaderEpochRequest;
 import io.millrace.protocol.message.ProduceRequest;
 import io.millrace.protocol.message.WriteTxnMarkersRequest;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.replication.PartitionRegistry;
 import io.millrace.replication.TopicSettings;
 import io.millrace.server.config.NetworkConfig;
@@ -63,6 +64,29 @@ public final class RecordRoutes {
       SplittableRandom random,
       CoordinatorLinks coordinators,
       HeapBudget sessionBudget) {
+    return of(
+        config,
+        metadata,
+        registry,
+        settings,
+        clock,
+        random,
+        coordinators,
+        sessionBudget,
+        ReadMemory.unlimited());
+  }
+
+  /** The same routes, with a limit on the records that are being read. */
+  public static List<Route<?>> of(
+      NetworkConfig config,
+      MetadataClient metadata,
+      PartitionRegistry registry,
+      TopicSettings settings,
+      Clock clock,
+      SplittableRandom random,
+      CoordinatorLinks coordinators,
+      HeapBudget sessionBudget,
+      ReadMemory reads) {
     PartitionLookup partitions = new PartitionLookup(metadata, registry);
     FetchSessions sessions =
         new FetchSessions(config.fetchSessionSlots(), sessionBudget, clock, random);
@@ -78,11 +102,11 @@ public final class RecordRoutes {
             ApiKey.PRODUCE.highestVersion(),
             ProduceRequest.class,
             new ProduceHandler(
-                partitions, settings, clock, coordinators.guard(), new ExpansionLimits())),
+                partitions, settings, clock, coordinators.guard(), new ExpansionLimits(), reads)),
         Route.of(
             ApiKey.FETCH,
             FetchRequest.class,
-            new FetchHandler(partitions, sessions, clock, config.maxFetchBytes())),
+            new FetchHandler(partitions, sessions, clock, config.maxFetchBytes(), reads)),
         Route.of(ApiKey.LIST_OFFSETS, ListOffsetsRequest.class, new ListOffsetsHandler(partitions)),
         Route.of(
             ApiKey.DELETE_RECORDS,

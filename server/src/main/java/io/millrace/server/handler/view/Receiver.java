@@ -42,8 +42,10 @@ final class Receiver {
   /** A group that was deleted while it had receivers is recreated after this time. */
   private static final long SETUP_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** Bounds what highly compressed batches expand to. Further messages are released. */
-  private static final int MAX_BATCH_BYTES = 16 << 20;
+  /**
+   * Room for the headers of a receipt, so that they do not double the buffer of a large message.
+   */
+  private static final int RECEIPT_BYTES = 1_000;
 
   private record Held(long position, int deliveryCount) {}
 
@@ -111,8 +113,16 @@ final class Receiver {
     List<SharePartitionKey> keys =
         new ArrayList<>(positions.keySet().stream().map(Source::key).toList());
     Collections.rotate(keys, turn++); // so that a busy partition does not starve the others
-    return call(keys, Map.of(), new ShareCall.Wish(free, maxBytes, maxWaitMs))
-        .thenApplyAsync(reply -> acquired(positions.keySet(), reply), peer.loop());
+    return call(keys, Map.of(), new ShareCall.Wish(free, maxBytes, maxWaitMs, /* copies= */ 1))
+        .thenApplyAsync(
+            reply -> {
+              try {
+                return acquired(positions.keySet(), reply);
+              } finally {
+                reply.fetched().values().forEach(fetched -> fetched.records().release());
+              }
+            },
+            peer.loop());
   }
 
   /**
@@ -165,12 +175,10 @@ final class Receiver {
     cursor.lastAsked = -1;
     RecordBatchBuilder copy =
         new RecordBatchBuilder(fetched.records().sizeInBytes()).baseOffset(cursor.nextPosition);
+    copy.reserve(fetched.records().sizeInBytes() + RECEIPT_BYTES);
     for (RecordBatch batch : fetched.records().batches()) {
       for (Record record : batch.recordList()) {
-        if (copy.uncompressedSize() > MAX_BATCH_BYTES) {
-          settle(source, record.offset(), Acknowledgement.Type.RELEASE);
-          continue;
-        }
+
         int count = Objects.requireNonNull(counts.floorEntry(record.offset())).getValue();
         Receipt receipt = new Receipt(memberId, source.key().partition(), record.offset(), count);
         copy.append(
@@ -178,7 +186,8 @@ final class Receiver {
         cursor.heldByOffset.put(record.offset(), new Held(cursor.nextPosition++, count));
       }
     }
-    return copy.build();
+    // The memory for the copy was reserved with the original.
+    return MemoryRecords.wrap(copy.build().nioBuffer(), fetched.records().retain()::release);
   }
 
   /** Completes when the acknowledgement is committed. Any thread. */

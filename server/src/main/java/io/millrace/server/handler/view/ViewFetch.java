@@ -72,6 +72,12 @@ record ViewFetch(ViewContext broker, Receivers receivers, GroupSetup setup) {
     return Futures.all(views)
         .thenComposeAsync(
             topics -> addPlain(context, request, next, plain, topics), context.connectionLoop())
+        .whenComplete(
+            (topics, failure) -> {
+              if (failure != null) {
+                views.forEach(view -> view.thenAccept(FetchableTopicResponse::release));
+              }
+            })
         .thenCompose(
             topics -> {
               Reply reply = Reply.of(FetchResponse.builder().responses(topics).build());

@@ -21,6 +21,7 @@ import io.millrace.protocol.message.ListOffsetsRequest;
 import io.millrace.protocol.message.ListOffsetsRequest.ListOffsetsPartition;
 import io.millrace.protocol.message.ListOffsetsRequest.ListOffsetsTopic;
 import io.millrace.protocol.message.ListOffsetsResponse;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.server.network.Peer;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
@@ -107,7 +108,15 @@ class DiskReadTest {
   private CompletableFuture<Reply> fetch(int maxWaitMs, int minBytes, List<FetchWish> wishes) {
     FetchRequest request = FetchRequest.builder().maxWaitMs(maxWaitMs).minBytes(minBytes).build();
     return new FetchAttempt(
-            request(ApiKey.FETCH, 12), request, -1, wishes, null, partitions, 1 << 20, clock)
+            request(ApiKey.FETCH, 12),
+            request,
+            -1,
+            wishes,
+            null,
+            partitions,
+            1 << 20,
+            clock,
+            ReadMemory.unlimited())
         .start();
   }
 

@@ -22,6 +22,7 @@ import io.millrace.protocol.message.FetchRequest.ForgottenTopic;
 import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.message.FetchResponse.FetchableTopicResponse;
 import io.millrace.protocol.message.FetchResponse.PartitionData;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.replication.ReplicatedPartition;
 import io.millrace.server.network.Peer;
 import io.millrace.server.network.Reply;
@@ -76,7 +77,7 @@ class IncrementalFetchTest {
                 Map.of(),
                 SingleBroker.image(List.of(1, 2), ConfigsImage.EMPTY, ids))
             .partitions();
-    handler = new FetchHandler(partitions, sessions, clock, 1 << 20);
+    handler = new FetchHandler(partitions, sessions, clock, 1 << 20, ReadMemory.unlimited());
     run();
   }
 

@@ -20,6 +20,7 @@ import io.millrace.protocol.message.ProduceRequest.TopicProduceData;
 import io.millrace.protocol.message.ProduceResponse;
 import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.server.coordinator.transaction.TransactionGuard;
 import io.millrace.server.network.Peer;
@@ -69,7 +70,12 @@ class ProduceHandlerTest {
             new TopicPartitionId(new Uuid(1, 2), "orders", 0));
     ManualLoop.runAll(registryLoop, append, flush);
     return new ProduceHandler(
-        broker.partitions(), broker.settings(), clock, guard, new ExpansionLimits(5_000, 1_000));
+        broker.partitions(),
+        broker.settings(),
+        clock,
+        guard,
+        new ExpansionLimits(5_000, 1_000),
+        ReadMemory.unlimited());
   }
 
   private CompletableFuture<Reply> produce(MemoryRecords records) {

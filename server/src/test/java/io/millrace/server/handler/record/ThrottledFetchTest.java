@@ -19,6 +19,7 @@ import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.server.network.Peer;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
@@ -89,7 +90,16 @@ class ThrottledFetchTest {
     FetchRequest request = FetchRequest.builder().maxWaitMs(waitMs).minBytes(1).build();
     RequestContext context =
         new RequestContext(ApiKey.FETCH, (short) 12, false, 1, "broker-2", "PLAINTEXT", peer);
-    return new FetchAttempt(context, request, 2, List.of(wish), null, partitions, 1 << 20, clock)
+    return new FetchAttempt(
+            context,
+            request,
+            2,
+            List.of(wish),
+            null,
+            partitions,
+            1 << 20,
+            clock,
+            ReadMemory.unlimited())
         .start();
   }
 

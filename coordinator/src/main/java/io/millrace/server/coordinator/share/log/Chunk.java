@@ -4,6 +4,7 @@ import io.millrace.log.AbortedRecords;
 import io.millrace.log.LogRead;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.protocol.record.RecordBatch;
 import io.millrace.server.coordinator.CoordinatorException;
 
@@ -19,7 +20,8 @@ record Chunk(MemoryRecords records, AbortedRecords aborted) implements AutoClose
    *
    * @throws CoordinatorException if the offset is not readable, or the disk fails
    */
-  static Chunk read(Source log, long offset, int maxBytes, boolean committed) {
+  static Chunk read(
+      Source log, long offset, int maxBytes, boolean committed, ReadMemory.Lease memory) {
     LogRead read = log.read(offset, maxBytes, committed);
     if (read instanceof LogRead.Failed failed) {
       throw new CoordinatorException(failed.code(), failed.reason());
@@ -29,11 +31,7 @@ record Chunk(MemoryRecords records, AbortedRecords aborted) implements AutoClose
           ErrorCode.OFFSET_OUT_OF_RANGE, "offset " + offset + " is not readable");
     }
     try {
-      return new Chunk(
-          data.records() instanceof MemoryRecords memory
-              ? memory.retain()
-              : data.records().toHeap(),
-          new AbortedRecords(data.aborted()));
+      return new Chunk(memory.load(data.records()), new AbortedRecords(data.aborted()));
     } finally {
       data.records().release();
     }

@@ -2,9 +2,11 @@ package io.millrace.server.coordinator.share.log;
 
 import io.millrace.concurrent.EventLoop;
 import io.millrace.protocol.ErrorCode;
-import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.IndexedBatch;
 import io.millrace.protocol.record.QueueHeaders;
+import io.millrace.protocol.record.ReadMemory;
+import io.millrace.protocol.record.ReadMemory.Lease;
+import io.millrace.protocol.record.ReadMemory.ShortageException;
 import io.millrace.protocol.record.RecordBatch;
 import io.millrace.protocol.record.RecordCursor;
 import io.millrace.server.coordinator.CoordinatorException;
@@ -15,13 +17,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * Reads for one share partition under one set of rules. Small reads from memory are done at once,
  * all others by the readers of the log. The futures complete on the group's loop. They fail if the
- * records cannot be read or the leader epoch has ended.
+ * records cannot be read or the leader epoch has ended. Every read reserves its bytes in the {@link
+ * ReadMemory}, and starts again when it has had to wait for them.
  */
 public final class RecordReader {
   private static final int SCAN_BYTES = 256 << 10;
@@ -40,11 +44,23 @@ public final class RecordReader {
   private final boolean committed;
   private final OpenBatches openBatches;
   private final EventLoop loop;
+  private final ReadMemory memory;
+  private boolean closed;
 
   /** From the last batch seen. Used only to size reads and buffers, so races are harmless. */
   private volatile int bytesPerRecord = 128;
 
   public RecordReader(SourceLog log, DeliveryRules rules, OpenBatches openBatches, EventLoop loop) {
+    this(log, rules, openBatches, loop, ReadMemory.unlimited());
+  }
+
+  public RecordReader(
+      SourceLog log,
+      DeliveryRules rules,
+      OpenBatches openBatches,
+      EventLoop loop,
+      ReadMemory memory) {
+    this.memory = memory;
     this.log = log;
     this.rules = rules;
     this.committed = rules.group().readCommitted();
@@ -59,9 +75,19 @@ public final class RecordReader {
    */
   public CompletableFuture<Selection> select(
       List<OffsetRange> offsets, int maxBytes, boolean atLeastOne) {
+    return select(offsets, new ReadLimits(maxBytes, atLeastOne, 0, () -> true));
+  }
+
+  /** The same. Fails with a {@link ShortageException} when it may wait for memory no longer. */
+  public CompletableFuture<Selection> select(List<OffsetRange> offsets, ReadLimits limits) {
+    return reserved(limits.mayWait(), lease -> select(offsets, limits, lease));
+  }
+
+  private CompletableFuture<Selection> select(
+      List<OffsetRange> offsets, ReadLimits limits, Lease lease) {
     Selector selector =
         new Selector(
-            offsets, maxBytes, atLeastOne, estimate(OffsetRange.sizeOf(offsets), maxBytes));
+            offsets, limits, estimate(OffsetRange.sizeOf(offsets), limits.maxBytes()), lease);
     IndexedBatch open = openBatches.get(this);
     if (open != null
         && open.baseOffset() <= selector.next()
@@ -75,11 +101,11 @@ public final class RecordReader {
                 && log.isInMemory(selector.next(), committed)),
         source -> {
           while (!selector.isDone()) {
-            try (Chunk chunk =
-                Chunk.read(
-                    source, selector.next(), estimate(selector.runLength(), maxBytes), committed)) {
-              selectFrom(chunk, selector);
+            int bytes = estimate(selector.runLength(), limits.maxBytes());
+            try (Chunk chunk = Chunk.read(source, selector.next(), bytes, committed, lease)) {
+              selectFrom(chunk, selector, lease);
             }
+            selector.dropSources();
           }
           return selector.result();
         });
@@ -89,7 +115,7 @@ public final class RecordReader {
     return (int) Math.min(maxBytes, (records + 2) * bytesPerRecord);
   }
 
-  private void selectFrom(Chunk chunk, Selector selector) {
+  private void selectFrom(Chunk chunk, Selector selector, Lease lease) {
     for (RecordBatch batch : chunk.records().batches()) {
       selector.absentUntil(chunk.counts(batch) ? batch.baseOffset() : batch.nextOffset());
       if (selector.next() >= batch.nextOffset()) {
@@ -97,37 +123,47 @@ public final class RecordReader {
       }
       bytesPerRecord = batch.sizeInBytes() / batch.recordCount() + 1;
       if (!selector.takeWhole(batch)) {
-        IndexedBatch indexed = IndexedBatch.of(batch);
+        long before = lease.taken();
+        IndexedBatch indexed = lease.index(batch);
+        long opened = lease.taken() - before;
         selector.takeFrom(indexed);
         if (selector.isDone()
             && batch.recordCount() > 1
             && indexed.sizeInBytes() <= OpenBatches.MAX_BYTES) {
           openBatches.put(this, indexed.copy());
         }
+        lease.giveBack(opened);
       }
     }
   }
 
   /** Reads the keys and headers of the next records, beginning at a readable offset. */
   public CompletableFuture<Scan> scan(long from) {
+    return reserved(() -> true, lease -> scan(from, lease));
+  }
+
+  private CompletableFuture<Scan> scan(long from, Lease lease) {
     boolean small = log.readable(committed).to() - from <= MAX_RECORDS_TO_SCAN_AT_ONCE;
     return run(
         from,
         small && log.isInMemory(from, committed),
         source -> {
-          try (Chunk chunk = Chunk.read(source, from, SCAN_BYTES, committed)) {
-            return scan(chunk, from);
+          try (Chunk chunk = Chunk.read(source, from, SCAN_BYTES, committed, lease)) {
+            Scan scan = scan(chunk, from, lease);
+            lease.close();
+            return scan;
           }
         });
   }
 
-  private Scan scan(Chunk chunk, long from) {
+  private Scan scan(Chunk chunk, long from, Lease lease) {
     List<Scan.Entry> entries = new ArrayList<>();
     List<OffsetRange> absent = new ArrayList<>();
     long next = from;
     for (RecordBatch batch : chunk.records().batches()) {
       if (chunk.counts(batch)) {
-        RecordCursor record = RecordCursor.over(batch, Compression.DEFAULT_MAX_DECOMPRESSED_BYTES);
+        long before = lease.taken();
+        RecordCursor record = lease.open(batch);
         while (record.next()) {
           if (entries.size() == MAX_SCAN_RECORDS) {
             return new Scan(entries, absent, next);
@@ -138,6 +174,7 @@ public final class RecordReader {
             next = record.offset() + 1;
           }
         }
+        lease.giveBack(lease.taken() - before);
       }
       OffsetRange.append(absent, next, batch.nextOffset());
       next = Math.max(next, batch.nextOffset());
@@ -159,6 +196,12 @@ public final class RecordReader {
       hash = (hash ^ (record.bytes().get(record.keyPosition() + i) & 0xff)) * HASH_PRIME;
     }
     return hash == Scan.NO_KEY ? HASH_START : hash;
+  }
+
+  private <T> CompletableFuture<T> reserved(
+      BooleanSupplier mayWait, Function<Lease, CompletableFuture<T>> read) {
+    return new ReservedRead<>(memory.lease(), loop, () -> !closed && mayWait.getAsBoolean(), read)
+        .start();
   }
 
   private <T> CompletableFuture<T> run(
@@ -199,6 +242,7 @@ public final class RecordReader {
 
   /** Frees what is kept for the next read. */
   public void close() {
+    closed = true;
     openBatches.remove(this);
   }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 /**
  * Chosen records, as batches on the heap. Offsets that are in neither list did not fit.
  *
+ * @param records hold their memory until they are released
  * @param present exactly the offsets in the batches
  * @param absent offsets without a record for the group: markers, aborted records and the gaps of
  *     compaction. May include offsets that were not asked for.

@@ -1,7 +1,9 @@
 package io.millrace.server.coordinator.share.log;
 
+import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.IndexedBatch;
 import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.protocol.record.RecordBatch;
 import io.millrace.server.coordinator.RecordBytes;
 import io.millrace.server.coordinator.share.state.OffsetRange;
@@ -11,27 +13,33 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link Selection} from batches that are passed to it in order. Not thread-safe. */
 final class Selector {
   private final Iterator<OffsetRange> wanted;
-  private final int maxBytes;
-  private final boolean atLeastOne;
+  private final ReadLimits limits;
+  private final ReadMemory.Lease memory;
   private final List<OffsetRange> present = new ArrayList<>();
   private final List<OffsetRange> absent = new ArrayList<>();
-  private final RecordBytes out;
+  private final int expectedBytes;
+  private @Nullable RecordBytes out;
+
+  /** A first record that exceeds the limit. It is the whole result, so it is not copied again. */
+  private @Nullable ByteBuffer oversized;
+
   private long bytes;
   private long next;
   private long rangeEnd;
 
-  /**
-   * @param atLeastOne whether the first record is taken even if it is larger than the limit
-   */
-  Selector(List<OffsetRange> wanted, int maxBytes, boolean atLeastOne, int expectedBytes) {
+  Selector(
+      List<OffsetRange> wanted, ReadLimits limits, int expectedBytes, ReadMemory.Lease memory) {
     this.wanted = wanted.iterator();
-    this.maxBytes = maxBytes;
-    this.atLeastOne = atLeastOne;
-    this.out = new RecordBytes(ByteBuffer.allocate(expectedBytes));
+    this.limits = limits;
+    this.memory = memory;
+
+    this.expectedBytes = expectedBytes;
+
     advanceTo(0);
   }
 
@@ -60,11 +68,13 @@ final class Selector {
     if (next != batch.baseOffset()
         || rangeEnd < batch.nextOffset()
         || batch.recordCount() != batch.lastOffsetDelta() + 1
-        || bytes + batch.sizeInBytes() > maxBytes) {
+        || bytes + batch.sizeInBytes() > limits.maxBytes()
+        || (limits.copies() > 0 && batch.compression() != Compression.NONE)) {
       return false;
     }
     bytes += batch.sizeInBytes();
-    out.putRaw(batch.bytes());
+    memory.take(batch.sizeInBytes());
+    out().putRaw(batch.bytes());
     presentUntil(batch.nextOffset());
     return true;
   }
@@ -72,6 +82,7 @@ final class Selector {
   /** Takes the wanted records of a batch that covers the next offset. */
   void takeFrom(IndexedBatch batch) {
     BitSet kept = new BitSet();
+    long before = bytes;
     bytes += RecordBatch.HEADER_SIZE;
     int index = 0;
     while (next < batch.nextOffset()) {
@@ -80,7 +91,8 @@ final class Selector {
       }
       if (batch.offsetAt(index) > next) {
         absentUntil(batch.offsetAt(index));
-      } else if (bytes + batch.sizeAt(index) <= maxBytes || (atLeastOne && present.isEmpty())) {
+      } else if (bytes + batch.sizeAt(index) <= limits.maxBytes()
+          || (limits.atLeastOne() && present.isEmpty())) {
         bytes += batch.sizeAt(index);
         kept.set(index++);
         presentUntil(next + 1);
@@ -88,9 +100,31 @@ final class Selector {
         next = OffsetSet.NONE;
       }
     }
-    if (!kept.isEmpty()) {
-      out.putRaw(batch.cut(kept).bytes());
+    if (kept.isEmpty()) {
+      return;
     }
+    memory.take(bytes - before);
+    ByteBuffer cut = batch.cut(kept).bytes();
+    if (bytes > limits.maxBytes()) {
+      oversized = cut;
+      next = OffsetSet.NONE;
+    } else {
+      out().putRaw(cut);
+    }
+  }
+
+  /** Allocated late, so that reads that wait for a hung disk or store hold no memory. */
+  private RecordBytes out() {
+    if (out == null) {
+      memory.take(expectedBytes);
+      out = new RecordBytes(ByteBuffer.allocate(expectedBytes));
+    }
+    return out;
+  }
+
+  /** Notes that the batches so far were dropped, so that only what was taken from them counts. */
+  void dropSources() {
+    memory.giveBack(Math.max(0, memory.taken() - (out == null ? 0 : expectedBytes) - bytes));
   }
 
   private void presentUntil(long offset) {
@@ -110,7 +144,14 @@ final class Selector {
     }
   }
 
+  /** Takes over the lease. */
   Selection result() {
-    return new Selection(MemoryRecords.wrap(out.done()), present, absent);
+    if (present.isEmpty()) {
+      memory.close();
+      return new Selection(MemoryRecords.EMPTY, present, absent);
+    }
+    memory.take(limits.copies() * bytes);
+    return new Selection(
+        memory.handOver(oversized == null ? out().doneWritable() : oversized), present, absent);
   }
 }

@@ -1,0 +1,214 @@
+package io.millrace.protocol.record;
+
+import io.millrace.concurrent.HeapBudget;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The heap for records that a node reads or decompresses for its clients. A reader reserves the
+ * bytes in a {@link Lease} before it allocates them. Any thread; nothing blocks.
+ *
+ * <p>A lease that cannot grow gives up all that it has, and its reader starts again later. So
+ * readers never wait for each other in a circle. Small and large leases have separate lanes, so
+ * that large messages do not hold up ordinary ones. A lease that is larger than its lane is granted
+ * when it is alone there.
+ */
+public final class ReadMemory {
+  /** How long a reader waits before it asks again. */
+  public static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /** Leases grow in steps, so that most reads take the lock only to begin and to end. */
+  private static final int STEP_BYTES = 256 << 10;
+
+  /** The bytes cannot be reserved. */
+  public static final class ShortageException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+    private final boolean permanent;
+
+    private ShortageException(String message, boolean permanent) {
+      super(message, null, false, false);
+      this.permanent = permanent;
+    }
+
+    /** Whether the heap is too small even for this read alone. */
+    public boolean isPermanent() {
+      return permanent;
+    }
+  }
+
+  private static final class Lane {
+    final long limit;
+    final Set<Lease> waiting = new LinkedHashSet<>();
+    long used;
+
+    Lane(long limit) {
+      this.limit = limit;
+    }
+
+    long wantedBefore(Lease lease) {
+      long bytes = 0;
+      for (Lease earlier : waiting) {
+        if (earlier == lease || bytes > limit) {
+          break;
+        }
+        bytes += earlier.wanted;
+      }
+      return bytes;
+    }
+  }
+
+  private final HeapBudget budget;
+  private final HeapBudget responses;
+  private final long maxLeaseBytes;
+  private final Lane small;
+  private final Lane large;
+
+  /**
+   * @param responses where the records go next; only the smallest reads proceed while it is full
+   */
+  public ReadMemory(HeapBudget budget, HeapBudget responses, long maxLeaseBytes) {
+    this.budget = budget;
+    this.responses = responses;
+    this.maxLeaseBytes = maxLeaseBytes;
+    this.small = new Lane(budget.limit() / 4);
+    this.large = new Lane(budget.limit() / 2);
+  }
+
+  public static ReadMemory unlimited() {
+    return new ReadMemory(HeapBudget.unlimited(), HeapBudget.unlimited(), Long.MAX_VALUE);
+  }
+
+  /** An empty lease. */
+  public Lease lease() {
+    return new Lease();
+  }
+
+  private Lane laneOf(long bytes) {
+    return bytes <= small.limit / 4 ? small : large;
+  }
+
+  private synchronized boolean tryGrow(Lease lease, long bytes) {
+    Lane lane = laneOf(bytes);
+    boolean hadItsTurn = lease.held > 0 && laneOf(lease.held) == lane;
+    long others = hadItsTurn ? lane.used - lease.held : lane.used + lane.wantedBefore(lease);
+    boolean fits =
+        (others == 0 || others + bytes <= lane.limit)
+            && (bytes <= STEP_BYTES || responses.hasRoomFor(0));
+    if (fits) {
+      resize(lease, bytes);
+    }
+    return fits;
+  }
+
+  private synchronized boolean tryInTurn(Lease lease) {
+    laneOf(lease.wanted).waiting.add(lease);
+    return tryGrow(lease, lease.wanted);
+  }
+
+  private synchronized void resize(Lease lease, long bytes) {
+    laneOf(lease.wanted).waiting.remove(lease);
+    laneOf(lease.held).used -= lease.held;
+    laneOf(bytes).used += bytes;
+    budget.add(bytes - lease.held);
+    lease.held = bytes;
+    lease.wanted = 0;
+  }
+
+  /** The memory of one read. One thread at a time uses it. It can be used again after a close. */
+  public final class Lease implements AutoCloseable {
+    private long taken;
+    private long held;
+    private long wanted;
+
+    private Lease() {}
+
+    /** Reserves more bytes, or changes nothing and returns false. */
+    public boolean tryTake(long bytes) {
+      long total = taken + bytes;
+      if (total > held && (total > maxLeaseBytes || !tryGrow(this, inSteps(total)))) {
+        return false;
+      }
+      taken = total;
+      return true;
+    }
+
+    /**
+     * Reserves more bytes.
+     *
+     * @throws ShortageException if they are not free. The lease is then empty, and the reader must
+     *     drop what it has read
+     */
+    public void take(long bytes) {
+      if (tryTake(bytes)) {
+        return;
+      }
+      long total = taken + bytes;
+      close();
+      String need = "reading the records needs " + total + " bytes of memory, ";
+      if (total > maxLeaseBytes) {
+        budget.countRefusal();
+        throw new ShortageException(
+            need + "but the limit is " + maxLeaseBytes + "; raise MILLRACE_HEAP", true);
+      }
+      wanted = inSteps(total);
+      throw new ShortageException(need + "which other reads are using; try again", false);
+    }
+
+    /**
+     * Asks for what the failed {@link #take} needed in all. The lease keeps its place in line until
+     * this returns true or it is closed.
+     */
+    public boolean tryAgain() {
+      return tryInTurn(this);
+    }
+
+    /** The records in memory, with a reference of their own. Throws like {@link #take}. */
+    public MemoryRecords load(Records records) {
+      take(records.sizeInBytes());
+      return records instanceof MemoryRecords memory ? memory.retain() : records.toHeap();
+    }
+
+    /** Decompresses a batch. Throws like {@link #take}. */
+    public RecordCursor open(RecordBatch batch) {
+      return RecordCursor.over(batch, Compression.DEFAULT_MAX_DECOMPRESSED_BYTES, this::take);
+    }
+
+    /** Like {@link #open}, with an index of the records. */
+    public IndexedBatch index(RecordBatch batch) {
+      take((long) (Long.BYTES + Integer.BYTES) * batch.recordCount());
+      return IndexedBatch.of(batch, open(batch));
+    }
+
+    public long taken() {
+      return taken;
+    }
+
+    /** Notes that the reader has dropped some bytes. It can take them again without waiting. */
+    public void giveBack(long bytes) {
+      taken -= bytes;
+    }
+
+    /**
+     * Frees all that is not taken, and leaves the rest to the records: their release closes the
+     * lease.
+     */
+    public MemoryRecords handOver(ByteBuffer heapBytes) {
+      resize(this, taken);
+      return MemoryRecords.wrap(heapBytes, this::close);
+    }
+
+    @Override
+    public void close() {
+      taken = 0;
+      if (held > 0 || wanted > 0) {
+        resize(this, 0);
+      }
+    }
+  }
+
+  private static long inSteps(long bytes) {
+    return (bytes + STEP_BYTES - 1) / STEP_BYTES * STEP_BYTES;
+  }
+}
