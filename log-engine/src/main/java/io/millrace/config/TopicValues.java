@@ -74,7 +74,10 @@ public record TopicValues(Map<String, String> own, Map<String, String> nodeDefau
         retentionMs(),
         get(TopicConfigs.RETENTION_BYTES),
         policies.contains("delete"),
-        get(TopicConfigs.MAX_MESSAGE_BYTES),
+        // A dead letter is larger than its message. The broker applies the limit to clients.
+        get(TopicConfigs.DEAD_LETTERS_ENABLED)
+            ? Integer.MAX_VALUE
+            : get(TopicConfigs.MAX_MESSAGE_BYTES),
         get(TopicConfigs.TIMESTAMP_TYPE).equals("LogAppendTime"),
         get(TopicConfigs.FLUSH_BEFORE_ACK)
             || get(TopicConfigs.FLUSH_MESSAGES) != Long.MAX_VALUE

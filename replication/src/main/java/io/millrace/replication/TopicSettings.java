@@ -34,6 +34,7 @@ public final class TopicSettings implements PartitionConfigSource {
    * @param shareHeaders whether queues obey the headers of records
    * @param shareDelayMaxMs how long such a header may delay a record
    * @param takesDeadLetters whether share groups may write their dead letters here
+   * @param maxMessageBytes the largest batch of a client; dead letters may be larger
    */
   public record Settings(
       LogConfig log,
@@ -45,7 +46,35 @@ public final class TopicSettings implements PartitionConfigSource {
       @Nullable Recompression recompression,
       boolean shareHeaders,
       long shareDelayMaxMs,
-      boolean takesDeadLetters) {}
+      boolean takesDeadLetters,
+      int maxMessageBytes) {
+
+    /** With the log's limit for all batches. */
+    public Settings(
+        LogConfig log,
+        int minInSyncReplicas,
+        boolean uncleanLeaderElection,
+        boolean minInSyncIsSet,
+        long timestampBeforeMaxMs,
+        long timestampAfterMaxMs,
+        @Nullable Recompression recompression,
+        boolean shareHeaders,
+        long shareDelayMaxMs,
+        boolean takesDeadLetters) {
+      this(
+          log,
+          minInSyncReplicas,
+          uncleanLeaderElection,
+          minInSyncIsSet,
+          timestampBeforeMaxMs,
+          timestampAfterMaxMs,
+          recompression,
+          shareHeaders,
+          shareDelayMaxMs,
+          takesDeadLetters,
+          log.maxMessageBytes());
+    }
+  }
 
   /** The inputs that determine a topic's settings, other than the defaults. */
   private record Inputs(
@@ -173,7 +202,8 @@ public final class TopicSettings implements PartitionConfigSource {
         values.recompression(),
         values.get(TopicConfigs.SHARE_HEADERS),
         values.get(TopicConfigs.SHARE_DELAY_MAX_MS),
-        values.get(TopicConfigs.DEAD_LETTERS_ENABLED));
+        values.get(TopicConfigs.DEAD_LETTERS_ENABLED),
+        values.get(TopicConfigs.MAX_MESSAGE_BYTES));
   }
 
   /**

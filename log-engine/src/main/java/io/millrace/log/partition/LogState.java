@@ -203,9 +203,14 @@ public final class LogState {
     }
   }
 
-  /** The cleaner reads segments without asking whether they are in memory. */
+  /**
+   * The cleaner reads segments without asking whether they are in memory. Without a limit on
+   * batches, each read would have to probe the whole segment.
+   */
   private boolean trustsRecent() {
-    return !config.compaction().enabled() && damage == null;
+    return !config.compaction().enabled()
+        && damage == null
+        && config.maxMessageBytes() < Integer.MAX_VALUE;
   }
 
   private int atLeastOneBatch(int bytes) {

@@ -17,6 +17,7 @@ import io.millrace.replication.TopicSettings;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.coordinator.CoordinatorException;
 import io.millrace.server.coordinator.share.DeadLetterSink;
+import io.millrace.server.handler.DeadLetterClient;
 import io.millrace.server.handler.topic.TopicAutoCreator;
 import java.time.Duration;
 import java.util.List;
@@ -49,7 +50,7 @@ public final class DeadLetterRequests implements DeadLetterSink {
     this.creator = creator;
     this.calls =
         new BrokerCalls<>(
-            "broker-" + config.quorum().nodeId() + "-dead-letters",
+            DeadLetterClient.idOf(config.quorum().nodeId()),
             brokers,
             TIMEOUT,
             MAX_IN_FLIGHT,

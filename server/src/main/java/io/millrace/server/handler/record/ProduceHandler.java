@@ -33,6 +33,7 @@ import io.millrace.replication.ReplicatedPartition;
 import io.millrace.replication.TopicSettings;
 import io.millrace.replication.TransactionStart;
 import io.millrace.server.coordinator.transaction.TransactionGuard;
+import io.millrace.server.handler.DeadLetterClient;
 import io.millrace.server.handler.InternalTopics;
 import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.network.Reply;
@@ -183,7 +184,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
           return partition.reject(
               tryAgain(objection), BatchId.ofFirst(records), request.acks(), request.timeoutMs());
         }
-        int limit = topicSettings.log().maxMessageBytes();
+        int limit = maxBatchBytes(context, topicSettings);
         MemoryRecords compressed = recompression.apply(records, limit);
         if (compressed != null) {
           inTransaction = transactional;
@@ -247,6 +248,14 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
         : ProduceResult.failed(error, String.valueOf(result.reason()));
   }
 
+  private static boolean isDeadLetter(RequestContext context, TopicSettings.Settings topic) {
+    return topic.takesDeadLetters() && DeadLetterClient.hasSent(context);
+  }
+
+  private static int maxBatchBytes(RequestContext context, TopicSettings.Settings topic) {
+    return isDeadLetter(context, topic) ? Integer.MAX_VALUE : topic.maxMessageBytes();
+  }
+
   private static ProduceResult tryAgain(String reason) {
     return ProduceResult.failed(ErrorCode.REQUEST_TIMED_OUT, reason);
   }
@@ -276,7 +285,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
     TopicSettings.Settings topic = settings.of(partition.id().topic());
     ProduceLimits limits =
         new ProduceLimits(
-            topic.log().maxMessageBytes(),
+            maxBatchBytes(context, topic),
             Compression.DEFAULT_MAX_DECOMPRESSED_BYTES,
             context.version() >= FIRST_WITH_ZSTD,
             topic.log().compaction().enabled());
@@ -292,7 +301,10 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
           valid.batches()
               + " batches for one partition, the limit is 1; send each in its own request");
     }
-    ProduceResult badHeaders = topic.shareHeaders() ? checkQueueHeaders(records, topic) : null;
+    ProduceResult badHeaders =
+        topic.shareHeaders() && !isDeadLetter(context, topic)
+            ? checkQueueHeaders(records, topic)
+            : null;
     if (badHeaders != null) {
       return badHeaders;
     }
