@@ -8,6 +8,7 @@ import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.nio.CharBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /** Reads the rows of a table as spreadsheets save it, in bounded memory. Skips empty rows. */
 public final class CsvRows {
   private static final int SAMPLE_LINES = 30;
+
+  /** Lines inside quotes do not count towards the sample, up to this many lines in all. */
+  private static final int MAX_SAMPLE_LINES = 1_000;
 
   /**
    * A row with at least one cell that is not empty.
@@ -37,16 +41,29 @@ public final class CsvRows {
       return width;
     }
 
+    /** Whether an empty row lies between this row and a later one. */
+    boolean isApartFrom(Row later) {
+      return line + (String.join(",", cells) + ",").lines().count() < later.line;
+    }
+
+    /** Whether this row has a cell for each column of a header, and no more values. */
+    public boolean fits(Row header) {
+      return width() <= header.width() && cells.size() >= header.width();
+    }
+
     public InvalidTextException invalid(String reason) {
       return new InvalidTextException(Kind.SYNTAX, line, reason);
     }
   }
 
   private final TextLines lines;
+  private final String remedy;
   private final Deque<String> sample = new ArrayDeque<>();
   private final CsvDialect dialect;
+  private final boolean readsAsProse;
   private final Iterator<CSVRecord> records;
   private final CSVParser parser;
+  private final List<Row> preview = new ArrayList<>();
   private long rowLine = 1;
   private long rowLength;
   private long skipped;
@@ -55,25 +72,73 @@ public final class CsvRows {
    * @param delimiter null to detect it
    */
   public CsvRows(TextLines lines, @Nullable Character delimiter) throws IOException {
+    this(lines, delimiter, 1, "in a first line such as sep=;");
+  }
+
+  /**
+   * @param firstLine the lines before it are skipped, whatever they contain
+   * @param remedy how the user can name the delimiter
+   */
+  public CsvRows(TextLines lines, @Nullable Character delimiter, long firstLine, String remedy)
+      throws IOException {
     this.lines = lines;
-    long length = 0;
-    String line;
-    while (sample.size() < SAMPLE_LINES
-        && length < lines.limit()
-        && (line = lines.next()) != null) {
-      sample.add(line + lines.ending());
-      length += line.length();
-    }
-    // Excel's way to name the delimiter.
-    if (!sample.isEmpty() && sample.getFirst().matches("(?i)sep=.\\s*")) {
-      delimiter =
-          Objects.requireNonNullElse(delimiter, sample.removeFirst().charAt("sep=".length()));
+    this.remedy = remedy;
+    String line = lines.next();
+    if (line != null && line.matches("(?i)sep=.\\s*")) { // Excel's way to name the delimiter
+      delimiter = Objects.requireNonNullElse(delimiter, line.charAt("sep=".length()));
+      line = lines.next();
       skipped++;
     }
+    for (; line != null && skipped + 1 < firstLine; skipped++) {
+      line = lines.next();
+    }
+    takeSample(line);
     String text = String.join("", sample);
-    dialect = delimiter == null ? CsvDialect.detect(text) : CsvDialect.of(text, delimiter);
+    dialect = delimiter == null ? CsvDialect.detect(text, remedy) : CsvDialect.of(text, delimiter);
     parser = CsvDialect.format(dialect.delimiter()).parse(new Feed());
     records = parser.iterator();
+    parsePreview(text);
+    readsAsProse = text.replace(dialect.delimiter() + " ", "").indexOf(dialect.delimiter()) < 0;
+  }
+
+  private void takeSample(@Nullable String first) throws IOException {
+    long length = 0;
+    long quotes = 0;
+    int rows = 0;
+    for (String line = first; line != null; line = lines.next()) {
+      sample.add(line + lines.ending());
+      length += line.length();
+      quotes += line.chars().filter(character -> character == '"').count();
+      rows += quotes % 2 == 0 ? 1 : 0;
+      if (rows == SAMPLE_LINES || sample.size() == MAX_SAMPLE_LINES || length >= lines.limit()) {
+        return;
+      }
+    }
+  }
+
+  private void parsePreview(String text) throws IOException {
+    try (CSVParser ahead = CSVParser.parse(text, CsvDialect.format(dialect.delimiter()))) {
+      long line = skipped + 1;
+      for (CSVRecord record : ahead) {
+        Row row = new Row(line, record.toList());
+        if (row.width() > 0) {
+          preview.add(row);
+        }
+        line = skipped + ahead.getCurrentLineNumber() + 1;
+      }
+    } catch (UncheckedIOException invalidOrCutOff) {
+      // An invalid row is reported when it is read.
+    }
+  }
+
+  /** The rows below this one, as far as the sample goes. */
+  List<Row> previewBelow(Row row) {
+    return preview.stream().filter(other -> other.line() > row.line()).toList();
+  }
+
+  /** Whether the sample has a space after each delimiter, as sentences have. */
+  boolean readsAsProse() {
+    return readsAsProse;
   }
 
   /** The usual number of cells in the first rows. */
@@ -105,7 +170,10 @@ public final class CsvRows {
           ? new InvalidTextException(
               Kind.SYNTAX,
               rowLine,
-              "missing closing quote, or text after it; a quote inside a cell is written twice")
+              "missing closing quote, or text after it; a quote inside a cell is written twice. If the delimiter is not '"
+                  + dialect.delimiter()
+                  + "', name it "
+                  + remedy)
           : e.getCause();
     }
   }

@@ -6,6 +6,7 @@ import io.millrace.client.ProducerRecord;
 import io.millrace.text.InvalidTextException;
 import io.millrace.text.TextLines;
 import io.millrace.tools.groups.GroupText;
+import io.millrace.tools.input.CsvHeader;
 import io.millrace.tools.input.CsvRows;
 import io.millrace.tools.input.CsvRows.Row;
 import io.millrace.tools.output.Json;
@@ -16,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -49,19 +51,25 @@ final class CsvRecords implements RecordSource {
       Consumer<String> notes)
       throws IOException {
     this.topic = topic;
-    this.rows = new CsvRows(lines, options.delimiter());
+    this.rows =
+        new CsvRows(
+            lines,
+            options.delimiter(),
+            Objects.requireNonNullElse(options.headerLine, 1L),
+            "with --delimiter");
     this.nullMarker = nullMarker;
     this.notes = notes;
-    Row row = findHeader(options);
+    Row row =
+        options.headerLine == null
+            ? CsvHeader.find(rows, options.keyColumn != null, notes)
+            : rows.next();
     if (row != null) {
-      if (options.headerLine == null
-          && options.keyColumn == null
-          && row.cells().stream().anyMatch(cell -> cell.matches("-?\\d[\\d.,]*"))) {
-        throw row.invalid(
-            "a column's name is a number, so the header seems to be missing; add one, or confirm it with --header-line "
-                + row.line());
-      }
       readHeader(row, options.keyColumn);
+    } else if (options.headerLine != null && options.headerLine > 1 && lines.number() > 0) {
+      throw new InvalidTextException(
+          InvalidTextException.Kind.SYNTAX,
+          lines.number(),
+          "the input ends before --header-line " + options.headerLine);
     }
   }
 
@@ -69,39 +77,6 @@ final class CsvRecords implements RecordSource {
   CsvRecords from(long line) {
     firstLine = line;
     return this;
-  }
-
-  private @Nullable Row findHeader(CsvOptions options) throws IOException {
-    Row title = null;
-    for (Row row = rows.next(); row != null; row = rows.next()) {
-      if (options.headerLine == null
-          ? row.width() > 1 || rows.columns() == 1
-          : row.line() >= options.headerLine) {
-        if (title != null && options.headerLine == null) {
-          checkTitle(title, row, options.keyColumn);
-          notes.accept("The header is in line " + row.line() + "; the title above it is not sent.");
-        }
-        return row;
-      }
-      title = row;
-    }
-    if (title != null) {
-      throw title.invalid("the input ends without a header; use --header-line N");
-    }
-    return null;
-  }
-
-  /** A table of one column looks like a title above a header if its cells contain a delimiter. */
-  private static void checkTitle(Row title, Row header, @Nullable String key)
-      throws InvalidTextException {
-    boolean isSetApart =
-        title.line() + 1 < header.line()
-            || title.cells().size() > 1
-            || title.cells().get(0).contains(" ");
-    if (!isSetApart && key == null) {
-      throw title.invalid(
-          "this could be a title or a part of the table; use --header-line N, and --delimiter for a single column");
-    }
   }
 
   private void readHeader(Row row, @Nullable String key) throws InvalidTextException {
@@ -112,6 +87,15 @@ final class CsvRecords implements RecordSource {
         throw row.invalid("two columns are named '" + name + "'" + OTHER_HEADER);
       }
       names.add(name.strip());
+    }
+    for (int i = 0; i < names.size(); i++) {
+      if (names.get(i).isEmpty()) { // pandas and R save their index so
+        String name = "column" + (i + 1);
+        while (!seen.add(name)) {
+          name = "_" + name;
+        }
+        names.set(i, name);
+      }
     }
     if (key != null) {
       keyColumn =
@@ -147,15 +131,14 @@ final class CsvRecords implements RecordSource {
               + GroupText.count(row.cells().size(), "cell")
               + ", but the header has "
               + names.size()
-              + OTHER_HEADER);
+              + OTHER_HEADER
+              + ", and for another delimiter, --delimiter");
     }
     Map<String, Object> object = new LinkedHashMap<>();
     for (int i = 0; i < names.size(); i++) {
       String cell = row.cells().get(i);
-      if (!names.get(i).isEmpty()) {
+      if (!cell.isEmpty() || !header.get(i).isBlank()) {
         object.put(names.get(i), cell.equals(nullMarker) ? null : cell);
-      } else if (!cell.isEmpty()) {
-        throw row.invalid("column " + (i + 1) + " has a value, but no name in the header");
       }
     }
     String key = keyColumn < 0 ? "" : row.cells().get(keyColumn);

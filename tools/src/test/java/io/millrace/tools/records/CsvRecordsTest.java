@@ -58,6 +58,28 @@ class CsvRecordsTest {
         .contains("line 2 has an empty key", "line 4 looks like a row of totals");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Account:,Main\n\ndate,amount\n2026-01-01,5\n",
+        "Report:,Sales,\nMonth:,March,\nid,name,city\n1,Ada,Bern\n",
+        "Sales, March\ndate,amount\n2026-01-01,5\n",
+        "Account,Main\nCurrency,CHF\n\ndate,amount\n2026-01-01,5\n",
+        "Full name\nDoe, Jo\nRoe, Al\n"
+      })
+  void twoLikelyHeaders_areRefusedBeforeTheFirstRecord(String text) {
+    TextLines lines = TextLines.of(new StringReader(text), 200);
+
+    assertThatThrownBy(() -> new CsvRecords("t", lines, new CsvOptions(), null, notes::add))
+        .hasMessageContaining("--header-line");
+  }
+
+  @Test
+  void columnWithoutAName_getsAFreeOneIfItHasAValue() throws IOException {
+    assertThat(read(",,id,column1\n0,,7,a\n"))
+        .containsExactly("7 {\"_column1\":\"0\",\"id\":\"7\",\"column1\":\"a\"}");
+  }
+
   @Test
   void tableWithoutAHeader_isRefused() {
     TextLines lines = TextLines.of(new StringReader("1,Anna\n2,Bob\n"), 200);
