@@ -6,9 +6,11 @@ import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.FailureReporter;
 import io.millrace.tools.cli.StopSignal;
 import io.millrace.tools.cli.UsageReporter;
+import io.millrace.tools.input.ProcessText;
 import io.millrace.tools.input.TypedPaths;
 import io.millrace.tools.logging.LogSettings;
 import io.millrace.tools.output.CommandNameWriter;
+import io.millrace.tools.output.MessageWriter;
 import io.millrace.tools.output.TerminalSafeWriter;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
@@ -37,10 +39,10 @@ public final class Main {
   public static void main(String[] args) {
     // A command that runs a node changes these before its first log line.
     LogSettings.command().apply();
-    if (areGarbled(args)) {
-      System.err.println(
-          "millrace: an argument has characters that this locale cannot represent. Set"
-              + " LC_ALL=C.UTF-8 and try again.");
+    try {
+      ProcessText.check(List.of(args));
+    } catch (IllegalArgumentException garbled) {
+      MessageWriter.standardError().println("millrace: " + garbled.getMessage());
       StopSignal.exit(ExitCode.USAGE);
       return;
     }
@@ -48,10 +50,14 @@ public final class Main {
     StopSignal.exit(code);
   }
 
-  /** Without a UTF-8 locale, the JVM replaces the bytes that it cannot decode. */
-  private static boolean areGarbled(String[] args) {
-    return !"UTF-8".equals(System.getProperty("sun.jnu.encoding"))
-        && String.join("", args).contains("\uFFFD");
+  private static int execute(CommandLine.ParseResult parsed) {
+    try {
+      ProcessText.checkArgumentFiles(parsed);
+    } catch (IllegalArgumentException garbled) {
+      throw new CommandLine.ExecutionException(
+          parsed.commandSpec().commandLine(), "invalid arguments", garbled);
+    }
+    return new CommandLine.RunLast().execute(parsed);
   }
 
   /** All commands. They print UTF-8, whatever the platform's charset is. */
@@ -90,6 +96,7 @@ public final class Main {
     MillraceCommand.SUBCOMMANDS.forEach(command -> commands.addAll(namesOf(command)));
     commandLine.setOut(new CommandNameWriter(out, false, typed, commands));
     commandLine.setErr(new CommandNameWriter(new TerminalSafeWriter(err), true, typed, commands));
+    commandLine.setExecutionStrategy(Main::execute);
     commandLine.setExecutionExceptionHandler(new FailureReporter());
     commandLine.setParameterExceptionHandler(
         (mistake, args) -> {

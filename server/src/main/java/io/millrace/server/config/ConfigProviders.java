@@ -1,6 +1,7 @@
 package io.millrace.server.config;
 
 import io.millrace.config.ConfigException;
+import io.millrace.text.NativeText;
 import io.millrace.text.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -87,6 +88,7 @@ final class ConfigProviders {
             if (!name.matches(file.getProperty(allowed, ".*").trim())) {
               throw new IllegalArgumentException(allowed + " does not allow " + name);
             }
+            NativeText.check(name, environment.get(name));
             yield environment.get(name);
           }
           case PACKAGE + "FileConfigProvider" -> {

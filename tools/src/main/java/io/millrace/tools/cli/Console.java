@@ -96,7 +96,7 @@ public final class Console {
 
   /** Overwrites the line of progress on a terminal. An empty line removes it. */
   public void status(String line) {
-    err().print("\r" + " ".repeat(statusLength) + "\r" + line);
+    err().print("\r" + " ".repeat(statusLength) + "\r" + Table.printable(line));
     err().flush();
     statusLength = line.length();
   }

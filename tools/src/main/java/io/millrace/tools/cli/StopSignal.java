@@ -1,5 +1,6 @@
 package io.millrace.tools.cli;
 
+import io.millrace.tools.output.MessageWriter;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -56,7 +57,7 @@ public final class StopSignal {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
-      System.err.println("millrace: cannot stop cleanly: " + e);
+      MessageWriter.standardError().println("millrace: cannot stop cleanly: " + e);
     }
     Runtime.getRuntime().halt(isInOrder ? ExitCode.OK : ExitCode.FAILED);
   }

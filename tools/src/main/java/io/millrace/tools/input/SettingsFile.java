@@ -1,7 +1,7 @@
 package io.millrace.tools.input;
 
 import io.millrace.text.TextFiles;
-import io.millrace.tools.output.Table;
+import io.millrace.tools.output.MessageWriter;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
@@ -88,7 +88,7 @@ public final class SettingsFile {
 
   static void warn(String warning) {
     if (SHOWN.add(warning)) {
-      System.err.println("millrace: warning: " + Table.printable(warning));
+      MessageWriter.standardError().println("millrace: warning: " + warning);
     }
   }
 }

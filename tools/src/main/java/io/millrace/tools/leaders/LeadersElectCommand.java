@@ -137,15 +137,14 @@ final class LeadersElectCommand implements Callable<Integer> {
         });
     table.print(console.err());
     console.err().println();
-    console
-        .err()
-        .println(
-            """
+    String warning =
+        """
             The first candidate becomes the leader, but one that is catching up after a disk failure comes last.
             To elect another one, stop the brokers that are listed before it.
             All records beyond the end of the new leader's log are lost, even acknowledged ones.
             The other replicas truncate them when they return. The number of lost records is
-            unknown while those brokers are down.""");
+            unknown while those brokers are down.""";
+    warning.lines().forEach(console.err()::println);
     console.err().flush();
   }
 

@@ -1,5 +1,7 @@
 package io.millrace.tools.logging;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -81,6 +83,7 @@ public final class LogbackSetup extends ContextAwareBase implements Configurator
     PatternLayoutEncoder encoder = new PatternLayoutEncoder();
     encoder.setContext(context);
     encoder.setPattern(pattern);
+    encoder.setCharset(UTF_8);
     encoder.start();
     appender.setContext(context);
     appender.setEncoder(encoder);

@@ -1,6 +1,5 @@
 package io.millrace.tools.output;
 
-import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.Collection;
 import java.util.regex.Matcher;
@@ -11,7 +10,7 @@ import java.util.regex.Pattern;
  * repository, {@code millrace topics list} becomes {@code ./millrace topics list}. JSON stays as it
  * is, and so do character arrays, which is how tables print the data of users.
  */
-public final class CommandNameWriter extends PrintWriter {
+public final class CommandNameWriter extends MessageWriter {
 
   private final Pattern command;
   private final String replacement;

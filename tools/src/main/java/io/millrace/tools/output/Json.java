@@ -55,7 +55,7 @@ public final class Json {
 
   /** Prints {@link #line}. */
   public static void print(PrintWriter out, @Nullable Object value) {
-    out.println(line(value));
+    out.println(line(value).toCharArray());
   }
 
   private static void write(JsonGenerator json, @Nullable Object value) throws IOException {

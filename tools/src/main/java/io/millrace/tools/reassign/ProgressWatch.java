@@ -41,16 +41,14 @@ final class ProgressWatch {
     int looks = 0;
     while (!look()) {
       if (Console.isInteractive() && !console.json()) {
-        // Overwrites the line before, which may have been longer.
-        console.err().print("\r" + progress.line() + "   ");
-        console.err().flush();
+        console.status(progress.line());
       } else if (looks++ % LOOKS_PER_LINE == 0) {
         console.say(progress.line());
       }
       pause();
     }
     if (Console.isInteractive() && !console.json()) {
-      console.err().print("\r");
+      console.status("");
     }
     console.say(progress.line());
   }

@@ -2,11 +2,13 @@ package io.millrace.tools.users;
 
 import io.millrace.protocol.sasl.ScramText;
 import io.millrace.text.InvalidTextException;
+import io.millrace.text.NativeText;
 import io.millrace.text.TextFiles;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.input.TypedPaths;
+import io.millrace.tools.output.MessageWriter;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
@@ -45,8 +47,9 @@ final class PasswordOptions {
       throw usage("the password is empty");
     }
     if (!password.equals(password.strip())) {
-      System.err.println(
-          "millrace: warning: the password begins or ends with a space, which is part of it");
+      MessageWriter.standardError()
+          .println(
+              "millrace: warning: the password begins or ends with a space, which is part of it");
     }
     return password;
   }
@@ -92,7 +95,9 @@ final class PasswordOptions {
     if (first == null || !Arrays.equals(first, terminal.readPassword("Repeat it: "))) {
       throw usage("the passwords differ");
     }
-    return new String(first);
+    String password = new String(first);
+    NativeText.check("the password", password);
+    return password;
   }
 
   private static CommandFailure usage(String message) {
