@@ -156,14 +156,30 @@ public interface Admin extends AutoCloseable {
   }
 
   /**
-   * Reads the changes of the metadata store, the oldest first. The cluster keeps the last 10,000
-   * revisions. If the result is not complete, continue after its revision.
+   * Reads the changes of the metadata store, the oldest first, without the uploads of tiered
+   * storage. The cluster keeps the last 10,000 revisions, and older changes of people. If the
+   * result is not complete, continue after its revision.
    *
    * @param afterRevision 0 for all that are kept
    */
   default CompletableFuture<MetadataEntries> readMetadataHistory(
       String prefix, long afterRevision) {
     return CompletableFuture.failedFuture(new UnsupportedOperationException("readMetadataHistory"));
+  }
+
+  /**
+   * Waits for the next changes of the metadata store, which the cluster sends as soon as they
+   * happen. To follow the store in order, call it again with the revision of the result. An entry
+   * with an empty key counts the further changes of a very large revision; read the keys again if
+   * you need those.
+   *
+   * <p>The wait has no limit while the cluster answers; cancel the future to end it. Fails with
+   * {@code OFFSET_OUT_OF_RANGE} if the revision is more than 10,000 behind.
+   *
+   * @param afterRevision {@link MetadataEntries#revision} of a read, or of the last result
+   */
+  default CompletableFuture<MetadataEntries> watchMetadata(String prefix, long afterRevision) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("watchMetadata"));
   }
 
   /** Describes the cluster: its controller and all brokers, including fenced ones. */

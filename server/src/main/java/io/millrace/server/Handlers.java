@@ -20,6 +20,7 @@ import io.millrace.server.handler.access.Guards;
 import io.millrace.server.handler.cluster.ClusterRoutes;
 import io.millrace.server.handler.group.GroupRoutes;
 import io.millrace.server.handler.login.LoginRoutes;
+import io.millrace.server.handler.metadata.MetadataStoreRoutes;
 import io.millrace.server.handler.quota.QuotaRoutes;
 import io.millrace.server.handler.record.RecordRoutes;
 import io.millrace.server.handler.record.ShareRecordRoutes;
@@ -100,6 +101,7 @@ final class Handlers {
             settings,
             clock,
             dispatcher::routes));
+    routes.addAll(MetadataStoreRoutes.of(metadata, controller));
     routes.addAll(QuotaRoutes.of(metadata::image, controller));
     routes.addAll(AclRoutes.of(config.acls().enabled(), metadata::image, controller));
     routes.replaceAll(new QueueViews(dispatcher, views)::addTo);

@@ -1,6 +1,8 @@
 package io.millrace.server;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.theClass;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -9,6 +11,9 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.millrace.server.handler.RequestDispatcher;
+import io.millrace.server.handler.access.GuardedDispatcher;
+import io.millrace.server.network.RequestProcessor;
 
 @AnalyzeClasses(
     packages = "io.millrace.server",
@@ -70,4 +75,23 @@ class ArchitectureTest {
                           .getFullName()
                           .matches(
                               ".*(Records.toHeap|RecordCursor.over|IndexedBatch.of|RecordBatch.record(s|List)|Compression.decompress)\\(.*")));
+
+  /**
+   * Any other processor could answer requests before their guards. The last two only pass them on.
+   */
+  @ArchTest
+  static final ArchRule nothingAnswersBeforeTheGuards =
+      classes()
+          .that()
+          .implement(RequestProcessor.class)
+          .should()
+          .haveNameMatching(
+              ".*[.$](GuardedDispatcher|RequestDispatcher|MeteredRequests|DelayedProcessor)");
+
+  @ArchTest
+  static final ArchRule handlersAreReachedOnlyThroughTheGuards =
+      theClass(RequestDispatcher.class)
+          .should()
+          .onlyHaveDependentClassesThat()
+          .belongToAnyOf(GuardedDispatcher.class, RequestDispatcher.class);
 }

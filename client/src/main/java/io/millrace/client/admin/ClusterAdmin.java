@@ -218,6 +218,12 @@ public final class ClusterAdmin implements Admin {
   }
 
   @Override
+  public CompletableFuture<MetadataEntries> watchMetadata(String prefix, long afterRevision) {
+    // Not counted, because closing must not wait for a change that may never come.
+    return MetadataWatch.start(cluster, prefix, afterRevision, timeoutNanos);
+  }
+
+  @Override
   public CompletableFuture<ClusterDescription> describeCluster() {
     return counted(
         Attempts.run(

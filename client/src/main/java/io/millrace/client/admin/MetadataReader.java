@@ -2,22 +2,16 @@ package io.millrace.client.admin;
 
 import io.millrace.client.MetadataEntries;
 import io.millrace.client.MetadataEntry;
-import io.millrace.client.cluster.Attempts;
 import io.millrace.client.cluster.ClusterClient;
-import io.millrace.protocol.message.DescribeConfigsRequest;
-import io.millrace.protocol.message.DescribeConfigsRequest.DescribeConfigsResource;
-import io.millrace.protocol.message.DescribeConfigsResponse;
-import io.millrace.protocol.message.DescribeConfigsResponse.DescribeConfigsResult;
-import java.util.List;
+import io.millrace.protocol.message.ReadMetadataChangesRequest;
+import io.millrace.protocol.message.ReadMetadataChangesResponse;
+import io.millrace.protocol.message.ReadMetadataChangesResponse.StoredChange;
+import io.millrace.protocol.message.ReadMetadataRequest;
+import io.millrace.protocol.message.ReadMetadataResponse;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Reads the metadata store, which is a resource type of DescribeConfigs in Millrace. Any thread;
- * continues on the loop.
- */
+/** Reads the metadata store and its history. Any thread; continues on the loop. */
 final class MetadataReader {
-  private static final byte METADATA = 100;
-
   private MetadataReader() {}
 
   /**
@@ -26,46 +20,45 @@ final class MetadataReader {
    */
   static CompletableFuture<MetadataEntries> read(
       ClusterClient cluster, String prefix, long historyAfter, String from, long timeoutNanos) {
-    DescribeConfigsRequest request =
-        DescribeConfigsRequest.builder()
-            .resources(
-                List.of(
-                    DescribeConfigsResource.builder()
-                        .resourceType(METADATA)
-                        .resourceName(prefix)
-                        .historyAfter(historyAfter)
-                        .metadataFrom(from)
-                        .build()))
-            .build();
-    return Attempts.run(
-        cluster,
-        "readMetadata",
-        timeoutNanos,
-        () ->
-            cluster
-                .askAny(request, cluster.config().requestTimeout().toNanos())
-                .thenApply(answer -> entries((DescribeConfigsResponse) answer)));
+    var calls = new PrivateCalls(cluster, timeoutNanos);
+    if (historyAfter < 0) {
+      return calls
+          .askAny(new ReadMetadataRequest(prefix, from), ReadMetadataResponse.class)
+          .thenApply(MetadataReader::entries);
+    }
+    var request = new ReadMetadataChangesRequest(prefix, historyAfter, false, 0);
+    return calls
+        .askAny(request, ReadMetadataChangesResponse.class)
+        .thenApply(MetadataReader::changes);
   }
 
-  private static MetadataEntries entries(DescribeConfigsResponse answer) {
-    DescribeConfigsResult result = answer.results().get(0);
-    Answers.require(result.errorCode(), result.errorMessage(), "readMetadata");
-    return new MetadataEntries(
-        result.metadataEntries().stream()
+  private static MetadataEntries entries(ReadMetadataResponse answer) {
+    var entries =
+        answer.entries().stream()
             .map(
                 one ->
-                    new MetadataEntry(
-                        one.key(),
-                        one.value(),
-                        one.before(),
-                        one.revision(),
-                        one.timeMs(),
-                        one.actor(),
-                        one.operation(),
-                        one.difference()))
-            .toList(),
-        result.metadataRevision(),
-        result.metadataComplete(),
-        result.metadataNext());
+                    new MetadataEntry(one.key(), one.value(), null, one.revision(), 0, "", "", ""))
+            .toList();
+    return new MetadataEntries(entries, answer.revision(), answer.next().isEmpty(), answer.next());
+  }
+
+  static MetadataEntries changes(ReadMetadataChangesResponse answer) {
+    return new MetadataEntries(
+        answer.changes().stream().map(MetadataReader::change).toList(),
+        answer.revision(),
+        answer.complete(),
+        "");
+  }
+
+  private static MetadataEntry change(StoredChange one) {
+    return new MetadataEntry(
+        one.key(),
+        one.value(),
+        one.before(),
+        one.revision(),
+        one.timeMs(),
+        one.actor(),
+        one.operation(),
+        one.difference());
   }
 }

@@ -33,6 +33,11 @@ record PrivateCalls(ClusterClient cluster, long timeoutNanos) {
         request, answer, () -> cluster.send(broker, LinkUse.REQUESTS, request, requestNanos()));
   }
 
+  /** For a read that the broker holds, so that it must not share a connection with others. */
+  <R extends PrivateResponse> CompletableFuture<R> watch(PrivateRequest request, Class<R> answer) {
+    return call(request, answer, () -> cluster.sendToAny(LinkUse.WATCHES, request, requestNanos()));
+  }
+
   private <R extends PrivateResponse> CompletableFuture<R> call(
       PrivateRequest request, Class<R> type, Supplier<CompletableFuture<ResponseMessage>> send) {
     String api = request.apiKey().apiName();

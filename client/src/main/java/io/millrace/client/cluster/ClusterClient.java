@@ -14,6 +14,7 @@ import io.millrace.concurrent.SingleWriter;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.MetadataResponse;
+import io.millrace.protocol.message.ReadMetadataChangesRequest;
 import io.millrace.protocol.message.RequestMessage;
 import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.protocol.message.ShareFetchRequest;
@@ -298,13 +299,21 @@ public final class ClusterClient {
       millis = fetch.maxWaitMs();
     } else if (request instanceof ShareFetchRequest fetch) {
       millis = fetch.maxWaitMs();
+    } else if (request instanceof ReadMetadataChangesRequest watch) {
+      millis = watch.maxWaitMs();
     }
     return TimeUnit.MILLISECONDS.toNanos(millis);
   }
 
   /** Sends a request to any broker; if possible to one that has not failed recently. */
   public CompletableFuture<ResponseMessage> sendToAny(RequestMessage request, long timeoutNanos) {
-    return sendTo(anyBroker.choose(), LinkUse.REQUESTS, request, Short.MAX_VALUE, timeoutNanos);
+    return sendToAny(LinkUse.REQUESTS, request, timeoutNanos);
+  }
+
+  /** The same, on the connection for this use. */
+  public CompletableFuture<ResponseMessage> sendToAny(
+      LinkUse use, RequestMessage request, long timeoutNanos) {
+    return sendTo(anyBroker.choose(), use, request, Short.MAX_VALUE, timeoutNanos);
   }
 
   /**

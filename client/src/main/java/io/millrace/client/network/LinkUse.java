@@ -9,5 +9,7 @@ public enum LinkUse {
   FETCHES,
   COORDINATOR,
   /** Fetches that must not wait behind a long poll. */
-  SHORT_FETCHES
+  SHORT_FETCHES,
+  /** Requests that wait for changes of the metadata. */
+  WATCHES
 }

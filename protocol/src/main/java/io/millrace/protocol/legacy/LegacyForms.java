@@ -12,11 +12,20 @@ import org.jspecify.annotations.Nullable;
 public final class LegacyForms {
   private static final Map<ApiKey, LegacyForm> FORMS =
       Map.of(
-          ApiKey.ACT_FOR_USER, new ActForUserForm(),
-          ApiKey.GET_NODE_REPORT, new NodeReportForm(),
-          ApiKey.PROBE_BROKER, new ProbeForm(),
-          ApiKey.DESCRIBE_TIERS, new TiersForm(),
-          ApiKey.RESTORE_CLUSTER, new RestoreForm());
+          ApiKey.READ_METADATA,
+          new MetadataForm(),
+          ApiKey.READ_METADATA_CHANGES,
+          new MetadataForm(),
+          ApiKey.ACT_FOR_USER,
+          new ActForUserForm(),
+          ApiKey.GET_NODE_REPORT,
+          new NodeReportForm(),
+          ApiKey.PROBE_BROKER,
+          new ProbeForm(),
+          ApiKey.DESCRIBE_TIERS,
+          new TiersForm(),
+          ApiKey.RESTORE_CLUSTER,
+          new RestoreForm());
 
   private static final Set<ApiKey> CARRIERS =
       EnumSet.of(

@@ -53,7 +53,7 @@ final class BatchWriter {
   private static final int ENOUGH_CHANGES = 10_000;
 
   /** The space for changes in a command; the rest is for its term, revision and history. */
-  private static final int MAX_BYTES = KvFormat.MAX_COMMAND_BYTES - History.MAX_ENTRY_BYTES - 200;
+  private static final int MAX_BYTES = KvFormat.MAX_COMMAND_BYTES - History.MAX_COMMAND_BYTES - 200;
 
   /** An upper bound on the size of a partition's state. */
   private static final int MAX_PARTITION_BYTES = 10_000;
@@ -176,13 +176,15 @@ final class BatchWriter {
     batch.waitForRevision = -1;
     List<Map.Entry<String, MetadataChange>> part = new ArrayList<>(takePart(batch).entrySet());
     part.forEach(entry -> entry.getValue().addTo(command));
-    // The history keeps only the first changes of a large revision, so topics come first.
-    part.sort(Comparator.comparing(entry -> !(entry.getValue().key() instanceof RecordKey.Topic)));
+    // The history keeps only the first changes of a large revision, so topics come first and
+    // routine work last.
+    part.sort(
+        Comparator.comparingInt(entry -> batch.rankInHistory(entry.getKey(), entry.getValue())));
     for (Map.Entry<String, MetadataChange> entry : part) {
       Operation<?> origin = Objects.requireNonNull(batch.origins.get(entry.getKey()));
       history.add(entry.getValue(), before, origin.actor(), origin.name());
     }
-    command.addPuts(history.put());
+    history.addTo(command, before);
     log.propose(command.build())
         .whenComplete((result, error) -> loop.execute(() -> answered(batch, result, error)));
   }
@@ -334,6 +336,14 @@ final class BatchWriter {
 
     Batch(KvView before) {
       this.before = before;
+    }
+
+    int rankInHistory(String key, MetadataChange change) {
+      String operation = Objects.requireNonNull(origins.get(key)).name();
+      if (History.isRoutine(operation)) {
+        return History.isUpload(operation) ? 3 : 2;
+      }
+      return change.key() instanceof RecordKey.Topic ? 0 : 1;
     }
   }
 }

@@ -84,8 +84,33 @@ public final class PersistentMap<K extends Comparable<K>, V> implements Iterable
 
   /** The values in key order. */
   public Iterable<V> values() {
+    return valuesOf(this);
+  }
+
+  /**
+   * The values of this key and all greater ones, in key order. Finding the first takes O(log n).
+   */
+  public Iterable<V> valuesFrom(K first) {
+    return valuesOf(() -> walk(pathTo(first)));
+  }
+
+  private Deque<Node<K, V>> pathTo(K first) {
+    Deque<Node<K, V>> path = new ArrayDeque<>();
+    Node<K, V> node = root;
+    while (node != null) {
+      if (node.key.compareTo(first) < 0) {
+        node = node.right;
+      } else {
+        path.push(node);
+        node = node.left;
+      }
+    }
+    return path;
+  }
+
+  private Iterable<V> valuesOf(Iterable<Map.Entry<K, V>> range) {
     return () -> {
-      Iterator<Map.Entry<K, V>> entries = iterator();
+      Iterator<Map.Entry<K, V>> entries = range.iterator();
       return new Iterator<>() {
         @Override
         public boolean hasNext() {
@@ -104,6 +129,10 @@ public final class PersistentMap<K extends Comparable<K>, V> implements Iterable
   public Iterator<Map.Entry<K, V>> iterator() {
     Deque<Node<K, V>> path = new ArrayDeque<>();
     pushLeft(path, root);
+    return walk(path);
+  }
+
+  private Iterator<Map.Entry<K, V>> walk(Deque<Node<K, V>> path) {
     return new Iterator<>() {
       @Override
       public boolean hasNext() {

@@ -26,6 +26,11 @@ record KvState(long revision, long term, PersistentMap<String, KvEntry> entries)
   }
 
   @Override
+  public Iterable<KvEntry> from(String key) {
+    return entries.valuesFrom(key);
+  }
+
+  @Override
   public String toString() {
     return "KvState[revision=" + revision + ", term=" + term + ", keys=" + size() + "]";
   }

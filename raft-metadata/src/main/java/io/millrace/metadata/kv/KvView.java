@@ -21,4 +21,7 @@ public interface KvView {
 
   /** Visits every entry in key order. Keys are ordered as by {@link String#compareTo}. */
   void forEach(Consumer<? super KvEntry> visitor);
+
+  /** The entries from a key on, in key order, without visiting those before it. */
+  Iterable<KvEntry> from(String key);
 }

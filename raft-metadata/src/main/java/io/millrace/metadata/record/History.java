@@ -3,6 +3,7 @@ package io.millrace.metadata.record;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.millrace.metadata.kv.KvView;
+import io.millrace.metadata.kv.proto.KvCommand;
 import io.millrace.metadata.kv.proto.KvEntry;
 import io.millrace.metadata.kv.proto.KvPut;
 import io.millrace.metadata.record.proto.HistoryChangeValue;
@@ -12,12 +13,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * The last {@link #LENGTH} revisions of the metadata: what changed, when, and who asked for it. The
  * controller writes each revision's entry in the same command as its changes, so the history is
  * replicated and complete. The entries are keys of the store that images ignore. Each takes the
- * place of the one that is {@link #LENGTH} revisions older, so they need no deletion.
+ * place of the one that is {@link #LENGTH} revisions older, so they need no deletion. What is worth
+ * keeping of that one moves to the {@link HistoryArchive}.
  */
 public final class History {
 
@@ -27,13 +30,47 @@ public final class History {
   /** The largest entry; further changes of the revision are only counted. */
   public static final int MAX_ENTRY_BYTES = 4_096;
 
-  private static final String PREFIX = "/history/";
+  /** An upper bound on what the history adds to a command. */
+  public static final int MAX_COMMAND_BYTES = 3 * MAX_ENTRY_BYTES;
+
+  static final String PREFIX = "/history/";
+
+  /** The first key after those of the history. */
+  public static final String END = "/history0";
 
   private History() {}
 
   /** Whether a key of the store belongs to the history. */
   public static boolean contains(String key) {
     return key.startsWith(PREFIX);
+  }
+
+  /** Whether an operation only records the progress of tiered storage. */
+  public static boolean isUpload(String operation) {
+    return operation.equals("CommitRemoteLog");
+  }
+
+  /**
+   * An entry without the changes of some operations. Its omitted changes are taken to be like the
+   * last listed one, because the controller lists routine work last.
+   */
+  public static HistoryValue without(HistoryValue entry, Predicate<String> operations) {
+    HistoryValue.Builder rest = entry.toBuilder().clearChanges();
+    for (HistoryChangeValue change : entry.getChangesList()) {
+      if (operations.test(change.getOperation())) {
+        rest.setOmitted(0);
+      } else {
+        rest.addChanges(change).setOmitted(entry.getOmitted());
+      }
+    }
+    return rest.build();
+  }
+
+  /** Whether brokers ask for an operation all the time, so that it would displace all others. */
+  public static boolean isRoutine(String operation) {
+    return isUpload(operation)
+        || operation.equals("AlterPartition")
+        || operation.equals("AllocateProducerIds");
   }
 
   /** Collects the changes of one revision. Not thread-safe. */
@@ -73,6 +110,17 @@ public final class History {
       }
     }
 
+    /** Writes the entry, and archives the one that it replaces. */
+    public void addTo(KvCommand.Builder command, KvView before) {
+      KvPut put = put();
+      KvEntry replaced = before.get(put.getKey());
+      if (replaced != null) {
+        HistoryArchive.add(
+            without(parse(replaced.getValue()), History::isRoutine), before, command);
+      }
+      command.addPuts(put);
+    }
+
     /** The entry for the store. */
     public KvPut put() {
       return KvPut.newBuilder()
@@ -84,7 +132,11 @@ public final class History {
 
   /** The entries after a revision, the oldest first. */
   public static List<HistoryValue> after(KvView store, long revision) {
+    if (revision >= store.revision()) {
+      return List.of();
+    }
     List<HistoryValue> found = new ArrayList<>();
+    HistoryArchive.after(store, revision).forEach(entry -> found.add(parse(entry.getValue())));
     // Slots are looked up by revision, which is cheaper than a search of the whole store.
     long first = Math.max(revision + 1, store.revision() - LENGTH + 1);
     for (long next = Math.max(1, first); next <= store.revision(); next++) {

@@ -4,14 +4,18 @@ import com.google.protobuf.ByteString;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.kv.KvView;
+import io.millrace.metadata.kv.proto.KvEntry;
 import io.millrace.metadata.record.History;
 import io.millrace.metadata.record.ValueText;
 import io.millrace.metadata.record.proto.HistoryChangeValue;
 import io.millrace.metadata.record.proto.HistoryValue;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,11 +25,12 @@ import org.jspecify.annotations.Nullable;
  * @param prefix the beginning of the keys
  * @param historyAfter the changes after this revision are read; -1 reads the current entries
  * @param from where to continue with the current entries: {@link Response#next}; empty to begin
+ * @param withUploads whether the changes include the progress of tiered storage
  */
-public record ReadMetadata(String prefix, long historyAfter, String from)
+public record ReadMetadata(String prefix, long historyAfter, String from, boolean withUploads)
     implements ControllerRequest<ReadMetadata.Response> {
 
-  /** The resource type of the store in DescribeConfigs, far above those of Kafka. */
+  /** The resource type with which clients up to 1.0.0 read the store through DescribeConfigs. */
   public static final byte RESOURCE_TYPE = 100;
 
   /** About how much text a response has. */
@@ -38,6 +43,10 @@ public record ReadMetadata(String prefix, long historyAfter, String from)
   private static final int PAGE_CHARS = 64 << 10;
 
   private static final String TOPICS = "/topics/";
+
+  public ReadMetadata(String prefix, long historyAfter, String from) {
+    this(prefix, historyAfter, from, false);
+  }
 
   /**
    * @param entries in the order of their keys, or of their revisions
@@ -87,25 +96,53 @@ public record ReadMetadata(String prefix, long historyAfter, String from)
   private Response entries(MetadataImage image, KvView store) {
     List<Entry> found = new ArrayList<>();
     int enough = from.isEmpty() ? ENOUGH_CHARS : PAGE_CHARS;
-    int[] chars = new int[1];
-    String[] next = {""};
-    store.forEach(
-        entry -> {
-          if (!next[0].isEmpty() || entry.getKey().compareTo(from) < 0) {
-            return;
-          }
-          String key = readable(image, Map.of(), entry.getKey());
-          if (key.startsWith(prefix) && !History.contains(key)) {
-            if (chars[0] < enough) {
-              String value = ValueText.json(entry.getKey(), entry.getValue());
-              found.add(new Entry(key, value, null, entry.getRevision(), 0, "", "", ""));
-              chars[0] += key.length() + value.length();
-            } else {
-              next[0] = entry.getKey();
-            }
-          }
-        });
-    return new Response(found, next[0].isEmpty(), store.revision(), next[0]);
+    int chars = 0;
+    for (String range : storedPrefixes(image)) {
+      Iterator<KvEntry> entries = store.from(from.compareTo(range) > 0 ? from : range).iterator();
+      while (entries.hasNext()) {
+        KvEntry entry = entries.next();
+        if (!entry.getKey().startsWith(range)) {
+          break;
+        }
+        if (History.contains(entry.getKey())) {
+          entries = store.from(History.END).iterator();
+          continue;
+        }
+        if (chars >= enough) {
+          return new Response(found, false, store.revision(), entry.getKey());
+        }
+        String key = readable(image, Map.of(), entry.getKey());
+        String value = ValueText.json(entry.getKey(), entry.getValue());
+        found.add(new Entry(key, value, null, entry.getRevision(), 0, "", "", ""));
+        chars += key.length() + value.length();
+      }
+    }
+    return new Response(found, true, store.revision(), "");
+  }
+
+  /**
+   * The ranges of the store that the prefix stands for, in order. Topics are stored by their ids.
+   */
+  private List<String> storedPrefixes(MetadataImage image) {
+    if (!prefix.startsWith(TOPICS) || prefix.equals(TOPICS)) {
+      return List.of(prefix);
+    }
+    String name = prefix.substring(TOPICS.length());
+    int slash = name.indexOf('/');
+    if (slash >= 0) {
+      TopicImage topic = image.topics().topic(name.substring(0, slash));
+      return topic == null ? List.of() : List.of(TOPICS + topic.id() + name.substring(slash));
+    }
+    List<String> ranges = new ArrayList<>();
+    for (Uuid id : image.topics().idsByName().valuesFrom(name)) {
+      if (!Objects.requireNonNull(image.topics().topic(id)).name().startsWith(name)) {
+        break;
+      }
+      ranges.add(TOPICS + id);
+    }
+    ranges.removeIf(range -> range.compareTo(from) < 0 && !from.startsWith(range));
+    Collections.sort(ranges);
+    return ranges;
   }
 
   private Response history(MetadataImage image, KvView store) {
@@ -113,7 +150,8 @@ public record ReadMetadata(String prefix, long historyAfter, String from)
     int chars = 0;
     List<HistoryValue> revisions = History.after(store, historyAfter);
     Map<Uuid, String> deleted = History.deletedTopics(revisions);
-    for (HistoryValue revision : revisions) {
+    for (HistoryValue whole : revisions) {
+      HistoryValue revision = withUploads ? whole : History.without(whole, History::isUpload);
       for (HistoryChangeValue change : revision.getChangesList()) {
         String key = readable(image, deleted, change.getKey());
         if (key.startsWith(prefix)) {

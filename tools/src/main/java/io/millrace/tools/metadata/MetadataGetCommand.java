@@ -1,6 +1,7 @@
 package io.millrace.tools.metadata;
 
 import io.millrace.client.Admin;
+import io.millrace.client.MetadataEntries;
 import io.millrace.client.MetadataEntry;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
@@ -32,17 +33,28 @@ final class MetadataGetCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (Admin admin = cluster.admin()) {
-      for (MetadataEntry entry : cluster.await(admin.readMetadata(key)).entries()) {
+      MetadataEntry entry = find(admin);
+      if (console.json()) {
+        console.printJson(EntryText.json(entry));
+      } else {
+        console.say(String.valueOf(entry.value()));
+      }
+      return ExitCode.OK;
+    }
+  }
+
+  /** Topics with longer names can fill the first pages, because topics are stored by id. */
+  private MetadataEntry find(Admin admin) {
+    String from = "";
+    do {
+      MetadataEntries page = cluster.await(admin.readMetadata(key, from));
+      for (MetadataEntry entry : page.entries()) {
         if (entry.key().equals(key)) {
-          if (console.json()) {
-            console.printJson(EntryText.json(entry));
-          } else {
-            console.say(String.valueOf(entry.value()));
-          }
-          return ExitCode.OK;
+          return entry;
         }
       }
-    }
+      from = page.next();
+    } while (!from.isEmpty());
     throw new CommandFailure(
         ExitCode.FAILED, "no key " + key, "To see all keys: millrace metadata range");
   }

@@ -27,7 +27,8 @@ import picocli.CommandLine.Parameters;
       "  millrace metadata history /topics/orders --json      with the complete values before and"
           + " after",
       "",
-      "The cluster keeps the last 10,000 revisions."
+      "The cluster keeps the last 10,000 revisions, and about as many older changes of people.",
+      "Uploads to the object store are shown only by 'millrace metadata watch'."
     })
 final class MetadataHistoryCommand implements Callable<Integer> {
 

@@ -1,6 +1,5 @@
 package io.millrace.server.handler.access;
 
-import static io.millrace.protocol.acl.AclOperation.ALTER;
 import static io.millrace.protocol.acl.AclOperation.ALTER_CONFIGS;
 import static io.millrace.protocol.acl.AclOperation.CLUSTER_ACTION;
 import static io.millrace.protocol.acl.AclOperation.DELETE;
@@ -11,7 +10,6 @@ import static io.millrace.protocol.acl.AclOperation.WRITE;
 import static io.millrace.server.handler.access.Split.each;
 
 import io.millrace.metadata.image.ConfigResource;
-import io.millrace.metadata.request.ReadMetadata;
 import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.acl.AclOperation;
@@ -266,8 +264,6 @@ final class TopicGuards {
     if (type == ConfigResource.Type.GROUP.code()) {
       return call.group(operation, name);
     }
-    // The metadata store shows everything, so it is restricted to clients that can grant themselves
-    // any permission.
-    return call.cluster(type == ReadMetadata.RESOURCE_TYPE ? ALTER : operation);
+    return call.cluster(operation);
   }
 }

@@ -3,7 +3,6 @@ package io.millrace.server.handler.topic;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.publish.MetadataClient;
-import io.millrace.metadata.request.ReadMetadata;
 import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.TopicNames;
@@ -13,8 +12,6 @@ import io.millrace.protocol.message.DescribeConfigsResponse;
 import io.millrace.protocol.message.DescribeConfigsResponse.DescribeConfigsResourceResult;
 import io.millrace.protocol.message.DescribeConfigsResponse.DescribeConfigsResult;
 import io.millrace.protocol.message.DescribeConfigsResponse.DescribeConfigsSynonym;
-import io.millrace.protocol.message.DescribeConfigsResponse.MetadataEntry;
-import io.millrace.server.handler.ControllerCalls;
 import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
@@ -27,37 +24,26 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Describes the configs of topics, groups, client metrics and this node, with the source of each
- * value. Also reads the metadata store, which is a Millrace-specific resource type.
+ * value.
  */
 final class DescribeConfigsHandler implements RequestHandler<DescribeConfigsRequest> {
-
-  private static final int METADATA_TIMEOUT_MS = 10_000;
 
   private final int nodeId;
   private final MetadataClient metadata;
   private final ConfigDescriber configs;
   private final BrokerLoggers loggers;
-  private final ControllerCalls controller;
 
   DescribeConfigsHandler(
-      int nodeId,
-      MetadataClient metadata,
-      ConfigDescriber configs,
-      BrokerLoggers loggers,
-      ControllerCalls controller) {
+      int nodeId, MetadataClient metadata, ConfigDescriber configs, BrokerLoggers loggers) {
     this.nodeId = nodeId;
     this.metadata = metadata;
     this.configs = configs;
     this.loggers = loggers;
-    this.controller = controller;
   }
 
   @Override
   public CompletableFuture<Reply> handle(RequestContext context, DescribeConfigsRequest request) {
     List<DescribeConfigsResource> resources = request.resources();
-    if (resources.size() == 1 && resources.get(0).resourceType() == ReadMetadata.RESOURCE_TYPE) {
-      return readMetadata(context, resources.get(0));
-    }
     List<DescribeConfigsResult> results = new ArrayList<>();
     Set<String> topics = new HashSet<>();
     long configs = 0;
@@ -73,43 +59,6 @@ final class DescribeConfigsHandler implements RequestHandler<DescribeConfigsRequ
     }
     return CompletableFuture.completedFuture(
         Reply.of(DescribeConfigsResponse.builder().results(results).build()));
-  }
-
-  private CompletableFuture<Reply> readMetadata(
-      RequestContext context, DescribeConfigsResource resource) {
-    return controller.send(
-        context,
-        new ReadMetadata(resource.resourceName(), resource.historyAfter(), resource.metadataFrom()),
-        METADATA_TIMEOUT_MS,
-        answer ->
-            reply(
-                DescribeConfigsResult.builder()
-                    .resourceType(resource.resourceType())
-                    .resourceName(resource.resourceName())
-                    .metadataEntries(
-                        answer.entries().stream().map(DescribeConfigsHandler::entry).toList())
-                    .metadataRevision(answer.lastRevision())
-                    .metadataComplete(answer.complete())
-                    .metadataNext(answer.next())
-                    .build()),
-        failure -> reply(failed(resource, failure.error(), String.valueOf(failure.message()))));
-  }
-
-  private static Reply reply(DescribeConfigsResult result) {
-    return Reply.of(DescribeConfigsResponse.builder().results(List.of(result)).build());
-  }
-
-  private static MetadataEntry entry(ReadMetadata.Entry entry) {
-    return MetadataEntry.builder()
-        .key(entry.key())
-        .value(entry.value())
-        .before(entry.before())
-        .revision(entry.revision())
-        .timeMs(entry.timeMs())
-        .actor(entry.actor())
-        .operation(entry.operation())
-        .difference(entry.difference())
-        .build();
   }
 
   private DescribeConfigsResult describe(

@@ -67,8 +67,7 @@ public final class TopicRoutes {
         Route.of(
             ApiKey.DESCRIBE_CONFIGS,
             DescribeConfigsRequest.class,
-            new DescribeConfigsHandler(
-                config.quorum().nodeId(), metadata, configs, loggers, controller)),
+            new DescribeConfigsHandler(config.quorum().nodeId(), metadata, configs, loggers)),
         Route.of(
             ApiKey.INCREMENTAL_ALTER_CONFIGS,
             IncrementalAlterConfigsRequest.class,

@@ -54,7 +54,7 @@ export function historyPage(view) {
   /** @param {Api["MetadataChange"][]} changes */
   function changeTable(changes) {
     if (changes.length === 0)
-      return empty("search", "No changes", "No key with this prefix changed in the last 10,000 revisions.");
+      return empty("search", "No changes", "The history has no change of a key with this prefix.");
     const limit = Number(view.query.limit ?? HISTORY_STEP);
     const more = button(
       "Load more",

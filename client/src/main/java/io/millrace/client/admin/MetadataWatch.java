@@ -1,0 +1,84 @@
+package io.millrace.client.admin;
+
+import io.millrace.client.MetadataEntries;
+import io.millrace.client.cluster.ClusterClient;
+import io.millrace.client.network.Failures;
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.message.ReadMetadataChangesRequest;
+import io.millrace.protocol.message.ReadMetadataChangesResponse;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Waits for the next changes of the metadata store, for as long as it takes. */
+@ConfinedTo("the client's loop")
+final class MetadataWatch {
+  private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** A broker up to 1.0.0 cannot hold a request, so its history is polled. */
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private final ClusterClient cluster;
+  private final String prefix;
+  private final long timeoutNanos;
+  private final CompletableFuture<MetadataEntries> result = new CompletableFuture<>();
+  private long seen;
+
+  private MetadataWatch(
+      ClusterClient cluster, String prefix, long afterRevision, long timeoutNanos) {
+    this.cluster = cluster;
+    this.prefix = prefix;
+    this.seen = afterRevision;
+    this.timeoutNanos = timeoutNanos;
+  }
+
+  /**
+   * Any thread.
+   *
+   * @param timeoutNanos how long the cluster may be unreachable
+   */
+  static CompletableFuture<MetadataEntries> start(
+      ClusterClient cluster, String prefix, long afterRevision, long timeoutNanos) {
+    if (afterRevision < 0) {
+      throw new IllegalArgumentException(
+          "afterRevision is " + afterRevision + ", expected 0 or more");
+    }
+    var watch = new MetadataWatch(cluster, prefix, afterRevision, timeoutNanos);
+    return cluster.runOnLoop(watch::ask)
+        ? watch.result
+        : CompletableFuture.failedFuture(Failures.closed());
+  }
+
+  private void ask() {
+    long requestNanos = Math.min(cluster.config().requestTimeout().toNanos(), timeoutNanos);
+    int waitMs = (int) TimeUnit.NANOSECONDS.toMillis(Math.min(MAX_WAIT_NANOS, requestNanos / 4));
+    var request = new ReadMetadataChangesRequest(prefix, seen, true, waitMs);
+    new PrivateCalls(cluster, timeoutNanos)
+        .watch(request, ReadMetadataChangesResponse.class)
+        .thenApply(MetadataReader::changes)
+        .exceptionallyCompose(this::pollIfUnsupported)
+        .whenComplete(this::answered);
+  }
+
+  private CompletableFuture<MetadataEntries> pollIfUnsupported(Throwable failure) {
+    if (Failures.of(failure).error() != ErrorCode.UNSUPPORTED_VERSION) {
+      return CompletableFuture.failedFuture(failure);
+    }
+    CompletableFuture<Void> pause = new CompletableFuture<>();
+    cluster.failOnClose(pause);
+    cluster.loop().schedule(() -> pause.complete(null), POLL_NANOS);
+    return pause.thenCompose(over -> MetadataReader.read(cluster, prefix, seen, "", timeoutNanos));
+  }
+
+  private void answered(MetadataEntries changes, @Nullable Throwable failure) {
+    if (failure != null) {
+      result.completeExceptionally(Failures.of(failure));
+    } else if (!changes.entries().isEmpty()) {
+      result.complete(changes);
+    } else if (!result.isDone()) {
+      seen = Math.max(seen, changes.revision());
+      ask();
+    }
+  }
+}

@@ -1,0 +1,144 @@
+package io.millrace.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.concurrent.ManualClock;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.protocol.ApiKey;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.legacy.LegacyForm;
+import io.millrace.protocol.legacy.LegacyForms;
+import io.millrace.protocol.message.ActForUserRequest;
+import io.millrace.protocol.message.ApiVersionsRequest;
+import io.millrace.protocol.message.ApiVersionsResponse;
+import io.millrace.protocol.message.PrivateRequest;
+import io.millrace.protocol.message.PrivateResponse;
+import io.millrace.protocol.message.ReadMetadataChangesRequest;
+import io.millrace.protocol.message.ReadMetadataChangesResponse;
+import io.millrace.protocol.message.VoteRequest;
+import io.millrace.protocol.network.Connection;
+import io.millrace.server.acl.AccessControl;
+import io.millrace.server.acl.Authorizer;
+import io.millrace.server.handler.Route;
+import io.millrace.server.handler.access.GuardedDispatcher;
+import io.millrace.server.handler.access.Guards;
+import io.millrace.server.identity.AuditLog;
+import io.millrace.server.network.Reply;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The rules for all of Millrace's own APIs. Their permissions are in {@link PermissionsTest}. */
+class PrivateApisTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static GuardedNode broker;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) {
+    broker = new GuardedNode(directory);
+  }
+
+  @AfterAll
+  static void stop() {
+    broker.close();
+  }
+
+  static Stream<ApiKey> privateApis() {
+    return Arrays.stream(ApiKey.values()).filter(ApiKey::isPrivate);
+  }
+
+  @ParameterizedTest
+  @MethodSource("privateApis")
+  void userWithoutPermissions_getsOnlyARefusal_inEveryForm(ApiKey api) {
+    broker.grant();
+    var request =
+        (PrivateRequest)
+            broker.request(
+                api,
+                api.highestVersion(),
+                api == ApiKey.RESTORE_CLUSTER ? Map.of("action", "topics") : Map.of());
+
+    for (PrivateResponse answer : answersToAllForms(request)) {
+      ErrorCode error = ErrorCode.forCode(answer.errorCode());
+      assertThat(error.name()).endsWith("AUTHORIZATION_FAILED");
+      assertThat(answer).isEqualTo(request.failed(error, answer.errorMessage()));
+    }
+  }
+
+  @Test
+  void noAcl_allowsActingForAnotherUser() {
+    broker.grant(GuardedNode.EVERYTHING);
+
+    assertThat(
+            answersToAllForms(new ActForUserRequest("User:ANONYMOUS", ByteBuffer.allocate(4), 0)))
+        .hasSize(2)
+        .allMatch(answer -> answer.errorCode() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code());
+  }
+
+  private static List<PrivateResponse> answersToAllForms(PrivateRequest request) {
+    var direct = (PrivateResponse) broker.send(request);
+    LegacyForm old = LegacyForms.of(request);
+    return old == null
+        ? List.of(direct)
+        : List.of(direct, old.unwrap(request, broker.send(old.wrap(request))));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"apache-kafka-java, 3", "librdkafka, 3", "unheard-of, 4"})
+  void otherClients_areToldOnlyKafkasKeys(String software, short version) {
+    var request =
+        ApiVersionsRequest.builder()
+            .clientSoftwareName(software)
+            .clientSoftwareVersion("1")
+            .build();
+    Connection connection = broker.connect("bob", "test");
+
+    for (short asked : List.of(version, (short) 0)) {
+      var answer = (ApiVersionsResponse) TestNodes.await(connection.send(request, asked, TIMEOUT));
+      assertThat(answer.apiKeys()).isNotEmpty().allMatch(api -> api.apiKey() < 1_000);
+    }
+  }
+
+  @Test
+  void watchWhosePermissionIsTakenAway_getsNoMoreChanges() {
+    broker.grant(GuardedNode.EVERYTHING);
+    var request = new ReadMetadataChangesRequest("/", broker.node.image().revision(), true, 30_000);
+    var watch = broker.connection.send(request, ReadMetadataChangesResponse.class, TIMEOUT);
+
+    broker.grant();
+
+    assertThat(TestNodes.await(watch).changes()).isEmpty();
+  }
+
+  @Test
+  void routeWithoutAGuard_cannotBeAdded_evenIfAclsAreOff() {
+    var access =
+        new AccessControl(
+            new Authorizer(Set.of(), false),
+            MetadataImage.EMPTY::acls,
+            new AuditLog(new ManualClock(0)));
+    var dispatcher = new GuardedDispatcher(new Guards(false, access, () -> MetadataImage.EMPTY));
+    var route =
+        Route.of(
+            ApiKey.VOTE,
+            VoteRequest.class,
+            (context, request) -> CompletableFuture.completedFuture(Reply.NONE));
+
+    assertThatThrownBy(() -> dispatcher.add(List.of(route)))
+        .hasMessageContaining("VOTE has no entry");
+  }
+}
