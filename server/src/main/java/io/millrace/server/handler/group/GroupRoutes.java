@@ -56,6 +56,7 @@ public final class GroupRoutes {
       PartitionLeaders leaders,
       BiFunction<String, List<TopicInfo>, SortedMap<String, String>> topics,
       Supplier<MetadataImage> image) {
+    var describe = new DescribeHandlers(groups);
     return List.of(
         Route.of(
             ApiKey.JOIN_GROUP,
@@ -80,10 +81,7 @@ public final class GroupRoutes {
             ApiKey.SHARE_GROUP_HEARTBEAT,
             ShareGroupHeartbeatRequest.class,
             new ShareGroupHeartbeatHandler(groups, image)),
-        Route.of(
-            ApiKey.SHARE_GROUP_DESCRIBE,
-            ShareGroupDescribeRequest.class,
-            new ShareGroupDescribeHandler(groups)),
+        Route.of(ApiKey.SHARE_GROUP_DESCRIBE, ShareGroupDescribeRequest.class, describe::share),
         Route.of(
             ApiKey.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
             StreamsGroupTopologyDescriptionUpdateRequest.class,
@@ -98,16 +96,11 @@ public final class GroupRoutes {
             ApiKey.LIST_GROUPS,
             ListGroupsRequest.class,
             (context, request) -> reply(groups.listGroups(request))),
+        Route.of(ApiKey.DESCRIBE_GROUPS, DescribeGroupsRequest.class, describe::classic),
         Route.of(
-            ApiKey.DESCRIBE_GROUPS, DescribeGroupsRequest.class, new DescribeGroupsHandler(groups)),
+            ApiKey.CONSUMER_GROUP_DESCRIBE, ConsumerGroupDescribeRequest.class, describe::consumer),
         Route.of(
-            ApiKey.CONSUMER_GROUP_DESCRIBE,
-            ConsumerGroupDescribeRequest.class,
-            new ConsumerGroupDescribeHandler(groups)),
-        Route.of(
-            ApiKey.STREAMS_GROUP_DESCRIBE,
-            StreamsGroupDescribeRequest.class,
-            new StreamsGroupDescribeHandler(groups)),
+            ApiKey.STREAMS_GROUP_DESCRIBE, StreamsGroupDescribeRequest.class, describe::streams),
         Route.of(
             ApiKey.DELETE_GROUPS,
             DeleteGroupsRequest.class,
