@@ -135,12 +135,17 @@ public final class HeapBudget {
         + used()
         + " bytes are in use, and the limit is "
         + (used() + free())
-        + largestUser()
-            .map(user -> "; its largest user is " + user + " with " + usedBy(user) + " bytes")
-            .orElse("")
         + "; "
         + remedy
         + " or raise MILLRACE_HEAP";
+  }
+
+  /**
+   * The same for a user. Others are not named, because the client may not be allowed to see them.
+   */
+  public String refusal(BudgetUser user, String remedy) {
+    String role = largestUser().equals(Optional.of(user)) ? ", its largest user," : "";
+    return refusal(user + role + " has " + usedBy(user) + " bytes; " + remedy);
   }
 
   /** Like {@link #add(long)}, and charges them to a user. */

@@ -23,8 +23,9 @@ final class HeapBudgetTest {
     assertThat(fill(budget, FLOOD)).isEqualTo(8_000);
     assertThat(fill(budget, OTHER)).isEqualTo(1_000);
     assertThat(fill(budget, BudgetUser.topic("third"))).isEqualTo(500);
-    assertThat(budget.refusal("wait"))
-        .contains("its largest user is topic 'audit' with 8000 bytes");
+    assertThat(budget.refusal(FLOOD, "wait"))
+        .contains("topic 'audit', its largest user, has 8000 bytes");
+    assertThat(budget.refusal(OTHER, "wait")).doesNotContain("audit");
   }
 
   @Test

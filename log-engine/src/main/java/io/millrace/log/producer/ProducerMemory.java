@@ -60,7 +60,7 @@ public final class ProducerMemory {
 
     return new SequenceVerdict.Refused(
         ErrorCode.THROTTLING_QUOTA_EXCEEDED,
-        budget.refusal("reuse producers, lower producer.id.expiration.ms")
+        budget.refusal(user, "reuse producers, lower producer.id.expiration.ms")
             + ", producer="
             + producerId);
   }

@@ -1,5 +1,6 @@
 package io.millrace.server.handler;
 
+import io.millrace.concurrent.BudgetUser;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.HeapAccount;
 import io.millrace.concurrent.HeapBudget;
@@ -14,8 +15,10 @@ import io.millrace.metadata.request.AlterPartition;
 import io.millrace.metadata.request.ControlledShutdown;
 import io.millrace.metadata.request.ControllerRequest;
 import io.millrace.metadata.request.ControllerResponse;
+import io.millrace.metadata.request.CreateTopics;
 import io.millrace.metadata.request.RegisterBroker;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -48,6 +51,7 @@ public final class BudgetedMetadata implements MetadataClient {
 
   // Confined to the loop.
   private final HeapAccount measured;
+  private Map<BudgetUser, Long> charged = Map.of();
   private long measuredRevision = -1;
 
   private BudgetedMetadata(MetadataClient metadata, HeapBudget budget, EventLoop loop) {
@@ -68,6 +72,9 @@ public final class BudgetedMetadata implements MetadataClient {
     long finished = finishedBytes.getAndSet(0);
     MetadataImage image = image();
     long bytes = image.revision() == measuredRevision ? measured.bytes() : MetadataSize.of(image);
+    if (image.revision() != measuredRevision) {
+      charge(MetadataSize.byUser(image));
+    }
     measuredRevision = image.revision();
     synchronized (this) {
       budget.add(-finished);
@@ -98,6 +105,22 @@ public final class BudgetedMetadata implements MetadataClient {
         + cause;
   }
 
+  private void charge(Map<BudgetUser, Long> users) {
+    users.forEach(budget::attribute);
+    charged.forEach((user, bytes) -> budget.attribute(user, -bytes));
+    charged = users;
+  }
+
+  /**
+   * Topics of small users get only a fifth of the usual reserve, because this budget is so large.
+   */
+  private boolean fitsReserve(ControllerRequest<?> request, long bytes) {
+    long left = budget.reserve() - budget.limit() / 5;
+    return request instanceof CreateTopics create
+        && create.topics().stream()
+            .allMatch(topic -> budget.usedBy(MetadataSize.userOf(topic.name())) + bytes <= left);
+  }
+
   private synchronized boolean reserve(ControllerRequest<?> request, long bytes) {
     boolean changesWhatExists =
         request instanceof AlterConfigs alter
@@ -107,7 +130,9 @@ public final class BudgetedMetadata implements MetadataClient {
                     type ->
                         type == ConfigResource.Type.TOPIC || type == ConfigResource.Type.BROKER);
     boolean admitted =
-        (bytes == 0 || changesWhatExists) ? budget.admitsGrowth(bytes) : budget.admitsNew(bytes);
+        (bytes == 0 || changesWhatExists)
+            ? budget.admitsGrowth(bytes)
+            : (fitsReserve(request, bytes) || budget.admitsNew(bytes));
     budget.add(admitted ? bytes : 0);
     return admitted;
   }

@@ -1,5 +1,6 @@
 package io.millrace.server.handler;
 
+import io.millrace.concurrent.BudgetUser;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.DelegationToken;
@@ -14,6 +15,7 @@ import io.millrace.metadata.request.CreatePartitions;
 import io.millrace.metadata.request.CreateToken;
 import io.millrace.metadata.request.CreateTopics;
 import io.millrace.protocol.acl.Acl;
+import io.millrace.replication.TopicSettings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +64,22 @@ final class MetadataSize {
       bytes += token(token);
     }
     return bytes;
+  }
+
+  /** The part of the topics, by the users that they are charged to. */
+  static Map<BudgetUser, Long> byUser(MetadataImage image) {
+    Map<BudgetUser, Long> bytes = new HashMap<>();
+    for (TopicImage topic : image.topics().byName()) {
+      bytes.merge(
+          userOf(topic.name()),
+          partitions(topic.partitions().size(), TopicSettings.replicationFactor(topic), image),
+          Long::sum);
+    }
+    return bytes;
+  }
+
+  static BudgetUser userOf(String topic) {
+    return BudgetUser.family("topic", topic);
   }
 
   /** What a request would add. Internal topics and the defaults of brokers are always allowed. */

@@ -1,5 +1,6 @@
 package io.millrace.server.network;
 
+import io.millrace.concurrent.BudgetUser;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.DeferredWakeUps;
 import io.millrace.concurrent.HeapBudget;
@@ -245,7 +246,8 @@ public final class NettyServer implements AutoCloseable {
       // Stored state that fills the pool must not lock out followers, or the operator who deletes
       // it.
       HeapBudget budget = budgets.of(HeapShare.CONNECTIONS);
-      if (budget.used() > budget.limit() / 2 && !budget.admitsNew(CONNECTION_BYTES)) {
+      if (budget.used() > budget.limit() / 2
+          && !budget.admitsNew(hostOf(channel), CONNECTION_BYTES)) {
         shared.metrics().connectionRefused();
         channel.close();
         return;
@@ -271,10 +273,19 @@ public final class NettyServer implements AutoCloseable {
       security.accept(channel, transport -> serve(channel, transport));
     }
 
+    private static BudgetUser hostOf(Channel channel) {
+      return new BudgetUser(
+          "host",
+          channel.remoteAddress() instanceof InetSocketAddress remote
+              ? remote.getAddress().getHostAddress()
+              : "unknown");
+    }
+
     private void countWhileOpen(Channel channel, int bytes) {
       HeapBudget budget = budgets.of(HeapShare.CONNECTIONS);
-      budget.add(bytes);
-      channel.closeFuture().addListener(closed -> budget.add(-bytes));
+      BudgetUser host = hostOf(channel);
+      budget.add(host, bytes);
+      channel.closeFuture().addListener(closed -> budget.add(host, -bytes));
     }
 
     /** Adds the handlers for requests. */

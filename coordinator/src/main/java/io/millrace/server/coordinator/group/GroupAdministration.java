@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.group;
 
+import io.millrace.concurrent.BudgetUser;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.TopicImage;
@@ -230,9 +231,8 @@ public final class GroupAdministration {
     Set<String> unread = new HashSet<>();
     Set<Group> asked = new LinkedHashSet<>();
     // Abandoned groups must not keep new ones out for longer than their retention.
-    // Other kinds of state that fill the pool are no reason to delete offsets.
-    boolean keepUnread =
-        config.offsets().keepUnread() && groups.heap().used() < groups.heap().limit() / 5 * 4;
+    // Other kinds of state, or the groups of a larger user, are no reason to delete offsets.
+    boolean isShort = groups.heap().used() >= groups.heap().limit() / 5 * 4;
     for (Expiring candidate : due) {
       Group group = groups.get(candidate.group());
       CommittedOffset offset = offsets.of(candidate.group()).get(key(candidate));
@@ -240,7 +240,8 @@ public final class GroupAdministration {
         continue;
       }
       over.put(candidate, offset);
-      if (keepUnread
+      if (config.offsets().keepUnread()
+          && !(isShort && groups.heap().isAmongLargest(BudgetUser.group(group.id())))
           && !OffsetRetention.isOnlyCompacted(turn.image(), candidate.topic())
           && OffsetRetention.mayBeUnread(
               exists(turn, candidate, offset), offset, ends.get(candidate))) {

@@ -368,7 +368,7 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
                     request.memberId(),
                     request.subscribedTopicNames(),
                     request.subscribedTopicRegex()))) {
-      return ConsumerResponses.failed(ErrorCode.GROUP_MAX_SIZE_REACHED, groups.refusal());
+      return ConsumerResponses.failed(ErrorCode.GROUP_MAX_SIZE_REACHED, groups.refusal(id));
     }
     if (request.memberEpoch() == 0) {
       String problem = group == null ? null : migration.upgrade(turn, group);
@@ -400,7 +400,7 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
     String id = request.groupId();
     if (request.memberEpoch() == 0
         && !groups.admits(id, known -> known.hasSubscriber(request.memberId(), null, null))) {
-      return StreamsHeartbeat.failed(ErrorCode.GROUP_MAX_SIZE_REACHED, groups.refusal());
+      return StreamsHeartbeat.failed(ErrorCode.GROUP_MAX_SIZE_REACHED, groups.refusal(id));
     }
     Group group = request.memberEpoch() == 0 ? groupToJoin(turn, GroupType.STREAMS, id) : find(id);
     if (group == null) { // it was deleted; a member that is unknown joins again
@@ -421,10 +421,10 @@ public final class GroupShard implements CoordinatorShard<GroupRecord> {
           .errorMessage("Group " + request.groupId() + " not found.")
           .build();
     }
-    if (!budget.admits(false)) {
+    if (!budget.admits(request.groupId(), false)) {
       return failed
           .errorCode(ErrorCode.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.code())
-          .errorMessage(budget.refusal())
+          .errorMessage(budget.refusal(request.groupId()))
           .build();
     }
     var response = group.describeTopology(request);

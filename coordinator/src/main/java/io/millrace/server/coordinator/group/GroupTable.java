@@ -83,18 +83,18 @@ final class GroupTable {
 
   /** Whether the group exists, or there is room to create it. */
   boolean admits(String id) {
-    return byId.containsKey(id) || budget.admits(true);
+    return byId.containsKey(id) || budget.admits(id, true);
   }
 
   /** Whether a member's request needs no memory, or there is room for it. */
   boolean admits(String id, Predicate<Group> needsNoMemory) {
     Group group = byId.get(id);
-    return (group != null && needsNoMemory.test(group)) || budget.admits(group == null);
+    return (group != null && needsNoMemory.test(group)) || budget.admits(id, group == null);
   }
 
   /** The error message for what was not admitted. */
-  String refusal() {
-    return budget.refusal();
+  String refusal(String id) {
+    return budget.refusal(id);
   }
 
   HeapBudget heap() {

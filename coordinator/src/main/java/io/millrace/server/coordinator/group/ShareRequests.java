@@ -49,7 +49,8 @@ final class ShareRequests {
             request.groupId(),
             known ->
                 known.hasSubscriber(request.memberId(), request.subscribedTopicNames(), null))) {
-      return ShareResponses.failed(ErrorCode.GROUP_MAX_SIZE_REACHED, groups.refusal());
+      return ShareResponses.failed(
+          ErrorCode.GROUP_MAX_SIZE_REACHED, groups.refusal(request.groupId()));
     }
     // A member of a deleted group is told that it is unknown, and joins again.
     if (!(findOrCreate(request.groupId()) instanceof ShareGroup group)) {
@@ -82,7 +83,7 @@ final class ShareRequests {
       return new Refusal(ErrorCode.INVALID_GROUP_ID, "GroupId can't be empty.");
     }
     if (!groups.admits(groupId, known -> topics(turn.image(), groupId).containsAll(topics))) {
-      return new Refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, groups.refusal());
+      return new Refusal(ErrorCode.GROUP_MAX_SIZE_REACHED, groups.refusal(groupId));
     }
     if (!(findOrCreate(groupId) instanceof ShareGroup group)) {
       return notFound(groupId);

@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.share;
 
+import io.millrace.concurrent.BudgetUser;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.metadata.image.ConfigsImage;
@@ -30,6 +31,7 @@ final class LocalGroup {
   static final long CHECK_INTERVAL_MS = 1_000;
 
   private final String id;
+  private final BudgetUser user;
   private final ShareContext context;
   private final EventLoop loop;
   private final Runnable onUnused;
@@ -41,6 +43,7 @@ final class LocalGroup {
 
   LocalGroup(String id, ShareContext context, EventLoop loop, Runnable onUnused) {
     this.id = id;
+    this.user = BudgetUser.group(id);
     this.context = context;
     this.loop = loop;
     this.onUnused = onUnused;
@@ -48,12 +51,17 @@ final class LocalGroup {
     this.settings = ShareSettings.of(configs, id, context.config());
     this.sessions = new ShareSessions(this);
     this.writer = new StateWriter(this);
-    context.budget().add(bytes(id));
+    context.budget().add(user, bytes(id));
     schedule(this::check, CHECK_INTERVAL_MS);
   }
 
   ShareContext context() {
     return context;
+  }
+
+  /** Who is charged for its memory. */
+  BudgetUser user() {
+    return user;
   }
 
   EventLoop loop() {
@@ -135,7 +143,7 @@ final class LocalGroup {
       if (log == null) {
         throw refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER);
       }
-      if (!context.budget().admitsGrowth(PartitionHost.BYTES)) {
+      if (!context.budget().admitsGrowth(user, PartitionHost.BYTES)) {
         throw refusal(ErrorCode.NOT_LEADER_OR_FOLLOWER); // clients retry, and idle hosts make room
       }
       host = new PartitionHost(this, key, log, topic.partitions().size(), image.revision());
@@ -150,7 +158,7 @@ final class LocalGroup {
 
   /** A group that already delivers records comes before new groups. */
   boolean hasRoomForNewPartition() {
-    return context.budget().hasRoomFor(0)
+    return context.budget().hasRoomFor(user, 0)
         || hosts.values().stream().anyMatch(host -> host.running() != null);
   }
 
@@ -173,7 +181,7 @@ final class LocalGroup {
     List.copyOf(hosts.values()).forEach(PartitionHost::check);
     hosts.values().removeIf(PartitionHost::isClosed);
     if (hosts.isEmpty() && sessions.isEmpty()) {
-      context.budget().add(-bytes(id));
+      context.budget().add(user, -bytes(id));
       onUnused.run();
     } else {
       schedule(this::check, CHECK_INTERVAL_MS);

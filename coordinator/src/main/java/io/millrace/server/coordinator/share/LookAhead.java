@@ -119,7 +119,7 @@ final class LookAhead {
   /** Records this partition's memory usage, and returns the total of all share partitions. */
   private long use(long bytes) {
     long all = group.context().metrics().add(ShareMetric.BACKLOG_MEMORY_BYTES, bytes - usedBytes);
-    group.context().backlogBudget().add(bytes - usedBytes);
+    group.context().backlogBudget().add(group.user(), bytes - usedBytes);
     usedBytes = bytes;
     return all;
   }

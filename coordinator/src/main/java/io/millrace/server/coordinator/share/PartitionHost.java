@@ -98,7 +98,7 @@ final class PartitionHost {
     this.log = log;
     this.partitions = partitions;
     this.revision = revision;
-    group.context().budget().add(BYTES);
+    group.context().budget().add(group.user(), BYTES);
     markUsed();
   }
 
@@ -473,7 +473,7 @@ final class PartitionHost {
           reason);
     }
     state = State.CLOSED;
-    group.context().budget().add(-BYTES);
+    group.context().budget().add(group.user(), -BYTES);
     stopRunning();
     List.copyOf(promises).forEach(fail -> fail.accept(LocalGroup.refusal(closedWith())));
     group.execute(() -> waiters().forEach(PendingCall::wake));

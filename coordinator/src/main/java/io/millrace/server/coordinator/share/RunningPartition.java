@@ -228,8 +228,8 @@ final class RunningPartition {
     catchUp();
     serve();
     deadLetters.proceed();
-    memory.set(stopped ? 0 : partition.sizeInBytes());
-    partition.setShortOfMemory(!memory.budget().hasRoomFor(0));
+    memory.set(group.user(), stopped ? 0 : partition.sizeInBytes());
+    partition.setShortOfMemory(!memory.budget().hasRoomFor(group.user(), 0));
     host.write();
     watchLog();
   }

@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.share;
 
+import io.millrace.concurrent.BudgetUser;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.server.coordinator.CoordinatorException;
@@ -65,7 +66,8 @@ public final class SharePartitions implements SharePartitionAdmin {
   }
 
   private boolean submit(String groupId, Consumer<LocalGroup> task) {
-    if (!groups.containsKey(groupId) && !context.budget().admitsGrowth(LocalGroup.bytes(groupId))) {
+    if (!groups.containsKey(groupId)
+        && !context.budget().admitsGrowth(BudgetUser.group(groupId), LocalGroup.bytes(groupId))) {
       return false;
     }
     EventLoop loop = loops.apply(CoordinatorRuntime.partitionFor(groupId, Integer.MAX_VALUE));

@@ -59,7 +59,7 @@ final class ShareSessions {
   void handle(ShareCall call, CompletableFuture<ShareReply> reply) {
     boolean opens = call.epoch() == ShareCall.OPEN;
     boolean closes = call.epoch() == ShareCall.CLOSE;
-    if (!closes && !group.context().budget().admitsGrowth(growth(call))) {
+    if (!closes && !group.context().budget().admitsGrowth(group.user(), growth(call))) {
       reply.complete(ShareReply.failed(ErrorCode.SHARE_SESSION_LIMIT_REACHED));
       return;
     }
@@ -84,7 +84,7 @@ final class ShareSessions {
     session.caller = call.caller();
     session.partitions.addAll(call.added());
     call.forgotten().forEach(session.partitions::remove);
-    session.memory.set(PARTITION_BYTES * session.partitions.size());
+    session.memory.set(group.user(), PARTITION_BYTES * session.partitions.size());
 
     PendingCall pending = new PendingCall(group, session, call, reply);
     pending.acknowledge();

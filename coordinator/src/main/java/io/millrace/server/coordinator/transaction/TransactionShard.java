@@ -219,7 +219,7 @@ public final class TransactionShard implements CoordinatorShard<TransactionRecor
             : new Producer(request.producerId(), request.producerEpoch());
     Transaction transaction = table.get(transactionalId);
     if (transaction == null) {
-      if (!table.admitsNewId()) {
+      if (!table.admitsNewId(transactionalId)) {
         refuse.accept(ErrorCode.POLICY_VIOLATION);
         return;
       }

@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.transaction;
 
+import io.millrace.concurrent.BudgetUser;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.HeapAccount;
 import io.millrace.concurrent.HeapBudget;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class TransactionTable {
   private static final int ID_BYTES = 600;
   private static final int PARTITION_BYTES = 120;
+
+  /** As if each id wrote to about 50 partitions. */
+  private static final int PRODUCER_BYTES_PER_BYTE = 32;
 
   /** A transaction with so few partitions needs no room in the budget of transactions. */
   private static final int GUARANTEED_PARTITIONS = 8;
@@ -51,6 +55,7 @@ final class TransactionTable {
     TransactionValue value = record.value();
     Transaction known = byId.get(record.transactionalId());
     memory.add(
+        userOf(record.transactionalId()),
         bytes(record.transactionalId(), value)
             - (known == null ? 0 : bytes(known.id(), known.value())));
     if (value == null) {
@@ -93,8 +98,19 @@ final class TransactionTable {
   /**
    * Whether there is room for another id. None is evicted: its old producer could not be fenced.
    */
-  boolean admitsNewId() {
-    return memory.budget().admitsNew(ID_BYTES) && producers.admitsNew(0);
+  boolean admitsNewId(String id) {
+    BudgetUser user = userOf(id);
+    return memory.budget().admitsNew(user, ID_BYTES)
+        && (isSmallAmongProducers(user) || producers.admitsNew(0));
+  }
+
+  /** Producers are charged to their topics, so the part of these ids can only be estimated. */
+  private boolean isSmallAmongProducers(BudgetUser user) {
+    return memory.budget().usedBy(user) * PRODUCER_BYTES_PER_BYTE < producers.reserve();
+  }
+
+  private static BudgetUser userOf(String id) {
+    return BudgetUser.family("transactional id", id);
   }
 
   /**
@@ -105,7 +121,7 @@ final class TransactionTable {
     long growth = bytes(transaction.id(), next) - bytes(transaction.id(), transaction.value());
     return hasRoomForProducer(growth)
         && (next.partitions().size() <= GUARANTEED_PARTITIONS
-            || memory.budget().admitsGrowth(growth));
+            || memory.budget().admitsGrowth(userOf(transaction.id()), growth));
   }
 
   /** Stops even known producers, so it applies only when the heap is nearly exhausted. */

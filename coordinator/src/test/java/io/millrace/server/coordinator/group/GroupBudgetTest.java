@@ -3,6 +3,7 @@ package io.millrace.server.coordinator.group;
 import static io.millrace.server.coordinator.group.GroupFixture.first;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.concurrent.BudgetUser;
 import io.millrace.protocol.ErrorCode;
 import org.junit.jupiter.api.Test;
 
@@ -54,5 +55,18 @@ class GroupBudgetTest {
     fixture.heap.add(fixture.heap.limit() / 2);
     assertThat(fixture.beat(first("b").build()).errorCode())
         .isEqualTo(ErrorCode.GROUP_MAX_SIZE_REACHED.code());
+  }
+
+  @Test
+  void budgetThatAnotherApplicationHasFilled_admitsANewGroup_whichIsChargedAgainAfterALoad() {
+    fixture.heap.add(BudgetUser.group("other-1"), 2 * fixture.heap.limit());
+    fixture.pool.add(-2 * fixture.heap.limit());
+
+    assertThat(fixture.beat(first("a").build()).errorCode()).isZero();
+    fixture.failOver();
+
+    assertThat(fixture.heap.usedBy(BudgetUser.group(first("a").build().groupId())))
+        .isPositive()
+        .isEqualTo(fixture.heap.used() - 2 * fixture.heap.limit());
   }
 }

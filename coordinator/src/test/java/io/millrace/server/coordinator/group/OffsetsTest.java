@@ -4,6 +4,7 @@ import static io.millrace.server.coordinator.group.GroupFixture.GROUP;
 import static io.millrace.server.coordinator.group.GroupFixture.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.concurrent.BudgetUser;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.ErrorCode;
@@ -350,8 +351,8 @@ class OffsetsTest {
   }
 
   @Test
-  void fullBudget_refusesNewGroups() {
-    fixture.heap.add(fixture.heap.limit());
+  void fullBudget_refusesNewGroupsOfItsLargestUser() {
+    fixture.heap.add(BudgetUser.group("g"), fixture.heap.limit());
     assertThat(commitAlone(0, 1)).isEqualTo(ErrorCode.INVALID_COMMIT_OFFSET_SIZE.code());
     assertThat(fixture.now(fixture.join(3, GroupFixture.joining("").build())).errorCode())
         .isEqualTo(ErrorCode.GROUP_MAX_SIZE_REACHED.code());

@@ -5,6 +5,7 @@ import static io.millrace.server.coordinator.share.partition.Acknowledgement.Typ
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.concurrent.BudgetUser;
 import io.millrace.concurrent.HeapBudget;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.ReadMemory;
@@ -56,16 +57,18 @@ class QueueLimitsTest extends QueueFixture {
   }
 
   @Test
-  void fullBudgets_refuseOnlyNewQueues() {
+  void fullBudgets_refuseOnlyNewQueuesOfTheirLargestUser() {
     log.send(1);
     ann.drain();
     for (HeapBudget budget : List.of(world.stored, world.loaded)) {
-      budget.add(budget.limit());
+      budget.add(BudgetUser.group(OTHER.groupId()), budget.limit());
       log.send(1);
       assertThat(restart().drain()).hasSize(1);
       assertThatThrownBy(() -> world.await(world.admin().initialize(OTHER)))
           .hasMessageContaining(ErrorCode.POLICY_VIOLATION.message());
-      budget.add(-budget.limit());
+      world.await(
+          world.admin().initialize(new SharePartitionKey(budget.name(), QueueWorld.TOPIC, 0)));
+      budget.add(BudgetUser.group(OTHER.groupId()), -budget.limit());
     }
   }
 
@@ -86,7 +89,7 @@ class QueueLimitsTest extends QueueFixture {
     world.set("share.retry.backoff.ms", 600_000);
     log.send(200);
     ann.fetch(100);
-    world.loaded.add(world.loaded.limit());
+    world.loaded.add(BudgetUser.group(QueueWorld.GROUP), world.loaded.limit());
     ann.acknowledge(RELEASE, 0, 99);
     assertThat(ann.fetch(1)).isEmpty();
     assertThat(world.describe().problem()).contains("fewer than 100 ");

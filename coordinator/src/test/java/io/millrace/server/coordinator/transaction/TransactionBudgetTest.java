@@ -2,6 +2,7 @@ package io.millrace.server.coordinator.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.concurrent.BudgetUser;
 import io.millrace.protocol.ErrorCode;
 import org.junit.jupiter.api.Test;
 
@@ -9,8 +10,9 @@ class TransactionBudgetTest {
   private final TransactionFixture fixture = new TransactionFixture();
 
   @Test
-  void fullBudget_refusesANewId() {
-    fixture.heap.add(fixture.heap.limit());
+  void fullBudget_refusesANewIdOfItsLargestUser() {
+    fixture.heap.add(
+        BudgetUser.family("transactional id", TransactionFixture.ID), fixture.heap.limit());
     assertThat(fixture.now(fixture.init(null)).errorCode())
         .isEqualTo(ErrorCode.POLICY_VIOLATION.code());
     assertThat(fixture.isKnown()).isFalse();
@@ -25,5 +27,12 @@ class TransactionBudgetTest {
     assertThat(fixture.start().id()).isEqualTo(first.id());
     fixture.loop.advanceMillis(TransactionConfig.DEFAULT.idExpirationMs() + 1);
     assertThat(fixture.heap.used()).isEqualTo(fixture.heap.limit());
+  }
+
+  @Test
+  void budgetThatAnotherApplicationHasFilled_admitsANewId() {
+    fixture.heap.add(BudgetUser.family("transactional id", "other-1"), fixture.heap.limit());
+
+    assertThat(fixture.now(fixture.init(null)).errorCode()).isZero();
   }
 }

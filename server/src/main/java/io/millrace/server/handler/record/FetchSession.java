@@ -1,5 +1,6 @@
 package io.millrace.server.handler.record;
 
+import io.millrace.concurrent.BudgetUser;
 import io.millrace.concurrent.HeapBudget;
 import io.millrace.protocol.acl.Principal;
 import io.millrace.protocol.message.FetchRequest;
@@ -75,6 +76,8 @@ final class FetchSession {
   /** Shared by all sessions of the node. */
   private final HeapBudget budget;
 
+  private final BudgetUser user;
+
   private final Map<FetchWish.Key, Entry> partitions = new LinkedHashMap<>();
 
   /** The partitions that are not parked, in the order in which they are read. */
@@ -104,8 +107,9 @@ final class FetchSession {
     this.lastUsedNanos = nowNanos;
     this.lastSweepNanos = nowNanos;
     this.budget = budget;
+    this.user = new BudgetUser("user", owner.name());
     wishes.forEach(this::put);
-    budget.add(partitions.size() * PARTITION_BYTES);
+    budget.add(user, partitions.size() * PARTITION_BYTES);
   }
 
   /**
@@ -115,7 +119,7 @@ final class FetchSession {
   synchronized void end() {
     if (!ended) {
       ended = true;
-      budget.add(-partitions.size() * PARTITION_BYTES);
+      budget.add(user, -partitions.size() * PARTITION_BYTES);
       partitions.values().forEach(Entry::stopWatching);
       endWait();
     }
@@ -170,7 +174,7 @@ final class FetchSession {
       }
     }
     if (!ended && partitions.size() != before) {
-      budget.add((partitions.size() - before) * PARTITION_BYTES);
+      budget.add(user, (partitions.size() - before) * PARTITION_BYTES);
     }
     // Half of the wait, so that a fetch that has timed out is always followed by a sweep.
     int intervalMs = Math.min(request.maxWaitMs() / 2, MAX_SWEEP_INTERVAL_MS);

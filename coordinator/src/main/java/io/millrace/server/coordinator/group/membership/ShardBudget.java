@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.group.membership;
 
+import io.millrace.concurrent.BudgetUser;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.HeapAccount;
 import io.millrace.concurrent.HeapBudget;
@@ -22,6 +23,7 @@ public final class ShardBudget {
   /** A member with its timers, apart from its texts. */
   public static final int MEMBER_BYTES = 800;
 
+  private static final String REMEDY = "delete unused groups";
   private static final int GROUP_BYTES = 800;
   private static final int OFFSET_BYTES = 128;
   private static final int RECORD_BYTES = 400;
@@ -66,20 +68,45 @@ public final class ShardBudget {
     return RequestBounds.bytesOfAll(protocols) + 3L * STRING_BYTES * protocols.size();
   }
 
-  /** Whether there is room for another group, or for another member of one that exists. */
-  public boolean admits(boolean newGroup) {
-    return newGroup ? node().admitsNew(GROUP_BYTES) : node().admitsGrowth(MEMBER_BYTES);
+  /** Whether there is room for a new group, or for another member of one that exists. */
+  public boolean admits(String group, boolean isNew) {
+    BudgetUser user = BudgetUser.group(group);
+    return isNew ? node().admitsNew(user, GROUP_BYTES) : node().admitsGrowth(user, MEMBER_BYTES);
   }
 
-  /** The error message if not. */
+  /** The same for a group without a name. */
+  public boolean admits(boolean newGroup) {
+    return admits("", newGroup);
+  }
+
+  public boolean admitsGrowth(String group, long bytes) {
+    return bytes <= 0 || node().admitsGrowth(BudgetUser.group(group), bytes);
+  }
+
+  /** The error message for a group that was not admitted. */
+  public String refusal(String group) {
+    return node().refusal(BudgetUser.group(group), REMEDY);
+  }
+
+  /** The same without naming the group. */
   public String refusal() {
-    return node().refusal("delete unused groups");
+    return node().refusal(REMEDY);
+  }
+
+  /** Counts bytes of a group. Most commits replace an offset and change nothing. */
+  public void add(String group, long bytes) {
+    if (bytes != 0) {
+      account.add(BudgetUser.group(group), bytes);
+    }
   }
 
   /** Counts what a group keeps besides its records, in place of the last count. */
   public void count(Group group) {
     replace(
-        bytesByGroup, group.id(), GROUP_BYTES + 4L * group.id().length() + group.unstoredBytes());
+        group.id(),
+        bytesByGroup,
+        group.id(),
+        GROUP_BYTES + 4L * group.id().length() + group.unstoredBytes());
   }
 
   /** Counts a record in place of the previous one with the same key. */
@@ -87,6 +114,7 @@ public final class ShardBudget {
     StoredRecord stored = codec.encode(record);
     ByteBuffer value = stored.value();
     replace(
+        record.group(),
         bytesByKey,
         stored.key(),
         value == null
@@ -95,12 +123,12 @@ public final class ShardBudget {
   }
 
   public void release(Group group) {
-    replace(bytesByGroup, group.id(), 0);
+    replace(group.id(), bytesByGroup, group.id(), 0);
   }
 
-  private <K> void replace(Map<K, Long> counted, K key, long bytes) {
+  private <K> void replace(String group, Map<K, Long> counted, K key, long bytes) {
     Long before = bytes == 0 ? counted.remove(key) : counted.put(key, bytes);
-    account.add(bytes - (before == null ? 0 : before));
+    add(group, bytes - (before == null ? 0 : before));
   }
 
   private static long valueBytes(GroupRecord record, long stored) {

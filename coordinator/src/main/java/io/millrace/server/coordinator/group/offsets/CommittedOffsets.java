@@ -99,7 +99,7 @@ public final class CommittedOffsets {
   public void replay(OffsetRecord record) {
     Key key = new Key(sharedName(record.topic()), record.partition());
     CommittedOffset value = record.value();
-    budget.account().add(growth(record.group(), key, value));
+    budget.add(record.group(), growth(record.group(), key, value));
     if (value != null) {
       byGroup
           .computeIfAbsent(record.group(), group -> new TreeMap<>())
@@ -244,7 +244,7 @@ public final class CommittedOffsets {
               pending.has(request.groupId(), key)
                   ? ShardBudget.offsetBytes(request.groupId(), offset)
                   : growth(request.groupId(), key, offset);
-          if (!budget.node().admitsGrowth(growth)) {
+          if (!budget.admitsGrowth(request.groupId(), growth)) {
             return ErrorCode.INVALID_COMMIT_OFFSET_SIZE;
           }
           store.put(image, key.partition(), offset);

@@ -9,9 +9,15 @@ import org.jspecify.annotations.Nullable;
 /** A record of {@code __consumer_offsets}. A null value deletes the record with the same key. */
 public sealed interface GroupRecord {
 
+  /** The group id; empty for a record that belongs to no group. */
+  default String group() {
+    return "";
+  }
+
   /** A record of a group itself, not of its offsets. */
   sealed interface StateRecord extends GroupRecord
       permits ClassicGroupRecord, ConsumerGroupRecord, StreamsGroupRecord, ShareGroupRecord {
+    @Override
     String group();
 
     GroupType type();

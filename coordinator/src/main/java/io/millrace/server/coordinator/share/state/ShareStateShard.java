@@ -1,5 +1,6 @@
 package io.millrace.server.coordinator.share.state;
 
+import io.millrace.concurrent.BudgetUser;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.HeapAccount;
 import io.millrace.concurrent.HeapBudget;
@@ -127,7 +128,10 @@ public final class ShareStateShard implements CoordinatorShard<StateRecord> {
       }
       StoredState sibling = siblingOf(load.key());
       HeapBudget budget = memory.budget();
-      if (!(sibling == null ? budget.admitsNew(STATE_BYTES) : budget.admitsGrowth(STATE_BYTES))) {
+      BudgetUser user = BudgetUser.group(load.key().groupId());
+      if (!(sibling == null
+          ? budget.admitsNew(user, STATE_BYTES)
+          : budget.admitsGrowth(user, STATE_BYTES))) {
         return Result.of(ErrorCode.POLICY_VIOLATION);
       }
       int firstPartitions = sibling == null ? load.partitions() : sibling.firstPartitions();
@@ -233,7 +237,7 @@ public final class ShareStateShard implements CoordinatorShard<StateRecord> {
     } else if (record instanceof Delete) {
       states.remove(record.key());
     }
-    memory.add(bytesOf(record.key()) - before);
+    memory.add(BudgetUser.group(record.key().groupId()), bytesOf(record.key()) - before);
   }
 
   private long bytesOf(SharePartitionKey key) {
