@@ -207,6 +207,12 @@ public interface Admin extends AutoCloseable {
     throw new UnsupportedOperationException("describeTiers");
   }
 
+  /** Asks each of these brokers how full its memory budgets are. Only Millrace brokers answer. */
+  default Map<Integer, CompletableFuture<List<MemoryUse>>> describeMemory(
+      Collection<Integer> brokers) {
+    throw new UnsupportedOperationException("describeMemory");
+  }
+
   /**
    * Restores a lost Millrace cluster into this one, from the object store of its nodes. This can
    * take longer than the client's timeout. After a failure, call it again.

@@ -18,6 +18,7 @@ import io.millrace.server.handler.access.AclRoutes;
 import io.millrace.server.handler.access.GuardedDispatcher;
 import io.millrace.server.handler.access.Guards;
 import io.millrace.server.handler.cluster.ClusterRoutes;
+import io.millrace.server.handler.cluster.DescribeMemoryHandler;
 import io.millrace.server.handler.group.GroupRoutes;
 import io.millrace.server.handler.login.LoginRoutes;
 import io.millrace.server.handler.metadata.MetadataStoreRoutes;
@@ -102,6 +103,7 @@ final class Handlers {
             clock,
             dispatcher::routes));
     routes.addAll(MetadataStoreRoutes.of(metadata, controller));
+    routes.add(DescribeMemoryHandler.route(budgets));
     routes.addAll(QuotaRoutes.of(metadata::image, controller));
     routes.addAll(AclRoutes.of(config.acls().enabled(), metadata::image, controller));
     routes.replaceAll(new QueueViews(dispatcher, views)::addTo);

@@ -16,6 +16,7 @@ import io.millrace.client.GroupType;
 import io.millrace.client.IsolationLevel;
 import io.millrace.client.LogDirectory;
 import io.millrace.client.MemberToRemove;
+import io.millrace.client.MemoryUse;
 import io.millrace.client.MetadataEntries;
 import io.millrace.client.MillraceException;
 import io.millrace.client.NewTopic;
@@ -294,6 +295,12 @@ public final class ClusterAdmin implements Admin {
   public Map<Integer, CompletableFuture<List<PartitionTiers>>> describeTiers(
       String topic, Collection<Integer> brokers) {
     return counted(TierLookup.describe(cluster, topic, brokers, timeoutNanos));
+  }
+
+  @Override
+  public Map<Integer, CompletableFuture<List<MemoryUse>>> describeMemory(
+      Collection<Integer> brokers) {
+    return counted(MemoryLookup.describe(new PrivateCalls(cluster, timeoutNanos), brokers));
   }
 
   @Override

@@ -75,6 +75,7 @@ public final class DoctorCommand implements Callable<Integer> {
     if (!working.isEmpty()) {
       try (Admin admin = builder.bootstrapServers(working.toArray(String[]::new)).build()) {
         snapshot = ClusterSnapshot.read(admin, report);
+        MemoryChecks.read(admin, snapshot.brokers()).forEach(report::add);
       }
       RiskChecks.of(snapshot).forEach(report::add);
     }

@@ -133,6 +133,33 @@ class QueueOnNodeTest {
   }
 
   @Test
+  void messageAtTheSizeLimit_getsItsDeadLetter_andLeavesNoMemoryReserved() {
+    get(
+        node.admin()
+            .createTopic(
+                NewTopic.of("large", 1, 1).withConfigs(Map.of("max.message.bytes", "500100"))));
+    run("queue create large --dead-letters");
+    run("configs alter --topic dlq.large max.message.bytes=100");
+    String value = "x".repeat(500_000);
+    run("queue send large " + value);
+    Queue<String, String> queue = builder("large").build();
+
+    queue.receiveWithOutcome(
+        message -> {
+          queue.stop();
+          return Outcome.REJECT;
+        });
+
+    run("queue receive dlq.large -n 1");
+    assertThat(printed()).endsWith(value + "\n");
+    assertThat(node.run("queue send dlq.large " + value).code()).as("a client's write").isNotZero();
+    while (get(node.admin().describeMemory(List.of(1)).values().iterator().next()).stream()
+        .anyMatch(use -> use.budget().equals("reads") && use.usedBytes() > 0)) {
+      Thread.onSpinWait(); // until the class's timeout
+    }
+  }
+
+  @Test
   void delayThatTheTopicWouldIgnore_isRefused() {
     get(node.admin().createTopic(NewTopic.of("plain")));
 

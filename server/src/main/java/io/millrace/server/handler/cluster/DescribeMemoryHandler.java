@@ -1,0 +1,50 @@
+package io.millrace.server.handler.cluster;
+
+import io.millrace.concurrent.BudgetUser;
+import io.millrace.concurrent.HeapBudget;
+import io.millrace.protocol.ApiKey;
+import io.millrace.protocol.message.DescribeMemoryRequest;
+import io.millrace.protocol.message.DescribeMemoryResponse;
+import io.millrace.protocol.message.DescribeMemoryResponse.DescribedBudget;
+import io.millrace.server.handler.RequestHandler;
+import io.millrace.server.handler.Route;
+import io.millrace.server.metrics.HeapBudgets;
+import io.millrace.server.metrics.HeapShare;
+import io.millrace.server.network.Reply;
+import io.millrace.server.network.RequestContext;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Tells how full this broker's budgets are, and who uses the most of each. */
+public final class DescribeMemoryHandler implements RequestHandler<DescribeMemoryRequest> {
+  private final HeapBudgets budgets;
+
+  private DescribeMemoryHandler(HeapBudgets budgets) {
+    this.budgets = budgets;
+  }
+
+  public static Route<?> route(HeapBudgets budgets) {
+    return Route.of(
+        ApiKey.DESCRIBE_MEMORY, DescribeMemoryRequest.class, new DescribeMemoryHandler(budgets));
+  }
+
+  @Override
+  public CompletableFuture<Reply> handle(RequestContext context, DescribeMemoryRequest request) {
+    List<DescribedBudget> all =
+        Arrays.stream(HeapShare.values()).map(share -> describe(budgets.of(share))).toList();
+    return CompletableFuture.completedFuture(
+        Reply.of(DescribeMemoryResponse.builder().budgets(all).build()));
+  }
+
+  private static DescribedBudget describe(HeapBudget budget) {
+    Optional<BudgetUser> largest = budget.largestUser();
+    return new DescribedBudget(
+        budget.name(),
+        budget.used(),
+        budget.limit(),
+        largest.map(BudgetUser::toString).orElse(""),
+        largest.map(budget::usedBy).orElse(0L));
+  }
+}
