@@ -383,4 +383,25 @@ class OffsetsTest {
     fixture.heap.add(fixture.heap.limit() / 2);
     assertThat(expire(0, Map.of(0, 9L))).isOne();
   }
+
+  @Test
+  void unreadOffsets_stayWhenAnotherApplicationFillsTheBudget() {
+    commitAlone(0, 5);
+    fixture.loop.advanceMillis(RETENTION_MILLIS);
+    fixture.heap.add(BudgetUser.group("other-1"), fixture.heap.limit());
+
+    assertThat(expire(0, Map.of(0, 9L))).isZero();
+  }
+
+  @Test
+  void expiredOffsets_stayGoneAfterAFailover() {
+    commitAlone(0, 9);
+    fixture.loop.advanceMillis(RETENTION_MILLIS);
+    assertThat(expire(0, Map.of(0, 9L))).isOne();
+
+    fixture.failOver();
+
+    assertThat(fixture.state()).isEqualTo("gone");
+    assertThat(fixture.heap.used()).isZero();
+  }
 }

@@ -35,4 +35,17 @@ class TransactionBudgetTest {
 
     assertThat(fixture.now(fixture.init(null)).errorCode()).isZero();
   }
+
+  @Test
+  void failovers_neitherProlongAnIdNorBringItBack() {
+    fixture.start();
+    for (int half = 0; half < 2; half++) {
+      assertThat(fixture.isKnown()).isTrue();
+      fixture.loop.advanceMillis(TransactionConfig.DEFAULT.idExpirationMs() / 2 + 1);
+      fixture.failOver();
+    }
+
+    assertThat(fixture.isKnown()).isFalse();
+    assertThat(fixture.heap.used()).isZero();
+  }
 }
