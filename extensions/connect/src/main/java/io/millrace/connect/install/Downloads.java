@@ -2,7 +2,6 @@ package io.millrace.connect.install;
 
 import eu.maveniverse.maven.mima.context.Context;
 import eu.maveniverse.maven.mima.context.ContextOverrides;
-import eu.maveniverse.maven.mima.runtime.standalonestatic.StandaloneStaticRuntime;
 import io.millrace.client.report.Passwords;
 import io.millrace.connect.ConnectFailure;
 import java.io.File;
@@ -58,9 +57,12 @@ public final class Downloads {
    */
   List<Artifact> get(Artifact artifact, List<String> excluded) throws IOException {
     progress.accept("Getting " + artifact);
-    try (Context maven = open()) {
+    MavenRuntime runtime = new MavenRuntime();
+    try (Context maven = open(runtime)) {
       List<Artifact> artifacts =
-          resolve(maven, artifact, excluded).stream().map(ArtifactResult::getArtifact).toList();
+          resolve(runtime, maven, artifact, excluded).stream()
+              .map(ArtifactResult::getArtifact)
+              .toList();
       for (Artifact resolved : artifacts) {
         checkLocalCopy(resolved.getFile().toPath());
       }
@@ -86,14 +88,14 @@ public final class Downloads {
     return Passwords.hide(String.valueOf(reason.getMessage()));
   }
 
-  private Context open() throws IOException {
+  private Context open(MavenRuntime runtime) throws IOException {
     ContextOverrides.Builder overrides =
         ContextOverrides.create()
             .withUserSettings(true)
             .withUserSettingsXmlOverride(settings)
             .withMavenSystemHomeOverride(mavenHome());
     try {
-      return new StandaloneStaticRuntime().create(overrides.build());
+      return runtime.create(overrides.build());
     } catch (RuntimeException e) {
       throw new ConnectFailure(
           "cannot read the Maven settings "
@@ -115,15 +117,16 @@ public final class Downloads {
     return null;
   }
 
-  private List<ArtifactResult> resolve(Context maven, Artifact artifact, List<String> excluded)
+  private List<ArtifactResult> resolve(
+      MavenRuntime runtime, Context maven, Artifact artifact, List<String> excluded)
       throws RepositoryException {
-    DefaultRepositorySystemSession session = session(maven);
+    DefaultRepositorySystemSession session = session(maven).setOffline(runtime.isOffline());
     if (!artifact.getExtension().equals("jar")) {
       return List.of(
           maven
               .repositorySystem()
               .resolveArtifact(
-                  session, new ArtifactRequest(artifact, maven.remoteRepositories(), null)));
+                  session, new ArtifactRequest(artifact, runtime.repositories(maven), null)));
     }
     List<Exclusion> exclusions =
         excluded.stream()
@@ -134,7 +137,7 @@ public final class Downloads {
         new CollectRequest(
             List.of(new Dependency(artifact, "runtime", false, exclusions)),
             null,
-            maven.remoteRepositories());
+            runtime.repositories(maven));
     return maven
         .repositorySystem()
         .resolveDependencies(session, new DependencyRequest(graph, null))

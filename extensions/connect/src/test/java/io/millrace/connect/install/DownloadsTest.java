@@ -14,13 +14,17 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.eclipse.aether.artifact.DefaultArtifact;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Installs a stand-in for the runtime from a repository on loopback. */
 class DownloadsTest {
@@ -33,6 +37,7 @@ class DownloadsTest {
   private final Map<String, String> files = new ConcurrentHashMap<>();
   private final Set<String> requested = ConcurrentHashMap.newKeySet();
   private volatile boolean cutsLibrary;
+  private volatile boolean wasProxy;
   private HttpServer server;
   private ConnectDirectory directory;
 
@@ -120,6 +125,60 @@ class DownloadsTest {
     assertThat(directory.plugins()).containsOnlyKeys("mine");
   }
 
+  @Test
+  void inactiveProxy_isNotUsed() throws IOException {
+    addSettings(
+        "<proxies><proxy><active>false</active><host>127.0.0.1</host><port>%d</port></proxy></proxies>"
+            .formatted(server.getAddress().getPort()));
+
+    install();
+
+    assertThat(wasProxy).isFalse();
+  }
+
+  @Test
+  void offlineMode_sendsNoRequest() throws IOException {
+    addSettings("<offline>true</offline>");
+
+    assertThatThrownBy(this::install).hasMessageContaining("offline");
+    assertThat(requested).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'',true", "<snapshots><enabled>false</enabled></snapshots>,false"})
+  void repository_isAskedForSnapshotsUnlessTheyAreDisabled(String policy, boolean isAsked)
+      throws IOException {
+    addSettings("<profiles>" + profile("vendor", policy) + "</profiles>");
+    Downloads downloads = new Downloads(temporary.resolve("settings.xml"), line -> {});
+
+    assertThatThrownBy(() -> downloads.get(new DefaultArtifact("a:b:1-SNAPSHOT"), List.of()))
+        .isInstanceOf(ConnectFailure.class);
+    assertThat(requested.stream().anyMatch(path -> path.startsWith("/vendor/"))).isEqualTo(isAsked);
+  }
+
+  @Test
+  void repositoryOfALaterProfile_isAskedFirst() throws IOException {
+    addSettings("<profiles>" + profile("vendor", "") + profile("mirrored", "") + "</profiles>");
+
+    install();
+
+    assertThat(requested).allMatch(path -> path.startsWith("/mirror/"));
+  }
+
+  private String profile(String id, String policy) {
+    return """
+        <profile><id>%1$s</id><activation><activeByDefault>true</activeByDefault></activation><repositories>
+        <repository><id>%1$s</id><url>http://127.0.0.1:%2$d/%1$s</url>%3$s</repository></repositories></profile>
+        """
+        .formatted(id, server.getAddress().getPort(), policy);
+  }
+
+  private void addSettings(String elements) throws IOException {
+    Path file = temporary.resolve("settings.xml");
+    Files.writeString(
+        file, Files.readString(file).replace("</settings>", elements + "</settings>"));
+  }
+
   private Path installedLibrary() {
     return directory.runtime().resolve("org.apache.kafka.library-" + VERSION + ".jar");
   }
@@ -157,6 +216,7 @@ class DownloadsTest {
   private void serve(HttpExchange exchange) throws IOException {
     String path = exchange.getRequestURI().getPath();
     requested.add(path);
+    wasProxy = exchange.getRequestURI().isAbsolute();
     byte[] content = files.getOrDefault(path, "not found").getBytes(UTF_8);
     exchange.sendResponseHeaders(files.containsKey(path) ? 200 : 404, content.length);
     try (OutputStream out = exchange.getResponseBody()) {
