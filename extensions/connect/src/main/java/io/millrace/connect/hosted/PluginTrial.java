@@ -47,6 +47,9 @@ public final class PluginTrial implements PluginCheck {
       List<String> classes = new ArrayList<>();
       for (Class<? extends Connector> type : List.of(SourceConnector.class, SinkConnector.class)) {
         for (Connector connector : ServiceLoader.load(type, loader)) {
+          if (connector.getClass().getClassLoader() != loader) {
+            continue; // one of our own
+          }
           // These calls load more classes, which reveals missing libraries.
           connector.config();
           connector.taskClass();
