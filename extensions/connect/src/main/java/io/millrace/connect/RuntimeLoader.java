@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -17,6 +19,8 @@ import java.util.stream.Stream;
  */
 public final class RuntimeLoader extends URLClassLoader {
   private static final String HOSTED = "io.millrace.connect.hosted.";
+
+  private static final String IN_PLUGIN = HOSTED + "debezium.";
 
   /**
    * The packages that are shared with Millrace. They include logging, and also compression, because
@@ -31,6 +35,8 @@ public final class RuntimeLoader extends URLClassLoader {
     // The cache would serve the resources of a plugin that has been replaced.
     URLConnection.setDefaultUseCaches("jar", false);
   }
+
+  private final Map<ClassLoader, ClassLoader> belowPlugins = new ConcurrentHashMap<>();
 
   public RuntimeLoader(Path runtime) throws IOException {
     super("connect", jarsOf(runtime), getPlatformClassLoader());
@@ -54,8 +60,31 @@ public final class RuntimeLoader extends URLClassLoader {
 
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+    if (name.startsWith(IN_PLUGIN)) {
+      // Connect makes a plugin's loader the context loader whenever it calls the plugin.
+      return belowPlugins
+          .computeIfAbsent(
+              Thread.currentThread().getContextClassLoader(),
+              plugin -> new BelowPlugin(getURLs()[0], plugin))
+          .loadClass(name);
+    }
     return !name.startsWith(HOSTED) && SHARED.stream().anyMatch(name::startsWith)
         ? RuntimeLoader.class.getClassLoader().loadClass(name)
         : super.loadClass(name, resolve);
+  }
+
+  /** Lets our classes implement a plugin's interfaces, without a change to its directory. */
+  private static final class BelowPlugin extends URLClassLoader {
+    BelowPlugin(URL jar, ClassLoader plugin) {
+      super(new URL[] {jar}, plugin);
+    }
+
+    @Override
+    protected synchronized Class<?> loadClass(String name, boolean resolve)
+        throws ClassNotFoundException {
+      return name.startsWith(IN_PLUGIN) && findLoadedClass(name) == null
+          ? findClass(name)
+          : super.loadClass(name, resolve);
+    }
   }
 }

@@ -20,10 +20,10 @@ class ArchitectureTest {
   static final ArchRule onlyHostedClassesUseKafka =
       noClasses()
           .that()
-          .resideOutsideOfPackage("..hosted")
+          .resideOutsideOfPackage("..hosted..")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("org.apache.kafka..", "jakarta..", "..hosted");
+          .resideInAnyPackage("org.apache.kafka..", "jakarta..", "io.debezium..", "..hosted..");
 
   @ArchTest
   static final ArchRule packagesHaveNoCycles =

@@ -1,8 +1,13 @@
 package io.millrace.tools.connect;
 
+import static java.util.stream.Collectors.joining;
+
+import io.millrace.connect.ConnectFailure;
 import io.millrace.connect.api.ConfigCheck;
 import io.millrace.connect.api.ConnectApi;
 import io.millrace.connect.api.Presets;
+import io.millrace.connect.api.Review;
+import io.millrace.connect.api.SettingNames;
 import io.millrace.text.TextFiles;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
@@ -10,6 +15,7 @@ import io.millrace.tools.output.Table;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -34,10 +40,12 @@ final class ConfigOptions {
       names = "--dead-letter",
       paramLabel = "TOPIC",
       description =
-          "For a sink: put records that cannot be parsed into this topic, instead of failing.")
+          "For a sink: put records that cannot be parsed, or that PostgreSQL refuses, into this topic, instead of failing.")
   private @Nullable String deadLetterTopic;
 
-  @Option(names = "--dry-run", description = "Only validate the config, and print it.")
+  @Option(
+      names = "--dry-run",
+      description = "Only check the config against its topics and tables, and print it.")
   private boolean dryRun;
 
   boolean isDryRun() {
@@ -64,10 +72,25 @@ final class ConfigOptions {
                   ? TextFiles.firstLine(System.in)
                   : TextFiles.firstLine(passwordFile)));
     }
-    Map<String, String> prepared = ConfigCheck.prepare(api, name, config);
-    for (String warning : TableCheck.warnings(api, prepared)) {
-      console.err().println("millrace: warning: " + Table.printable(warning));
+    Map<String, String> valid = ConfigCheck.prepare(api, name, config);
+    Review review = review(api, name, valid);
+    if (Presets.POSTGRES_SINK.equals(config.get(ConfigCheck.CLASS))
+        && Presets.JDBC.equals(valid.get(ConfigCheck.CLASS))) {
+      review
+          .warnings()
+          .add(
+              "these settings need Debezium's JDBC sink, which does not keep an exact copy of a table");
     }
+    (dryRun ? review.refusals() : review.warnings()).addAll(review.typos());
+    review
+        .warnings()
+        .forEach(
+            warning -> console.err().println("millrace: warning: " + Table.printable(warning)));
+    if (!review.refusals().isEmpty()) {
+      throw new ConnectFailure(
+          review.refusals().stream().distinct().collect(joining("; ")), "Nothing was changed.");
+    }
+    Map<String, String> prepared = review.completed(valid);
     if (dryRun && console.json()) {
       console.printJson(ConfigCheck.shown(prepared));
     } else if (dryRun) {
@@ -75,6 +98,28 @@ final class ConfigOptions {
       console.say("The config is valid. Nothing was changed.");
     }
     return prepared;
+  }
+
+  private static Review review(ConnectApi api, String name, Map<String, String> config) {
+    List<String> missingTables = TableCheck.warnings(api, config);
+    Review review = api.review(config);
+    review.warnings().addAll(missingTables);
+    SettingNames.check(
+        config.keySet(), api.settingNames(config.getOrDefault(ConfigCheck.CLASS, "")), review);
+    if (!review.refusals().isEmpty() && api.names().contains(name)) {
+      // A problem that the connector already has must not prevent a change, such as a new password.
+      Map<String, String> stored = api.config(name);
+      config.forEach(
+          (key, value) -> {
+            if (key.endsWith(".password")) {
+              stored.put(key, value);
+            }
+          });
+      List<String> known = api.review(stored).refusals();
+      review.refusals().stream().filter(known::contains).forEach(review.warnings()::add);
+      review.refusals().removeAll(known);
+    }
+    return review;
   }
 
   static Table table(Map<String, String> config) {

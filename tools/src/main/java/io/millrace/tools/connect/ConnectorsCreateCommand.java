@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "create",
     description =
-        "Validates a config, creates the connector, and waits until its tasks run. Passwords are stored encrypted.",
+        "Validates a config, creates the connector, and waits until it has handled its first records. Passwords are stored encrypted.",
     mixinStandardHelpOptions = true,
     footerHeading = "%nExamples:%n",
     footer = {
@@ -88,6 +88,9 @@ final class ConnectorsCreateCommand implements Callable<Integer> {
     }
     api.create(name, config, given.state());
     console.say("Created connector " + name + ".");
+    if (given.state().equals("RUNNING")) {
+      wait.awaitFirstRecords(api, name, config);
+    }
     int code = wait.await(api, name, given.state(), console);
     String topic = preset.changeTopic(config.getOrDefault("topic.prefix", name));
     if (code == ExitCode.OK && topic != null) {

@@ -3,6 +3,7 @@ package io.millrace.tools.connect;
 import io.millrace.connect.api.ConfigCheck;
 import io.millrace.connect.api.ConnectApi;
 import io.millrace.connect.api.Presets;
+import io.millrace.connect.postgres.SourceConfig;
 import io.millrace.tools.cli.ExitCode;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -31,13 +32,8 @@ final class ConnectorsDeleteCommand extends OneConnectorCommand {
       console
           .err()
           .println(
-              "PostgreSQL keeps its log for this connector, which can fill its disk. Unless you will create it again, run:");
-      console
-          .err()
-          .println(
-              "  SELECT pg_drop_replication_slot('"
-                  + config.getOrDefault("slot.name", "debezium")
-                  + "');");
+              "PostgreSQL keeps its log for this connector, which can fill its disk, and its tables stay published. Unless you will create it again, run:");
+      new SourceConfig(config).cleanUp().forEach(sql -> console.err().println("  " + sql));
     }
     return ExitCode.OK;
   }

@@ -1,9 +1,11 @@
 package io.millrace.tools.connect;
 
 import io.millrace.client.Admin;
+import io.millrace.connect.api.ConfigCheck;
 import io.millrace.connect.api.ConnectApi;
 import io.millrace.connect.api.KafkaLogin;
 import io.millrace.connect.api.Presets;
+import io.millrace.connect.api.SqlNames;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.input.SettingsFile;
 import java.io.IOException;
@@ -76,7 +78,7 @@ final class PresetOptions {
       names = {"--table", "--tables"},
       paramLabel = "TABLE",
       split = ",",
-      description = "Tables to read or write, such as orders or sales.orders.")
+      description = "Tables to read or write, such as orders, sales.orders or '\"Order (old)\"'.")
   private List<String> tables = new ArrayList<>();
 
   @Option(
@@ -142,10 +144,12 @@ final class PresetOptions {
       return Presets.toFile(toFile, topics);
     }
     if (fromPostgres != null) {
-      return Presets.fromPostgres(name, fromPostgres, tables, rows);
+      return ConfigCheck.withLiteralPassword(
+          api, Presets.fromPostgres(name, fromPostgres, tables, rows));
     }
     if (toJdbc != null) {
-      return Presets.toJdbc(toJdbc, topics, only(tables, "--table"), key, deletes);
+      return ConfigCheck.withLiteralPassword(
+          api, Presets.toJdbc(toJdbc, topics, only(tables, "--table"), key, deletes));
     }
     return fromKafka == null ? Map.of() : mirror(name, fromKafka, api);
   }
@@ -175,7 +179,7 @@ final class PresetOptions {
   @Nullable String changeTopic(String name) {
     return fromPostgres == null || tables.isEmpty()
         ? null
-        : name + "." + Presets.withSchema(tables.get(0));
+        : Presets.changeTopic(name, SqlNames.id(tables.get(0)));
   }
 
   private static String only(List<String> values, String flag) {

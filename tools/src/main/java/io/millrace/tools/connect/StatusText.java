@@ -1,12 +1,14 @@
 package io.millrace.tools.connect;
 
 import io.millrace.connect.api.ConnectorStatus;
+import io.millrace.connect.api.Presets;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.output.ShellWord;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Prints the status of connectors. */
 final class StatusText {
@@ -42,20 +44,51 @@ final class StatusText {
         connectors.stream().flatMap(ConnectorStatus::failed).toList();
     failed.forEach(part -> console.say("FAILED " + part.title() + ": " + part.cause()));
     failed.stream()
-        .map(StatusText::advice)
+        .flatMap(part -> Stream.of(remedy(part), outlook(part)))
+        .filter(advice -> !advice.isEmpty())
         .distinct()
         .forEach(advice -> console.say("  " + advice));
     return failed.isEmpty() ? ExitCode.OK : ExitCode.NOT_HEALTHY;
   }
 
-  private static String advice(ConnectorStatus.Part part) {
+  private static String outlook(ConnectorStatus.Part part) {
+    return part.givenUp()
+        .map(
+            reason ->
+                reason
+                    + " When the cause is fixed: millrace connectors restart "
+                    + ShellWord.of(part.name()))
+        .orElse(
+            part.isStalled()
+                ? ""
+                : "The worker tries again at least once a minute, unless a record is the cause.");
+  }
+
+  /** Empty if the cause is all that is known. */
+  private static String remedy(ConnectorStatus.Part part) {
     String update = "millrace connectors update " + ShellWord.of(part.name());
     if (part.trace().contains("JsonConverter with schemas.enable")) {
       return "To read plain JSON: "
           + update
           + " --set key.converter.schemas.enable=false --set value.converter.schemas.enable=false";
     }
-    if (part.trace().contains("WorkerSinkTask.convertAndTransformRecord")) {
+    if (part.cause().contains("--rows")) {
+      return "";
+    }
+    if (part.trace().contains("RecordTooLargeException")) {
+      return "Raise the topic's max.message.bytes, and then: "
+          + update
+          + " --set "
+          + Presets.REQUEST_BYTES
+          + "=BYTES";
+    }
+    if (part.cause().contains("no longer available on the server")) {
+      return "Changes are lost. To read the tables again: millrace connectors offsets "
+          + ShellWord.of(part.name())
+          + " --reset --execute";
+    }
+    if (part.trace().contains("WorkerSinkTask.convertAndTransformRecord")
+        || part.cause().startsWith("SQLDataException: cannot write the record")) {
       return "To put such records into a topic and go on: " + update + " --dead-letter TOPIC";
     }
     if (part.trace().contains("Failed to find any class")) {
@@ -69,6 +102,6 @@ final class StatusText {
           + update
           + " --set table.include.list=SCHEMA.TABLE";
     }
-    return "The worker tries again at least once a minute.";
+    return "";
   }
 }

@@ -64,7 +64,7 @@ final class TableCheck {
   }
 
   private static boolean isSink(Map<String, String> config) {
-    return Presets.JDBC.equals(config.get(ConfigCheck.CLASS));
+    return Presets.isTableSink(config.getOrDefault(ConfigCheck.CLASS, ""));
   }
 
   private static boolean exists(String pattern, List<String> tables, boolean inAnySchema) {

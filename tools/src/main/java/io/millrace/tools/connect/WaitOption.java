@@ -1,11 +1,16 @@
 package io.millrace.tools.connect;
 
+import io.millrace.connect.ConnectFailure;
+import io.millrace.connect.api.ConfigCheck;
 import io.millrace.connect.api.ConnectApi;
 import io.millrace.connect.api.ConnectorStatus;
+import io.millrace.connect.api.Position;
+import io.millrace.connect.api.Presets;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +24,9 @@ final class WaitOption {
    */
   private static final long STABLE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  /** A long snapshot is not awaited. */
+  private static final long FIRST_RECORDS_SECONDS = 30;
+
   @Option(
       names = "--wait-s",
       paramLabel = "S",
@@ -28,6 +36,37 @@ final class WaitOption {
 
   private Optional<ConnectorStatus> last = Optional.empty();
   private long changedAt;
+  private long spentSeconds;
+  private long askedAt = System.nanoTime();
+
+  /** If a new connector has something to read, waits until it has committed that or failed. */
+  void awaitFirstRecords(ConnectApi api, String name, Map<String, String> config)
+      throws InterruptedException {
+    if (seconds > 0
+        && (Presets.POSTGRES.equals(config.get(ConfigCheck.CLASS)) || api.hasRecords(config))) {
+      long started = System.nanoTime();
+      Polling.until(
+          Math.min(seconds, FIRST_RECORDS_SECONDS),
+          () ->
+              hasSettled(api, name, "RUNNING")
+                  && (last.orElseThrow().state().equals("FAILED") || hasCommitted(api, name)));
+      spentSeconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - started);
+    }
+  }
+
+  /** Asks once a second, because the worker starts new clients for each answer. */
+  private boolean hasCommitted(ConnectApi api, String name) {
+    if (System.nanoTime() - askedAt < TimeUnit.SECONDS.toNanos(1)) {
+      return false;
+    }
+    askedAt = System.nanoTime();
+    try {
+      Position position = api.position(name);
+      return !position.offsets().isEmpty() && !position.isInSnapshot();
+    } catch (ConnectFailure notYet) {
+      return false;
+    }
+  }
 
   /** Waits for the wanted state, prints the result, and returns the exit code. */
   int await(ConnectApi api, String name, String wanted, Console console)
@@ -35,7 +74,7 @@ final class WaitOption {
     if (seconds <= 0) {
       return ExitCode.OK;
     }
-    Polling.until(seconds, () -> hasSettled(api, name, wanted));
+    Polling.until(seconds - spentSeconds, () -> hasSettled(api, name, wanted));
     ConnectorStatus status =
         last.orElseThrow(
             () ->

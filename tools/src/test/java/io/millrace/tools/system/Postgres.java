@@ -87,9 +87,20 @@ final class Postgres implements AutoCloseable {
     return psql;
   }
 
+  /** Runs statements in one transaction. */
   String sql(String statements) throws IOException {
+    return script("BEGIN; " + statements + "; COMMIT");
+  }
+
+  /** Runs each statement in a transaction of its own. */
+  synchronized String script(String statements) throws IOException {
     ProcessBuilder psql = psql();
-    psql.command().addAll(List.of("-c", statements));
+    // Arguments have a limited length, and depend on the locale.
+    psql.environment().put("PGCLIENTENCODING", "UTF8");
+    psql.command()
+        .addAll(
+            List.of(
+                "-f", Files.writeString(directory.resolve("input.sql"), statements).toString()));
     return run(psql);
   }
 

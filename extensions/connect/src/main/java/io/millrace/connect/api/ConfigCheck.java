@@ -3,6 +3,8 @@ package io.millrace.connect.api;
 import io.millrace.client.report.Passwords;
 import io.millrace.connect.ConnectFailure;
 import io.millrace.connect.KnownPlugin;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,12 +18,29 @@ import java.util.regex.Pattern;
  */
 public final class ConfigCheck {
   public static final String CLASS = "connector.class";
-  static final String DEAD_LETTERS = "errors.deadletterqueue.topic.name";
+  public static final String DEAD_LETTERS = "errors.deadletterqueue.topic.name";
 
   /** A value that a config provider fills in, such as ${file:PATH:KEY}. */
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{[\\w.-]+:[^}]+}");
 
+  /** A shell's variable that was not expanded. It stays readable, so that it can be reported. */
+  private static final Pattern VARIABLE = Pattern.compile("\\$\\{[A-Z][A-Z0-9_]*}");
+
   private ConfigCheck() {}
+
+  /** Encrypts the password from a URL, in which "${" is text unless it starts a whole reference. */
+  public static Map<String, String> withLiteralPassword(
+      ConnectApi api, Map<String, String> preset) {
+    Map<String, String> config = new TreeMap<>(preset);
+    config.replaceAll(
+        (key, value) ->
+            key.endsWith(".password")
+                    && REFERENCE.matcher(value).find()
+                    && !REFERENCE.matcher(value).matches()
+                ? api.encrypt(value)
+                : value);
+    return config;
+  }
 
   /**
    * @throws ConnectFailure with all problems that the connector finds
@@ -32,6 +51,18 @@ public final class ConfigCheck {
     // Debezium accepts a short class name, but its tasks then fail.
     String connectorClass = fullClassName(given.getOrDefault(CLASS, "").strip(), types.keySet());
     Map<String, String> config = new TreeMap<>(given);
+    if (connectorClass.equals(Presets.POSTGRES_SINK)) {
+      // The JDBC plugin has the driver, and takes over if a config needs more than our sink offers.
+      Set<String> onlyInDebezium =
+          new HashSet<>(api.settingNames(fullClassName(Presets.JDBC, types.keySet())));
+      onlyInDebezium.removeAll(api.settingNames(connectorClass));
+      if (!Presets.suitsPostgresSink(config)
+          || !Collections.disjoint(onlyInDebezium, config.keySet())) {
+        connectorClass = Presets.JDBC;
+        config.putIfAbsent("connection.pool.min_size", "1");
+      }
+    }
+    Presets.yieldToChosenEncodings(config);
     config.put("name", name);
     config.put(CLASS, connectorClass);
     Set<String> declared = api.passwordKeys(connectorClass);
@@ -43,7 +74,9 @@ public final class ConfigCheck {
           name + " is a source, and only sinks have a dead-letter topic",
           "It would drop bad records instead. Leave out --dead-letter and " + DEAD_LETTERS + ".");
     }
-    List<String> problems = api.validate(connectorClass, config);
+    List<String> unresolved = api.unresolved(config);
+    List<String> problems =
+        unresolved.isEmpty() ? api.validate(connectorClass, config) : unresolved;
     if (!problems.isEmpty()) {
       throw new ConnectFailure(
           "the config of " + name + " is not valid: " + String.join("; ", problems),
@@ -63,7 +96,9 @@ public final class ConfigCheck {
                     + Passwords.HIDDEN
                     + " in place of a password; put the password there");
           }
-          return password.isEmpty() || REFERENCE.matcher(password).find()
+          return password.isEmpty()
+                  || VARIABLE.matcher(password).matches()
+                  || REFERENCE.matcher(password).find()
               ? password
               : encrypt.apply(password);
         };

@@ -14,6 +14,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
@@ -139,10 +140,48 @@ public final class ConnectApi {
         .collect(Collectors.toSet());
   }
 
+  /** The names of the settings that a connector class declares, with those of Connect itself. */
+  public Set<String> settingNames(String connectorClass) {
+    return get("/connector-plugins/" + encode(connectorClass) + "/config")
+        .valueStream()
+        .map(key -> key.path("name").asText())
+        .collect(Collectors.toSet());
+  }
+
+  /** A problem for each ${...} in a config that the worker cannot fill in. */
+  List<String> unresolved(Map<String, String> config) {
+    return call("POST", "/millrace/unresolved", config)
+        .valueStream()
+        .map(JsonNode::asText)
+        .toList();
+  }
+
+  /** Has the worker compare a valid config with the topics and tables that it names. */
+  public Review review(Map<String, String> config) {
+    List<Object> configs = new ArrayList<>(List.of(config));
+    get("/connectors?expand=info").forEach(connector -> configs.add(connector.at("/info/config")));
+    return JSON.convertValue(call("POST", "/millrace/review", configs), Review.class);
+  }
+
+  /** Whether the topics of a sink are known to have records. */
+  public boolean hasRecords(Map<String, String> config) {
+    return send("POST", "/millrace/has-records", config).body().asBoolean();
+  }
+
+  /** Why a PostgreSQL source gets no changes; empty for other connectors. */
+  public Optional<Obstacle> obstacle(Map<String, String> config) {
+    return Presets.POSTGRES.equals(config.get(ConfigCheck.CLASS))
+        ? call("POST", "/millrace/obstacles", config)
+            .valueStream()
+            .map(found -> JSON.convertValue(found, Obstacle.class))
+            .findFirst()
+        : Optional.empty();
+  }
+
   /** What is wrong with a config, each as "key: problem". */
   List<String> validate(String connectorClass, Map<String, String> config) {
     List<String> problems = askConnector(connectorClass, config);
-    return problems.isEmpty() && connectorClass.equals(Presets.JDBC)
+    return problems.isEmpty() && Presets.isTableSink(connectorClass)
         ? call("POST", "/millrace/jdbc-problems", config)
             .valueStream()
             .map(problem -> "connection.url: " + problem.asText())
@@ -157,11 +196,11 @@ public final class ConnectApi {
         .map(tables -> tables.valueStream().map(JsonNode::asText).toList());
   }
 
-  /** Why one of Debezium's connectors cannot use its database; empty for other connectors. */
+  /** Why a table sink or a Debezium source cannot use its database; empty for other connectors. */
   public Optional<String> databaseProblem(String name) {
     Map<String, String> config = config(name);
     String connectorClass = config.getOrDefault(ConfigCheck.CLASS, "");
-    return connectorClass.startsWith("io.debezium.")
+    return connectorClass.startsWith("io.debezium.") || Presets.isTableSink(connectorClass)
         ? validate(connectorClass, config).stream()
             .filter(
                 problem -> problem.startsWith("database.") || problem.startsWith("connection.url"))
@@ -278,6 +317,10 @@ public final class ConnectApi {
 
   public JsonNode offsets(String name) {
     return get(path(name) + "/offsets");
+  }
+
+  public Position position(String name) {
+    return Position.of(offsets(name));
   }
 
   /** Changes the offsets of a stopped connector; null removes them all. */

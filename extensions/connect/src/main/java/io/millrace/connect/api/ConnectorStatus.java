@@ -3,6 +3,7 @@ package io.millrace.connect.api;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.client.report.RootCause;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -21,6 +22,26 @@ public record ConnectorStatus(String name, String type, Part connector, List<Par
    * @param trace empty unless it has failed
    */
   public record Part(String name, int task, String state, String worker, String trace) {
+    /** Starts the first line of the trace of a task that the worker has stopped restarting. */
+    public static final String GIVEN_UP = "It is not restarted, because ";
+
+    /** Starts the cause of a task that is shown as failed, although it runs. */
+    public static final String STALLED = "no progress: ";
+
+    public boolean isStalled() {
+      return trace.lines().limit(1).anyMatch(line -> line.contains("ConnectException: " + STALLED));
+    }
+
+    /** Why the worker has stopped restarting the task, and where the task stands. */
+    public Optional<String> givenUp() {
+      return trace
+          .lines()
+          .limit(1)
+          .filter(line -> line.contains(GIVEN_UP))
+          .map(line -> line.substring(line.indexOf(GIVEN_UP)))
+          .findFirst();
+    }
+
     public String title() {
       return task < 0 ? "connector " + name : "task " + task + " of " + name;
     }

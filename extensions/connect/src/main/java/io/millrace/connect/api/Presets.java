@@ -6,11 +6,21 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The configs that the flags of {@code connectors create} stand for. */
 public final class Presets {
   public static final String POSTGRES = "io.debezium.connector.postgresql.PostgresConnector";
   public static final String JDBC = "io.debezium.connector.jdbc.JdbcSinkConnector";
+  public static final String POSTGRES_SINK = "io.millrace.connect.hosted.PostgresSink";
+  public static final String FILE_SOURCE = "io.millrace.connect.hosted.FileSource";
+
+  public static final String REQUEST_BYTES = "producer.override.max.request.size";
+  public static final String TOPIC_BYTES = "topic.creation.default.max.message.bytes";
+  public static final String EXACT_TYPES_KEY = "exact.type";
+
+  private static final String RECORD_BYTES_MAX = Integer.toString(8 << 20);
+  private static final String EXACT_TYPES = "io.millrace.connect.hosted.debezium.ExactTypes";
 
   private static final String TEXT = "org.apache.kafka.connect.storage.StringConverter";
   private static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
@@ -19,13 +29,11 @@ public final class Presets {
   private Presets() {}
 
   public static Map<String, String> fromFile(Path file, String topic) {
-    Map<String, String> config = source("org.apache.kafka.connect.file.FileStreamSourceConnector");
+    Map<String, String> config = source(FILE_SOURCE);
     config.put("file", file.toAbsolutePath().toString());
     config.put("topic", topic);
     config.put("value.converter", TEXT);
     config.put("topic.creation.default.partitions", "1"); // keeps the lines in order
-    // With the default of 2000, the last lines of a longer file can wait until it grows.
-    config.put("batch.size", "100000");
     return config;
   }
 
@@ -52,9 +60,7 @@ public final class Presets {
     config.put("topic.prefix", name);
     config.put(
         "table.include.list",
-        tables.stream()
-            .map(table -> withSchema(table).replace("$", "\\$"))
-            .collect(Collectors.joining(",")));
+        tables.stream().map(SqlNames::pattern).collect(Collectors.joining(",")));
     config.put("plugin.name", "pgoutput");
     config.put("slot.name", slotName(name));
     config.put("publication.name", slotName(name));
@@ -63,19 +69,60 @@ public final class Presets {
     // days or microseconds for times.
     config.put("decimal.handling.mode", "string");
     config.put("time.precision.mode", "isostring");
-    // Without heartbeats, the slot of an idle table does not advance, and PostgreSQL keeps the WAL
-    // of all other tables.
+    // Heartbeats keep the slot of a quiet table moving; see ReplicationSlot.
     config.put("heartbeat.interval.ms", "10000");
     config.put("poll.interval.ms", "10");
     // A task shows RUNNING while Debezium retries. Let it fail instead, and the worker restarts it.
     config.put("errors.max.retries", "0");
+    config.put(REQUEST_BYTES, RECORD_BYTES_MAX);
+    config.put(TOPIC_BYTES, RECORD_BYTES_MAX);
+    // Debezium cannot read the other styles that a database may have as its default.
+    config.merge(
+        "database.options",
+        "-c bytea_output=hex -c IntervalStyle=postgres",
+        (given, ours) -> given + " " + ours);
     if (rows) {
+      // A TRUNCATE, a changed key and a unique column all depend on the order between rows.
+      config.put("topic.creation.default.partitions", "1");
+      config.put("skipped.operations", "none");
+      config.put("converters", "exact");
+      config.put(EXACT_TYPES_KEY, EXACT_TYPES);
+      config.put("include.unknown.datatypes", "true");
+      config.put("interval.handling.mode", "string");
+      config.put("event.converting.failure.handling.mode", "fail");
       config.put("transforms", "row");
-      config.put("transforms.row.type", "io.debezium.transforms.ExtractNewRecordState");
+      config.put("transforms.row.type", "io.millrace.connect.hosted.TableRows");
       config.put("transforms.row.delete.tombstone.handling.mode", "delete-to-tombstone");
       config.put("transforms.row.replace.null.with.default", "false");
     }
     return config;
+  }
+
+  /** Removes the exact types of --rows from a config that chooses other encodings. */
+  static void yieldToChosenEncodings(Map<String, String> config) {
+    boolean hasOurs =
+        "string".equals(config.get("decimal.handling.mode"))
+            && "isostring".equals(config.get("time.precision.mode"))
+            && Stream.of("binary.handling.mode", "unavailable.value.placeholder", "value.converter")
+                .noneMatch(config::containsKey);
+    if (!hasOurs
+        && EXACT_TYPES.equals(config.get(EXACT_TYPES_KEY))
+        && config.remove("converters", "exact")) {
+      config
+          .keySet()
+          .removeAll(
+              List.of(
+                  EXACT_TYPES_KEY,
+                  "include.unknown.datatypes",
+                  "event.converting.failure.handling.mode"));
+    }
+  }
+
+  /** The topic that Debezium writes SCHEMA.TABLE to. */
+  public static String changeTopic(String prefix, String table) {
+    return (prefix + "." + table)
+        .replaceAll("[\\x{10000}-\\x{10ffff}]", "__")
+        .replaceAll("[^\\w.-]", "_");
   }
 
   public static String withSchema(String table) {
@@ -87,7 +134,7 @@ public final class Presets {
    * [a-z0-9_]. An altered name gets a hash, because two connectors that shared a slot would each
    * miss changes.
    */
-  static String slotName(String connector) {
+  public static String slotName(String connector) {
     String safe = connector.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9_]", "_");
     String shortened = safe.substring(0, Math.min(safe.length(), 45));
     return "millrace_"
@@ -105,8 +152,10 @@ public final class Presets {
     Map<String, String> config = sink(JDBC, topics);
     if (url.startsWith("jdbc:") && !url.startsWith("jdbc:postgresql:")) {
       config.put("connection.url", url);
+      config.put("connection.pool.min_size", "1");
     } else {
       Database database = new Database(url);
+      config.put(ConfigCheck.CLASS, POSTGRES_SINK);
       config.put("connection.url", database.jdbcUrl());
       database.login.forEach(
           (name, value) ->
@@ -115,7 +164,7 @@ public final class Presets {
     }
     config.put("collection.name.format", table);
     config.put("value.converter", ROWS);
-    config.put("connection.pool.min_size", "1");
+
     if (!key.isEmpty()) {
       config.put("insert.mode", "upsert");
       config.put("primary.key.mode", deletes ? "record_key" : "record_value");
@@ -127,6 +176,27 @@ public final class Presets {
       config.put("delete.enabled", "true");
     }
     return config;
+  }
+
+  public static boolean isTableSink(String connectorClass) {
+    return connectorClass.equals(JDBC) || connectorClass.equals(POSTGRES_SINK);
+  }
+
+  /** Whether a sink writes plain JSON to one PostgreSQL table, as the flags of --to-jdbc do. */
+  static boolean suitsPostgresSink(Map<String, String> config) {
+    String keyMode = config.getOrDefault("primary.key.mode", "none");
+    boolean hasKey =
+        config.containsKey("primary.key.fields")
+            && (keyMode.equals("record_value")
+                || (keyMode.equals("record_key") && ROWS.equals(config.get("key.converter"))));
+    return config.getOrDefault("insert.mode", "insert").equals(hasKey ? "upsert" : "insert")
+        && (hasKey || keyMode.equals("none"))
+        && (keyMode.equals("record_key") || !Boolean.parseBoolean(config.get("delete.enabled")))
+        && ROWS.equals(config.get("value.converter"))
+        && !config.getOrDefault("connection.url", "").matches("jdbc:(?!postgresql:).*")
+        && !config.getOrDefault("collection.name.format", "${topic}").contains("${")
+        && config.keySet().stream()
+            .noneMatch(key -> key.matches("transforms|table\\.name\\.format|hibernate\\..*"));
   }
 
   /**

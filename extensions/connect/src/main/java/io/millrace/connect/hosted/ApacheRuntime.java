@@ -10,12 +10,22 @@ import io.millrace.connect.worker.KnownSecrets;
 import io.millrace.connect.worker.WorkerSettings;
 import io.millrace.text.TextFiles;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigTransformer;
+import org.apache.kafka.common.config.provider.ConfigProvider;
 import org.apache.kafka.common.utils.Exit;
 import org.apache.kafka.connect.cli.ConnectDistributed;
+import org.apache.kafka.connect.connector.policy.ConnectorClientConfigOverridePolicy;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.runtime.Connect;
+import org.apache.kafka.connect.runtime.distributed.DistributedConfig;
 import org.apache.kafka.connect.runtime.distributed.DistributedHerder;
+import org.apache.kafka.connect.runtime.isolation.Plugins;
+import org.apache.kafka.connect.runtime.rest.RestClient;
+import org.apache.kafka.connect.runtime.rest.RestServer;
 import org.apache.kafka.connect.util.ConnectorTaskId;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +64,7 @@ public final class ApacheRuntime implements ConnectRuntime {
               secrets,
               TextFiles.firstLine(settings.directory().passwordFile()),
               null,
+              new ConfigTransformer(Map.of()),
               ""));
     } catch (KafkaException e) {
       throw new ConnectFailure(
@@ -67,8 +78,7 @@ public final class ApacheRuntime implements ConnectRuntime {
     WorkerSettings settings = Host.current().settings();
     String stamp = settings.directory().pluginStamp();
     try {
-      connect = new ConnectDistributed().startConnect(settings.properties());
-      Host.install(Host.current().withPlugins(connect.herder().plugins(), stamp));
+      connect = new Launcher(stamp).startConnect(settings.properties());
     } catch (KafkaException e) {
       throw new ConnectFailure("cannot start the worker: " + ConnectFailure.causeOf(e), null);
     }
@@ -96,7 +106,45 @@ public final class ApacheRuntime implements ConnectRuntime {
   }
 
   @Override
+  public void markRunning(ConnectorStatus.Part part) {
+    requireNonNull(connect).herder().onResume(new ConnectorTaskId(part.name(), part.task()));
+  }
+
+  @Override
+  public Optional<String> oversizedRecord(ConnectorStatus.Part part) {
+    return OversizedRecords.of(part);
+  }
+
+  @Override
   public void stop() {
     requireNonNull(connect).stop();
+  }
+
+  /** Publishes the plugins before the first task starts, because our own tasks use them. */
+  private static final class Launcher extends ConnectDistributed {
+    private final String stamp;
+
+    Launcher(String stamp) {
+      this.stamp = stamp;
+    }
+
+    @Override
+    protected DistributedHerder createHerder(
+        DistributedConfig config,
+        String workerId,
+        Plugins plugins,
+        ConnectorClientConfigOverridePolicy policy,
+        RestServer server,
+        RestClient client) {
+      Map<String, ConfigProvider> providers = new HashMap<>();
+      for (String name : config.getList("config.providers")) {
+        providers.put(
+            name,
+            plugins.newConfigProvider(
+                config, "config.providers." + name, Plugins.ClassLoaderUsage.PLUGINS));
+      }
+      Host.install(Host.current().withPlugins(plugins, new ConfigTransformer(providers), stamp));
+      return super.createHerder(config, workerId, plugins, policy, server, client);
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.connect.hosted;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.connect.api.ConfigCheck;
 import io.millrace.connect.api.Presets;
 import java.net.URLEncoder;
 import java.sql.Connection;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.ServiceLoader;
-import org.apache.kafka.common.config.ConfigTransformer;
 
 /** Logs in to the database of a JDBC sink or a PostgreSQL source, with the plugin's driver. */
 final class JdbcProbe {
@@ -32,11 +32,19 @@ final class JdbcProbe {
   private final String url;
   private final Properties login = new Properties();
 
-  JdbcProbe(Class<?> connector, Map<String, String> stored) {
-    plugin = connector.getClassLoader();
-    Map<String, String> config =
-        new ConfigTransformer(Map.of("millrace", new WorkerValues())).transform(stored).data();
-    if (connector.getName().equals(Presets.POSTGRES)) {
+  static JdbcProbe of(Map<String, String> stored) {
+    return new JdbcProbe(Host.current().resolve(stored));
+  }
+
+  static JdbcProbe ofResolved(Map<String, String> config) {
+    return new JdbcProbe(config);
+  }
+
+  private JdbcProbe(Map<String, String> config) {
+    boolean isSource = Presets.POSTGRES.equals(config.get(ConfigCheck.CLASS));
+    plugin =
+        Host.current().connectorClass(isSource ? Presets.POSTGRES : Presets.JDBC).getClassLoader();
+    if (isSource) {
       config.forEach(
           (key, value) -> {
             if (key.startsWith("database.") || key.startsWith("driver.")) {
@@ -54,18 +62,20 @@ final class JdbcProbe {
       login.setProperty("user", config.getOrDefault("connection.username", ""));
       login.setProperty("password", config.getOrDefault("connection.password", ""));
     }
+    if (url.startsWith("jdbc:postgresql:")) {
+      // Without these, a server that has stopped answering would be awaited for ever.
+      login.putIfAbsent("loginTimeout", "20");
+      login.putIfAbsent("socketTimeout", "120");
+    }
   }
 
   /**
-   * Empty if the login works, or if it depends on another config provider. The sink's own
-   * validation does not log in, and its tasks report a wrong password as "Unable to determine
-   * Dialect".
+   * Empty if the login works. The sink's own validation does not log in, and its tasks report a
+   * wrong password as "Unable to determine Dialect".
    */
   Optional<String> problem() {
     try {
-      if (isResolved()) {
-        connect().close();
-      }
+      connect().close();
       return Optional.empty();
     } catch (SQLException e) {
       return Optional.of(String.valueOf(e.getMessage()));
@@ -74,7 +84,7 @@ final class JdbcProbe {
 
   /** Empty unless this is PostgreSQL and all its tables can be listed. */
   Optional<List<String>> tables() {
-    if (!isResolved() || !url.startsWith("jdbc:postgresql:")) {
+    if (!url.startsWith("jdbc:postgresql:")) {
       return Optional.empty();
     }
     try (Connection connection = connect();
@@ -91,11 +101,7 @@ final class JdbcProbe {
     }
   }
 
-  private boolean isResolved() {
-    return !(url + login.values()).contains("${");
-  }
-
-  private Connection connect() throws SQLException {
+  Connection connect() throws SQLException {
     for (Driver driver : ServiceLoader.load(Driver.class, plugin)) {
       if (driver.acceptsURL(url)) {
         return driver.connect(url, login);

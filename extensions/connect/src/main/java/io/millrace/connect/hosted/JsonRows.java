@@ -1,13 +1,22 @@
 package io.millrace.connect.hosted;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import io.millrace.connect.ConnectFailure;
+import io.millrace.connect.api.SqlNames;
+import io.millrace.connect.postgres.Change;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.data.SchemaBuilder;
@@ -38,7 +47,16 @@ public final class JsonRows implements Converter {
   @Override
   public void configure(Map<String, ?> configs, boolean isKey) {
     Object fields = configs.get("required");
-    required = fields == null ? List.of() : List.of(fields.toString().split(","));
+    required = fields == null ? List.of() : SqlNames.list(fields.toString());
+  }
+
+  /** The record for a TRUNCATE has a key without fields. */
+  @Override
+  public SchemaAndValue toConnectData(String topic, Headers headers, byte @Nullable [] value) {
+    Header reset = headers.lastHeader(TableRows.RESET);
+    return reset != null && Arrays.equals(reset.value(), "truncate".getBytes(UTF_8))
+        ? SchemaAndValue.NULL
+        : toConnectData(topic, value);
   }
 
   @Override
@@ -57,17 +75,20 @@ public final class JsonRows implements Converter {
   private JsonNode parse(String topic, byte[] value) {
     String problem = "a record in " + topic + " is not a JSON object";
     JsonNode object;
-    try {
-      object = JSON.readTree(value);
+    try (JsonParser parser = new SignedZeros(JSON.createParser(value))) {
+      object = JSON.readTree(parser);
     } catch (IOException e) {
       throw new DataException(problem + ": " + ConnectFailure.causeOf(e));
     }
-    if (!object.isObject() || object.isEmpty()) {
+    if (object == null || !object.isObject() || object.isEmpty()) {
       throw new DataException(problem + " with fields");
     }
     for (String field : required) {
       if (!object.hasNonNull(field)) {
-        throw new DataException(problem + " with the field " + field);
+        throw new DataException(
+            Change.isEvent(object.propertyStream().map(Map.Entry::getKey).toList())
+                ? Change.notRows(topic)
+                : problem + " with the field " + field);
       }
     }
     return object;
@@ -88,5 +109,17 @@ public final class JsonRows implements Converter {
   @Override
   public byte[] fromConnectData(String topic, Schema schema, Object value) {
     throw new DataException("JsonRows is only for sinks; a source writes plain JSON by default");
+  }
+
+  /** BigDecimal has no negative zero. Jackson reads a number as a double if it counts as NaN. */
+  private static final class SignedZeros extends JsonParserDelegate {
+    SignedZeros(JsonParser parser) {
+      super(parser);
+    }
+
+    @Override
+    public boolean isNaN() throws IOException {
+      return getText().equals("-0.0");
+    }
   }
 }

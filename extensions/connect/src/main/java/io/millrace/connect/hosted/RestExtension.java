@@ -1,12 +1,14 @@
 package io.millrace.connect.hosted;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 
 import io.millrace.connect.ConnectDirectory;
-import io.millrace.connect.api.ConfigCheck;
+import io.millrace.connect.ConnectFailure;
 import io.millrace.connect.api.ConnectApi;
-import io.millrace.connect.api.Presets;
+import io.millrace.connect.api.Obstacle;
+import io.millrace.connect.api.Review;
+import io.millrace.connect.postgres.ReplicationSlot;
+import io.millrace.connect.postgres.SourceConfig;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
@@ -19,6 +21,8 @@ import jakarta.ws.rs.core.Response;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.rest.ConnectRestExtension;
@@ -98,24 +102,56 @@ public final class RestExtension implements ConnectRestExtension {
     @POST
     @Path("/jdbc-problems")
     public List<String> jdbcProblems(Map<String, String> config) {
-      return probe(Presets.JDBC, config).problem().map(Host.current().secrets()::hide).stream()
-          .toList();
+      return JdbcProbe.of(config).problem().map(Host.current().secrets()::hide).stream().toList();
     }
 
     @POST
     @Path("/tables")
     public Map<String, List<String>> tables(Map<String, String> config) {
-      return probe(config.getOrDefault(ConfigCheck.CLASS, ""), config)
-          .tables()
-          .map(tables -> Map.of("tables", tables))
-          .orElse(Map.of());
+      return JdbcProbe.of(config).tables().map(tables -> Map.of("tables", tables)).orElse(Map.of());
     }
 
-    private static JdbcProbe probe(String connectorClass, Map<String, String> config) {
-      return new JdbcProbe(
-          requireNonNull(Host.current().plugins(), "the worker is starting")
-              .connectorClass(connectorClass),
-          config);
+    @POST
+    @Path("/unresolved")
+    public List<String> unresolved(Map<String, String> config) {
+      return References.unresolved(config);
+    }
+
+    /** Reviews the first config. The others are those of the existing connectors. */
+    @POST
+    @Path("/review")
+    public Review review(List<Map<String, String>> configs) {
+      try (Topics topics = new Topics()) {
+        return new Reviewer(configs.get(0), configs.subList(1, configs.size()), topics).run();
+      }
+    }
+
+    @POST
+    @Path("/has-records")
+    public boolean hasRecords(Map<String, String> sink) {
+      try (Topics topics = new Topics()) {
+        return Topics.of(sink).stream()
+            .filter(topics.names()::contains)
+            .anyMatch(topic -> topics.start(topic).firstValue() != null);
+      }
+    }
+
+    @POST
+    @Path("/obstacles")
+    public List<Obstacle> obstacles(Map<String, String> source) {
+      try (Connection connection = JdbcProbe.of(source).connect()) {
+        return ReplicationSlot.obstacle(
+                connection, new SourceConfig(Host.current().resolve(source)))
+            .stream()
+            .toList();
+      } catch (SQLException e) {
+        return List.of(
+            new Obstacle(
+                Obstacle.Kind.IF_LASTING,
+                Host.current()
+                    .secrets()
+                    .hide("the database does not answer: " + ConnectFailure.causeOf(e))));
+      }
     }
 
     @POST

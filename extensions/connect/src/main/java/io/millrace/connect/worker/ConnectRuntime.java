@@ -2,6 +2,7 @@ package io.millrace.connect.worker;
 
 import io.millrace.connect.api.ConnectorStatus;
 import java.io.IOException;
+import java.util.Optional;
 
 /** Apache's runtime, as the rest of the worker sees it. */
 public interface ConnectRuntime {
@@ -23,6 +24,14 @@ public interface ConnectRuntime {
 
   /** Like {@link #markRestarting}, but sets the status to FAILED. */
   void markFailed(ConnectorStatus.Part part, String cause);
+
+  /** Takes back {@link #markFailed} for a task that has kept running. */
+  default void markRunning(ConnectorStatus.Part part) {}
+
+  /** Describes the record that was too large in the latest run of a source task. */
+  default Optional<String> oversizedRecord(ConnectorStatus.Part part) {
+    return Optional.empty();
+  }
 
   /** Stops the tasks, which commit their offsets, and leaves the group. */
   void stop();

@@ -4,7 +4,10 @@ import io.millrace.connect.ConnectFailure;
 import io.millrace.connect.api.ConnectApi;
 import io.millrace.connect.api.ConnectorStatus;
 import io.millrace.connect.api.ConnectorStatus.Part;
+import io.millrace.connect.api.Obstacle;
+import io.millrace.connect.api.Position;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restarts the failed connectors and tasks of this worker. Each worker supervises its own.
+ * Restarts the failed connectors and tasks of this worker, and shows a task that makes no progress
+ * as failed. Each worker supervises its own.
  *
  * <p>Debezium's tasks do not report that their database is down: a source starts and shows RUNNING,
  * and a sink fails for another reason. So the connection is tested whenever such a task changes its
@@ -29,6 +33,9 @@ final class Supervisor {
   private final String workerId;
   private final RestartSchedule schedule = new RestartSchedule();
   private final Map<String, String> lastStates = new HashMap<>();
+  private final RestartRule rule = new RestartRule();
+  private final Map<String, ProgressWatch> watches = new HashMap<>();
+  private final Set<String> upgraded = new HashSet<>();
 
   Supervisor(ConnectRuntime runtime, ConnectApi api, String workerId) {
     this.runtime = runtime;
@@ -43,29 +50,109 @@ final class Supervisor {
             .flatMap(ConnectorStatus::parts)
             .filter(part -> part.worker().equals(workerId))
             .toList();
-    lastStates.keySet().retainAll(titles(parts.stream()));
-    Set<String> due = schedule.due(titles(parts.stream().filter(Part::isFailed)), nowSeconds);
+    Set<String> titles = titles(parts.stream());
+    lastStates.keySet().retainAll(titles);
+    upgraded.retainAll(titles);
+    rule.retain(titles);
+    watches.keySet().retainAll(titles(parts.stream().filter(Supervisor::isAlive)));
+    Set<String> due =
+        schedule.due(titles(parts.stream().filter(Supervisor::awaitsRestart)), nowSeconds);
     Map<String, Optional<String>> problems = new HashMap<>();
     for (Part part : parts) {
       boolean hasChanged = !part.state().equals(lastStates.put(part.title(), part.state()));
       boolean isDue = due.contains(part.title());
-      if (isDue || (hasChanged && (part.isFailed() || part.state().equals("RUNNING")))) {
-        Optional<String> problem =
-            part.task() < 0
-                ? Optional.empty()
-                : problems.computeIfAbsent(part.name(), this::databaseProblem);
+      Optional<String> problem =
+          part.task() >= 0
+                  && (isDue
+                      || (hasChanged && (awaitsRestart(part) || part.state().equals("RUNNING"))))
+              ? problems.computeIfAbsent(part.name(), this::databaseProblem)
+              : Optional.empty();
+      try {
         if (problem.isPresent()) {
           fail(part, problem.get());
         } else if (isDue) {
-          restart(part);
+          restartOrGiveUp(part);
+        } else if (isAlive(part)) {
+          watch(part, nowSeconds);
         }
+      } catch (ConnectFailure e) {
+        LOG.warn("cannot check {}, will try again: {}", part.title(), e.getMessage());
       }
     }
   }
 
+  /** Whether this is a task that runs, even if it is shown as failed. */
+  private static boolean isAlive(Part part) {
+    return part.task() >= 0 && (part.state().equals("RUNNING") || part.isStalled());
+  }
+
+  private static boolean awaitsRestart(Part part) {
+    return part.isFailed() && !part.isStalled() && part.givenUp().isEmpty();
+  }
+
+  private void watch(Part task, long nowSeconds) {
+    Optional<String> problem =
+        watches
+            .computeIfAbsent(task.title(), first -> new ProgressWatch(api, task.name(), nowSeconds))
+            .problem(nowSeconds)
+            .or(
+                () ->
+                    runtime
+                        .oversizedRecord(task)
+                        .map(record -> "RecordTooLargeException at " + record));
+    if (problem.isPresent()) {
+      if (!task.trace().contains(problem.get()) && isUnchanged(task)) {
+        fail(task, Part.STALLED + problem.get());
+      }
+    } else if (task.isStalled() && isUnchanged(task)) {
+      runtime.markRunning(task);
+    } else if (!upgraded.contains(task.title()) && SourceUpgrade.apply(api, task.name())) {
+      upgraded.add(task.title());
+    }
+  }
+
+  private void restartOrGiveUp(Part part) {
+    if (part.task() < 0 || RestartRule.isBeforeRecords(part)) {
+      restart(part);
+      return;
+    }
+    Position position = api.position(part.name());
+    Optional<String> objection = rule.objection(part, api.config(part.name()), position);
+    if (objection.isEmpty()) {
+      restart(part);
+    } else if (isUnchanged(part)) {
+      String reason = Part.GIVEN_UP + objection.get() + ". " + place(part, position);
+      LOG.warn("{} has failed with {}. {}", part.title(), part.cause(), reason);
+      // The status keeps this decision until someone restarts the task.
+      runtime.markFailed(part, reason + "\nCaused by: " + part.trace());
+    }
+  }
+
+  private String place(Part task, Position position) {
+    return runtime
+        .oversizedRecord(task)
+        .map(record -> "It failed at " + record + ".")
+        .orElse(
+            "It would continue from "
+                + (position.offsets().isEmpty() || position.isInSnapshot()
+                    ? "the beginning"
+                    : position.offsets())
+                + ".");
+  }
+
+  /** Checks take time, in which a task can fail, pause or restart. */
+  private boolean isUnchanged(Part part) {
+    return api.status(part.name()).stream().flatMap(ConnectorStatus::parts).anyMatch(part::equals);
+  }
+
   private Optional<String> databaseProblem(String connector) {
     try {
-      return api.databaseProblem(connector);
+      return api.databaseProblem(connector)
+          .or(
+              () ->
+                  api.obstacle(api.config(connector))
+                      .filter(found -> found.kind() == Obstacle.Kind.PERMANENT)
+                      .map(Obstacle::cause));
     } catch (ConnectFailure e) {
       return Optional.empty(); // the task itself will say what is wrong with its config
     }

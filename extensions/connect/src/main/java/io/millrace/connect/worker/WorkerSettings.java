@@ -47,6 +47,7 @@ public record WorkerSettings(
           "config.providers",
           "rest.extension.classes",
           "plugin.path",
+          "producer.interceptor.classes",
           "connector.client.config.override.allowlist");
 
   public WorkerSettings {

@@ -1,0 +1,53 @@
+package io.millrace.connect.api;
+
+import io.millrace.config.Spelling;
+import java.util.Collection;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Finds mistyped settings, which Kafka Connect and its plugins ignore without a word. */
+public final class SettingNames {
+  /** Families of settings that are passed on, so that no plugin declares all their members. */
+  private static final Pattern PASSED_ON =
+      Pattern.compile(
+          "(transforms|predicates|(key|value|header)\\.converter|topic\\.creation|producer|consumer|admin|source|target|database|driver|hibernate|column|internal|signal|schema\\.history|snapshot\\.select|exact)\\..+");
+
+  private SettingNames() {}
+
+  /**
+   * Plugins also read settings that they do not declare. So an unknown name counts as a typo only
+   * if it is nearly a declared one.
+   */
+  public static void check(Collection<String> given, Set<String> declared, Review review) {
+    for (String key : given) {
+      if (declared.contains(key)) {
+        continue;
+      }
+      // Compare only the last part in a family, whose long prefix makes all names look similar.
+      boolean isPassedOn = PASSED_ON.matcher(key).matches();
+      String prefix = isPassedOn ? key.substring(0, key.lastIndexOf('.') + 1) : "";
+      String nearest =
+          Spelling.nearest(
+              key.substring(prefix.length()),
+              declared.stream()
+                  .filter(name -> name.startsWith(prefix))
+                  .map(name -> name.substring(prefix.length()))
+                  .toList());
+      if (nearest != null) {
+        review
+            .typos()
+            .add(
+                "the connector has no setting "
+                    + key
+                    + " (did you mean "
+                    + prefix
+                    + nearest
+                    + "?)");
+      } else if (!isPassedOn) {
+        review
+            .warnings()
+            .add("the connector does not declare the setting " + key + ", and may ignore it");
+      }
+    }
+  }
+}

@@ -1,0 +1,187 @@
+package io.millrace.connect.hosted;
+
+import io.millrace.connect.ConnectFailure;
+import io.millrace.connect.api.ConfigCheck;
+import io.millrace.connect.api.Presets;
+import io.millrace.connect.api.Review;
+import io.millrace.connect.postgres.SinkCheck;
+import io.millrace.connect.postgres.SinkConfig;
+import io.millrace.connect.postgres.SourceCheck;
+import io.millrace.connect.postgres.SourceConfig;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.connect.data.Field;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.errors.DataException;
+import org.apache.kafka.connect.sink.SinkConnector;
+
+/** Compares a valid config with the topics, tables and other connectors that it depends on. */
+final class Reviewer {
+  private final Map<String, String> config;
+  private final List<Map<String, String>> others;
+  private final boolean isNew;
+  private final Topics topics;
+  private final Review review = Review.empty();
+
+  /**
+   * @param existing the stored configs of all connectors
+   */
+  Reviewer(Map<String, String> config, List<Map<String, String>> existing, Topics topics) {
+    this.config = Host.current().resolve(config);
+    this.others =
+        existing.stream()
+            .filter(other -> !Objects.equals(other.get("name"), config.get("name")))
+            .toList();
+    this.isNew = others.size() == existing.size();
+    this.topics = topics;
+  }
+
+  Review run() {
+    try {
+      if (is(Presets.POSTGRES, config)) {
+        try (Connection connection = JdbcProbe.ofResolved(config).connect()) {
+          new SourceCheck(connection, new SourceConfig(config), review).run(topics::recordLimit);
+        }
+      } else if (SinkConnector.class.isAssignableFrom(
+          Host.current().connectorClass(config.getOrDefault(ConfigCheck.CLASS, "")))) {
+        checkSink();
+      }
+    } catch (SQLException e) {
+      review.refusals().add("cannot check the tables: " + ConnectFailure.causeOf(e));
+    } catch (KafkaException e) {
+      review.warnings().add("cannot check the topics: " + ConnectFailure.causeOf(e));
+    }
+    return review;
+  }
+
+  private void checkSink() throws SQLException {
+    Set<String> existing = topics.names();
+    Set<String> expected = new HashSet<>(existing);
+    if (is(Presets.POSTGRES_SINK, config)) {
+      review
+          .additions()
+          .put("header.converter", "org.apache.kafka.connect.storage.StringConverter");
+      try (Connection connection = JdbcProbe.ofResolved(config).connect()) {
+        Optional<SinkCheck> found = SinkCheck.of(connection, SinkConfig.of(config), review);
+        if (found.isPresent()) {
+          SinkCheck table = found.get();
+          table.checkKey();
+          checkTruncation(table);
+          for (String topic : Topics.of(config)) {
+            boolean hasOrigin = checkOrigin(table, topic);
+            if (isNew && existing.contains(topic)) {
+              checkRecords(table, topic, hasOrigin && SinkConfig.of(config).deletes());
+            } else if (hasOrigin) {
+              expected.add(topic);
+            }
+          }
+        }
+      }
+    }
+    Topics.of(config).stream()
+        .filter(topic -> !expected.contains(topic))
+        .forEach(
+            topic ->
+                review
+                    .typos()
+                    .add("there is no topic " + topic + Review.suggestion(topic, existing)));
+  }
+
+  /** A sink may empty its table only if all rows in it have come from that sink. */
+  private void checkTruncation(SinkCheck table) throws SQLException {
+    boolean isShared = Topics.of(config).size() != 1;
+    for (Map<String, String> other : others) {
+      if (is(Presets.POSTGRES_SINK, other)
+          && Objects.equals(other.get("connection.url"), config.get("connection.url"))
+          && table.isSharedWith(SinkConfig.of(other))) {
+        isShared = true;
+        if (SinkConfig.of(other).truncates()) {
+          review
+              .warnings()
+              .add(
+                  other.get("name")
+                      + " writes to the same table, and empties it when its source starts again. To prevent that, update it with --set truncate.enabled=false");
+        }
+      }
+    }
+    if (SinkConfig.of(config).deletes() && !config.containsKey("truncate.enabled")) {
+      boolean ownsRows = !isShared && table.isEmpty();
+      review.additions().put("truncate.enabled", Boolean.toString(ownsRows));
+      if (!ownsRows) {
+        review
+            .warnings()
+            .add(
+                "the table may have rows from elsewhere, so a TRUNCATE of the source is not applied to it. To apply it: --set truncate.enabled=true");
+      }
+    }
+  }
+
+  /** Returns whether a source of these workers fills the topic from a table. */
+  private boolean checkOrigin(SinkCheck table, String topic) {
+    for (Map<String, String> other : others) {
+      if (is(Presets.POSTGRES, other) && new SourceConfig(other).mayWriteTo(topic)) {
+        try (Connection connection = JdbcProbe.of(other).connect()) {
+          if (table.checkOrigin(
+              topic, connection, new SourceConfig(Host.current().resolve(other)))) {
+            if (Topics.of(config).size() == 1
+                && !topics.names().contains(topic)
+                && "1".equals(other.get("topic.creation.default.partitions"))
+                && other.containsKey(Presets.TOPIC_BYTES)) {
+              review.additions().put(PostgresSink.NEW_TOPIC_BYTES, other.get(Presets.TOPIC_BYTES));
+            }
+            return true;
+          }
+        } catch (SQLException e) {
+          review
+              .warnings()
+              .add(
+                  "cannot compare the table with that of "
+                      + other.get("name")
+                      + ": "
+                      + ConnectFailure.causeOf(e));
+        }
+      }
+    }
+    return false;
+  }
+
+  private void checkRecords(SinkCheck table, String topic, boolean isCopy) throws SQLException {
+    Topics.Start start = topics.start(topic);
+    if (isCopy && !start.isComplete() && table.isEmpty()) {
+      review
+          .refusals()
+          .add(
+              "the oldest records of "
+                  + topic
+                  + " have been deleted, so the copy would lack rows. Create a new source for it");
+    }
+    if (isCopy && !topics.isOrdered(topic)) {
+      review
+          .warnings()
+          .add(
+              topic
+                  + " is compacted or has several partitions, so the copy stops at a TRUNCATE, and large values need REPLICA IDENTITY FULL");
+    }
+    if (start.firstValue() != null) {
+      try {
+        Schema row = new JsonRows().toConnectData(topic, start.firstValue().array()).schema();
+        table.checkFields(
+            topic, row.fields().stream().map(Field::name).collect(Collectors.toSet()));
+      } catch (DataException e) {
+        review.warnings().add(String.valueOf(e.getMessage()));
+      }
+    }
+  }
+
+  private static boolean is(String connectorClass, Map<String, String> config) {
+    return connectorClass.equals(config.get(ConfigCheck.CLASS));
+  }
+}
