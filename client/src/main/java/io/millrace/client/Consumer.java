@@ -206,6 +206,11 @@ public interface Consumer<K, V> extends AutoCloseable {
   /** Interrupts the current or the next blocking call with {@link WakeupException}. Any thread. */
   void wakeup();
 
+  /** The live measurements of this client. Any thread. */
+  default ClientMetrics metrics() {
+    throw new UnsupportedOperationException("metrics");
+  }
+
   /** Same as {@link #close(Duration)} with 10 seconds. */
   @Override
   default void close() {

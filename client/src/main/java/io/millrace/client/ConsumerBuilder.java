@@ -1,8 +1,11 @@
 package io.millrace.client;
 
 import io.millrace.client.consumer.PrefetchingConsumer;
+import io.millrace.client.consumer.RecordDecoder;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +14,7 @@ public final class ConsumerBuilder<K, V> extends ClientBuilder<ConsumerBuilder<K
 
   private final Deserializer<K> keyDeserializer;
   private final Deserializer<V> valueDeserializer;
+  private final List<ConsumerInterceptor<K, V>> interceptors = new ArrayList<>();
   private OffsetReset offsetReset = OffsetReset.LATEST;
   private IsolationLevel isolation = IsolationLevel.READ_UNCOMMITTED;
   private int fetchMinBytes = 1;
@@ -135,6 +139,12 @@ public final class ConsumerBuilder<K, V> extends ClientBuilder<ConsumerBuilder<K
     return this;
   }
 
+  /** Adds an interceptor. They run in the order in which they were added. */
+  public ConsumerBuilder<K, V> interceptor(ConsumerInterceptor<K, V> interceptor) {
+    interceptors.add(interceptor);
+    return this;
+  }
+
   @Override
   ConsumerBuilder<K, V> self() {
     return this;
@@ -233,6 +243,7 @@ public final class ConsumerBuilder<K, V> extends ClientBuilder<ConsumerBuilder<K
    * @throws IllegalArgumentException if a setting is invalid, or settings contradict each other
    */
   public Consumer<K, V> build() {
-    return PrefetchingConsumer.start(config(), keyDeserializer, valueDeserializer);
+    return PrefetchingConsumer.start(
+        config(), new RecordDecoder<>(keyDeserializer, valueDeserializer, interceptors));
   }
 }

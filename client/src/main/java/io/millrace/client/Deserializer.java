@@ -1,5 +1,7 @@
 package io.millrace.client;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,4 +13,21 @@ public interface Deserializer<T> {
 
   /** Converts the bytes. An exception is reported to the reader as {@link RecordReadException}. */
   @Nullable T deserialize(String topic, byte[] data);
+
+  /** A deserializer that needs the record's headers. */
+  @FunctionalInterface
+  interface WithHeaders<T> extends Deserializer<T> {
+
+    /**
+     * Converts the bytes.
+     *
+     * @param headers those of the record; the application sees changes to this list
+     */
+    @Nullable T deserialize(String topic, List<RecordHeader> headers, byte[] data);
+
+    @Override
+    default @Nullable T deserialize(String topic, byte[] data) {
+      return deserialize(topic, new ArrayList<>(), data);
+    }
+  }
 }

@@ -110,6 +110,11 @@ public interface Producer<K, V> extends AutoCloseable {
     throw new UnsupportedOperationException("beginTransaction");
   }
 
+  /** The live measurements of this client. Any thread. */
+  default ClientMetrics metrics() {
+    throw new UnsupportedOperationException("metrics");
+  }
+
   /** Same as {@link #close(Duration)} with {@code delivery.timeout.ms}. */
   @Override
   void close();

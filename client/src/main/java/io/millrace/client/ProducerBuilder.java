@@ -1,8 +1,11 @@
 package io.millrace.client;
 
 import io.millrace.client.producer.BatchingProducer;
+import io.millrace.client.producer.RecordEncoder;
 import io.millrace.client.producer.TransactionalProducer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link Producer}. By default it is idempotent and waits for all in-sync replicas. */
@@ -10,6 +13,7 @@ public final class ProducerBuilder<K, V> extends ClientBuilder<ProducerBuilder<K
 
   private final Serializer<K> keySerializer;
   private final Serializer<V> valueSerializer;
+  private final List<ProducerInterceptor<K, V>> interceptors = new ArrayList<>();
   private @Nullable Acks acks;
   private @Nullable Boolean idempotence;
   private Duration linger = Duration.ofMillis(5);
@@ -125,6 +129,12 @@ public final class ProducerBuilder<K, V> extends ClientBuilder<ProducerBuilder<K
     return this;
   }
 
+  /** Adds an interceptor. They run in the order in which they were added. */
+  public ProducerBuilder<K, V> interceptor(ProducerInterceptor<K, V> interceptor) {
+    interceptors.add(interceptor);
+    return this;
+  }
+
   @Override
   ProducerBuilder<K, V> self() {
     return this;
@@ -182,8 +192,9 @@ public final class ProducerBuilder<K, V> extends ClientBuilder<ProducerBuilder<K
   public Producer<K, V> build() {
     ProducerConfig config = config();
     compression.checkAvailable();
+    var encoder = new RecordEncoder<>(keySerializer, valueSerializer, interceptors);
     return config.transactionalId() == null
-        ? BatchingProducer.start(config, keySerializer, valueSerializer)
-        : TransactionalProducer.start(config, keySerializer, valueSerializer);
+        ? BatchingProducer.start(config, encoder)
+        : TransactionalProducer.start(config, encoder);
   }
 }

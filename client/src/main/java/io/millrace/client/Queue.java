@@ -60,6 +60,11 @@ public interface Queue<K, V> {
   /** Like {@link #receive}, but the handler's result accepts, releases or rejects the message. */
   void receiveWithOutcome(QueueHandler.WithOutcome<K, V> handler);
 
+  /** The live measurements of this client. Any thread. */
+  default ClientMetrics metrics() {
+    throw new UnsupportedOperationException("metrics");
+  }
+
   /**
    * Ends {@link #receive} when the running handlers have finished and their messages are
    * acknowledged. Messages that no handler has seen go back to the queue. Does not block.

@@ -1,7 +1,10 @@
 package io.millrace.client;
 
+import io.millrace.client.consumer.RecordDecoder;
 import io.millrace.client.queue.ShareQueue;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Builds a {@link Queue}. Not thread-safe. */
 public final class QueueBuilder<K, V> extends ClientBuilder<QueueBuilder<K, V>> {
@@ -9,6 +12,7 @@ public final class QueueBuilder<K, V> extends ClientBuilder<QueueBuilder<K, V>> 
   private final String topic;
   private final Deserializer<K> keys;
   private final Deserializer<V> values;
+  private final List<ConsumerInterceptor<K, V>> interceptors = new ArrayList<>();
   private String groupId;
   private int concurrency = 1;
   private int prefetch;
@@ -20,6 +24,12 @@ public final class QueueBuilder<K, V> extends ClientBuilder<QueueBuilder<K, V>> 
     this.groupId = topic;
     this.keys = keys;
     this.values = values;
+  }
+
+  /** Adds an interceptor. They run in the order in which they were added. */
+  public QueueBuilder<K, V> interceptor(ConsumerInterceptor<K, V> interceptor) {
+    interceptors.add(interceptor);
+    return this;
   }
 
   @Override
@@ -84,6 +94,6 @@ public final class QueueBuilder<K, V> extends ClientBuilder<QueueBuilder<K, V>> 
    * @throws IllegalArgumentException if a setting is invalid
    */
   public Queue<K, V> build() {
-    return new ShareQueue<>(config(), keys, values);
+    return new ShareQueue<>(config(), new RecordDecoder<>(keys, values, interceptors));
   }
 }

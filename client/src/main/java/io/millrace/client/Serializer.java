@@ -1,5 +1,7 @@
 package io.millrace.client;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,4 +13,21 @@ public interface Serializer<T> {
 
   /** Returns a new array, which the producer keeps until the record is sent. */
   byte @Nullable [] serialize(String topic, T data);
+
+  /** A serializer that reads or writes headers, such as the id of a schema. */
+  @FunctionalInterface
+  interface WithHeaders<T> extends Serializer<T> {
+
+    /**
+     * Returns a new array.
+     *
+     * @param headers those of the record; changes to this list are sent
+     */
+    byte @Nullable [] serialize(String topic, List<RecordHeader> headers, T data);
+
+    @Override
+    default byte @Nullable [] serialize(String topic, T data) {
+      return serialize(topic, new ArrayList<>(), data);
+    }
+  }
 }

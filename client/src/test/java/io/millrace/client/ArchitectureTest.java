@@ -28,8 +28,17 @@ class ArchitectureTest {
               "io.millrace.server..",
               "io.millrace.log..",
               "io.millrace.replication..",
-              "io.millrace.metadata..",
-              "org.apache.kafka..");
+              "io.millrace.metadata..");
+
+  /** Users need these libraries only if they call an adapter themselves. */
+  @ArchTest
+  static final ArchRule optionalLibrariesStayInTheirAdapters =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages("io.millrace.client.kafka", "io.millrace.client.micrometer")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("..kafka..", "..micrometer..");
 
   /**
    * The root package is the public API, which uses all others and is used by them. There are no

@@ -1,7 +1,9 @@
 package io.millrace.client.cluster;
 
 import io.millrace.client.ClientConfig;
+import io.millrace.client.metrics.Meters;
 import io.millrace.client.network.BrokerLinks;
+import io.millrace.client.network.MeteredLinks;
 import io.millrace.client.network.NettyLinks;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
@@ -24,6 +26,7 @@ public final class ClientRuntime {
   private final Clock clock;
   private final SplittableRandom random;
   private final ClusterClient cluster;
+  private final Meters meters;
 
   /** Uses the caller's loop, clock and network. The caller closes the loop. */
   public ClientRuntime(
@@ -36,7 +39,10 @@ public final class ClientRuntime {
     this.clock = clock;
     this.random = random;
     this.loop = loop;
-    this.cluster = new ClusterClient(config, loop, clock, links, random.split(), autoCreate);
+    this.meters = new Meters(config.clientId(), clock);
+    this.cluster =
+        new ClusterClient(
+            config, loop, clock, new MeteredLinks(links, meters), random.split(), autoCreate);
   }
 
   /**
@@ -66,6 +72,10 @@ public final class ClientRuntime {
 
   public SplittableRandom random() {
     return random;
+  }
+
+  public Meters meters() {
+    return meters;
   }
 
   public ClusterClient cluster() {

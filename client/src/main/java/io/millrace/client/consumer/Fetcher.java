@@ -2,6 +2,8 @@ package io.millrace.client.consumer;
 
 import io.millrace.client.BrokerInfo;
 import io.millrace.client.ConsumerConfig;
+import io.millrace.client.IsolationLevel;
+import io.millrace.client.Metric;
 import io.millrace.client.MillraceException;
 import io.millrace.client.OffsetReset;
 import io.millrace.client.OffsetSpec;
@@ -11,6 +13,7 @@ import io.millrace.client.cluster.ClusterView;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.consumer.FetchTarget.State;
 import io.millrace.client.group.GroupClient;
+import io.millrace.client.metrics.Meters;
 import io.millrace.client.network.Failures;
 import io.millrace.client.network.LinkUse;
 import io.millrace.concurrent.ConfinedTo;
@@ -29,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,12 +52,15 @@ final class Fetcher {
   private final ClusterClient cluster;
   private final EventLoop loop;
   private final EventQueue events;
+  private final Meters meters;
+  private final Map<TopicPartition, Long> ends = new ConcurrentHashMap<>();
   private final PositionFinder positions;
   private final @Nullable GroupPositions groupPositions;
   private final Map<TopicPartition, FetchTarget> targets = new LinkedHashMap<>();
   private final Map<Integer, FetchesInFlight> fetching = new HashMap<>();
   private Set<String> subscribed = Set.of();
   private long bufferedBytes;
+  private volatile long publishedBytes;
   private EventLoop.@Nullable Timer timer;
   private boolean isTurnDue;
 
@@ -64,7 +71,9 @@ final class Fetcher {
       ConsumerConfig config,
       ClusterClient cluster,
       EventQueue events,
-      @Nullable GroupClient group) {
+      @Nullable GroupClient group,
+      Meters meters) {
+    this.meters = meters;
     this.config = config;
     this.cluster = cluster;
     this.loop = cluster.loop();
@@ -74,6 +83,16 @@ final class Fetcher {
         group == null
             ? null
             : new GroupPositions(config, cluster, group, events, this::current, this::turnSoon);
+  }
+
+  /** The size of the prefetched records at the last turn. Any thread. */
+  long bufferedBytes() {
+    return publishedBytes;
+  }
+
+  /** The end of a partition at its last fetch; -1 if unknown. Any thread. */
+  long endOf(TopicPartition partition) {
+    return ends.getOrDefault(partition, -1L);
   }
 
   /** Starts listening for metadata updates. */
@@ -93,6 +112,7 @@ final class Fetcher {
     List.copyOf(targets.keySet()).stream()
         .filter(partition -> !wanted.containsKey(partition))
         .forEach(this::forget);
+    ends.keySet().retainAll(wanted.keySet());
     wanted.forEach(this::place);
     trackTopics();
     turn();
@@ -186,6 +206,7 @@ final class Fetcher {
   }
 
   private void turn() {
+    publishedBytes = bufferedBytes;
     if (cluster.isClosed()) {
       return;
     }
@@ -332,6 +353,11 @@ final class Fetcher {
     }
     ErrorCode error = ErrorCode.forCode(data.errorCode());
     if (error == ErrorCode.NONE) {
+      ends.put(
+          partition,
+          config.isolation() == IsolationLevel.READ_COMMITTED
+              ? data.lastStableOffset()
+              : data.highWatermark());
       target.topicId = askedWith.topicId(partition.topic());
       if (cluster.view().brokers().containsKey(data.preferredReadReplica())) {
         target.readReplica = data.preferredReadReplica();
@@ -396,6 +422,7 @@ final class Fetcher {
         records.sizeInBytes(),
         cluster.clock().monotonicNanos());
     bufferedBytes += records.sizeInBytes();
+    meters.count(Metric.BYTES_FETCHED, records.sizeInBytes());
     events.put(
         new FetchEvent.Fetched(
             target.partition, target.generation, records, FetchMessages.aborted(data)));

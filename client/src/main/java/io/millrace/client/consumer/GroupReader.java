@@ -2,6 +2,7 @@ package io.millrace.client.consumer;
 
 import io.millrace.client.GroupConfig;
 import io.millrace.client.MemberIdentity;
+import io.millrace.client.Metric;
 import io.millrace.client.MillraceException;
 import io.millrace.client.OffsetAndMetadata;
 import io.millrace.client.RebalanceListener;
@@ -292,7 +293,12 @@ final class GroupReader {
   }
 
   CompletableFuture<Void> commit(Map<TopicPartition, OffsetAndMetadata> offsets, long nanos) {
-    return group.commit(offsets, nanos);
+    if (offsets.isEmpty()) { // only waits for earlier commits
+      return group.commit(offsets, nanos);
+    }
+    return runtime
+        .meters()
+        .time(Metric.COMMIT_LATENCY, Metric.COMMIT_ERRORS, () -> group.commit(offsets, nanos));
   }
 
   /** See {@link TransactionalReader#joinTransaction}. */

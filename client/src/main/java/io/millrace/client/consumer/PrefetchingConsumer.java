@@ -1,10 +1,10 @@
 package io.millrace.client.consumer;
 
+import io.millrace.client.ClientMetrics;
 import io.millrace.client.Consumer;
 import io.millrace.client.ConsumerConfig;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.ConsumerRecords;
-import io.millrace.client.Deserializer;
 import io.millrace.client.GroupConfig;
 import io.millrace.client.MemberIdentity;
 import io.millrace.client.MillraceException;
@@ -53,8 +53,7 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
 
   PrefetchingConsumer(
       ConsumerConfig config,
-      Deserializer<K> keys,
-      Deserializer<V> values,
+      RecordDecoder<K, V> decoder,
       ClientRuntime runtime,
       EventQueue events) {
     this.config = config;
@@ -66,12 +65,13 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
             ? null
             : new GroupClient(
                 inGroup, config.clientRack(), memberId(), runtime.cluster(), events::nudge);
-    this.fetcher = new Fetcher(config, runtime.cluster(), events, client);
-    this.reader = new RecordReader<>(config, keys, values, events, new ToLoop());
+    this.fetcher = new Fetcher(config, runtime.cluster(), events, client, runtime.meters());
+    this.reader = new RecordReader<>(config, decoder, events, new ToLoop(), runtime.meters());
     this.assignment = new Assignment(config, runtime, fetcher, reader.cursors());
     this.group = client == null ? null : new GroupReader(client, runtime, gate, assignment, events);
     this.queries = new OffsetQueries(config, runtime.cluster());
     this.readers = new Readers<>(gate, events, reader, assignment, group);
+    new ConsumerMeters(gate, assignment, fetcher).addTo(runtime.meters(), config);
   }
 
   private String memberId() {
@@ -79,10 +79,9 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
   }
 
   /** Starts the loop; connects when partitions are assigned, or a group is joined. */
-  public static <K, V> Consumer<K, V> start(
-      ConsumerConfig config, Deserializer<K> keys, Deserializer<V> values) {
+  public static <K, V> Consumer<K, V> start(ConsumerConfig config, RecordDecoder<K, V> decoder) {
     ClientRuntime runtime = ClientRuntime.start(config.client(), false);
-    return started(new PrefetchingConsumer<>(config, keys, values, runtime, new EventQueue()));
+    return started(new PrefetchingConsumer<>(config, decoder, runtime, new EventQueue()));
   }
 
   static <K, V> Consumer<K, V> started(PrefetchingConsumer<K, V> consumer) {
@@ -445,6 +444,11 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
   @Override
   public CompletableFuture<TopicDescription> describeTopic(String topic) {
     return queries.describe(topic);
+  }
+
+  @Override
+  public ClientMetrics metrics() {
+    return runtime.meters();
   }
 
   // closing

@@ -119,6 +119,7 @@ final class Readers<K, V> {
       } // as above: the positions are already past the records that were found
     } finally {
       reader.rotate();
+      reader.count();
     }
     return new ConsumerRecords<>(found);
   }
@@ -171,6 +172,7 @@ final class Readers<K, V> {
     gate.lock();
     try {
       stream.delivered();
+      reader.count();
       if (subscription == former) {
         if (group != null) {
           group.progress(null);
@@ -272,6 +274,7 @@ final class Readers<K, V> {
       gate.lock();
       try {
         delivered();
+        reader.count();
         if (!isOver()) {
           back();
           Readers.this.attend();
@@ -329,6 +332,7 @@ final class Readers<K, V> {
 
     @Override
     public void unlock() {
+      reader.count();
       gate.unlock();
     }
 

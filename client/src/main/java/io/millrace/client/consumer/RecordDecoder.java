@@ -1,5 +1,6 @@
 package io.millrace.client.consumer;
 
+import io.millrace.client.ConsumerInterceptor;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.Deserializer;
 import io.millrace.client.RecordHeader;
@@ -14,15 +15,35 @@ import io.millrace.protocol.record.TimestampType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the records of a batch into those that the application sees. */
-public record RecordDecoder<K, V>(Deserializer<K> keys, Deserializer<V> values) {
+public final class RecordDecoder<K, V> {
+  private final Deserializer<K> keys;
+  private final Deserializer<V> values;
+  private final List<ConsumerInterceptor<K, V>> interceptors;
+
+  /** Decided once, because a failing test for an interface is slow. */
+  private final boolean usesHeaders;
+
+  public RecordDecoder(Deserializer<K> keys, Deserializer<V> values) {
+    this(keys, values, List.of());
+  }
+
+  public RecordDecoder(
+      Deserializer<K> keys, Deserializer<V> values, List<ConsumerInterceptor<K, V>> interceptors) {
+    this.keys = keys;
+    this.values = values;
+    this.interceptors = List.copyOf(interceptors);
+    this.usesHeaders =
+        keys instanceof Deserializer.WithHeaders || values instanceof Deserializer.WithHeaders;
+  }
 
   /**
    * Copies and deserializes a record of this batch.
    *
-   * @throws RecordReadException if a deserializer fails
+   * @throws RecordReadException if a deserializer or an interceptor fails
    */
   public ConsumerRecord<K, V> decode(TopicPartition partition, RecordBatch batch, Record record) {
     return decode(
@@ -49,18 +70,42 @@ public record RecordDecoder<K, V>(Deserializer<K> keys, Deserializer<V> values) 
       byte @Nullable [] key,
       byte @Nullable [] value,
       List<Header> headers) {
-    return new ConsumerRecord<>(
-        partition.topic(),
-        partition.partition(),
-        offset,
-        batch.partitionLeaderEpoch(),
-        timestamp,
-        batch.timestampType() == TimestampType.LOG_APPEND_TIME,
-        key == null ? -1 : key.length,
-        value == null ? -1 : value.length,
-        deserialize(keys, partition, offset, key, "key"),
-        deserialize(values, partition, offset, value, "value"),
-        headers.isEmpty() ? List.of() : copy(headers));
+    boolean needsList = usesHeaders || !headers.isEmpty();
+    List<RecordHeader> copies = needsList ? copy(headers) : List.of();
+    ConsumerRecord<K, V> record =
+        new ConsumerRecord<>(
+            partition.topic(),
+            partition.partition(),
+            offset,
+            batch.partitionLeaderEpoch(),
+            timestamp,
+            batch.timestampType() == TimestampType.LOG_APPEND_TIME,
+            key == null ? -1 : key.length,
+            value == null ? -1 : value.length,
+            deserialize(keys, partition, offset, copies, key, "key"),
+            deserialize(values, partition, offset, copies, value, "value"),
+            needsList ? List.copyOf(copies) : copies);
+    return interceptors.isEmpty() ? record : intercept(partition, record);
+  }
+
+  private ConsumerRecord<K, V> intercept(TopicPartition partition, ConsumerRecord<K, V> record) {
+    ConsumerRecord<K, V> current = record;
+    try {
+      for (ConsumerInterceptor<K, V> interceptor : interceptors) {
+        current = Objects.requireNonNull(interceptor.onConsume(current), "it returned null");
+        if (current.offset() != record.offset() || !current.topicPartition().equals(partition)) {
+          throw new IllegalStateException("it changed the position, which commits depend on");
+        }
+      }
+      return current;
+    } catch (Exception broken) {
+      throw new RecordReadException(
+          ErrorCode.INVALID_RECORD,
+          partition,
+          record.offset(),
+          "an interceptor failed: " + broken.getMessage(),
+          broken);
+    }
   }
 
   private static List<RecordHeader> copy(List<Header> headers) {
@@ -68,20 +113,23 @@ public record RecordDecoder<K, V>(Deserializer<K> keys, Deserializer<V> values) 
     for (Header header : headers) {
       copies.add(new RecordHeader(header.key(), bytes(header.value())));
     }
-    return List.copyOf(copies);
+    return copies;
   }
 
-  private static <T> @Nullable T deserialize(
+  private <T> @Nullable T deserialize(
       Deserializer<T> deserializer,
       TopicPartition partition,
       long offset,
+      List<RecordHeader> headers,
       byte @Nullable [] data,
       String what) {
     if (data == null) {
       return null;
     }
     try { // deserializers in Kotlin or Scala can throw checked exceptions
-      return deserializer.deserialize(partition.topic(), data);
+      return usesHeaders && deserializer instanceof Deserializer.WithHeaders<T> aware
+          ? aware.deserialize(partition.topic(), headers, data)
+          : deserializer.deserialize(partition.topic(), data);
     } catch (Exception refused) {
       throw new RecordReadException(
           ErrorCode.INVALID_RECORD,

@@ -2,12 +2,13 @@ package io.millrace.client.consumer;
 
 import io.millrace.client.ConsumerConfig;
 import io.millrace.client.ConsumerRecord;
-import io.millrace.client.Deserializer;
+import io.millrace.client.Metric;
 import io.millrace.client.MillraceException;
 import io.millrace.client.TopicPartition;
 import io.millrace.client.consumer.FetchEvent.Failed;
 import io.millrace.client.consumer.FetchEvent.Fetched;
 import io.millrace.client.consumer.FetchEvent.Settled;
+import io.millrace.client.metrics.Meters;
 import io.millrace.protocol.record.RecordIterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -27,6 +28,8 @@ final class RecordReader<K, V> {
   private final Backchannel loop;
   private final Map<TopicPartition, PartitionCursor> cursors = new LinkedHashMap<>();
   private final Set<TopicPartition> finished = new LinkedHashSet<>();
+  private final Meters meters;
+  private int uncounted;
 
   /** Calls from the reader to the fetching loop. */
   interface Backchannel {
@@ -37,12 +40,13 @@ final class RecordReader<K, V> {
 
   RecordReader(
       ConsumerConfig config,
-      Deserializer<K> keys,
-      Deserializer<V> values,
+      RecordDecoder<K, V> decoder,
       EventQueue events,
-      Backchannel loop) {
+      Backchannel loop,
+      Meters meters) {
+    this.meters = meters;
     this.config = config;
-    this.decoder = new RecordDecoder<>(keys, values);
+    this.decoder = decoder;
     this.events = events;
     this.loop = loop;
   }
@@ -111,12 +115,22 @@ final class RecordReader<K, V> {
         reader.take(record);
         cursor.follow(reader);
         cursor.hasReturned = true;
+        uncounted++;
         return decoded;
       }
       cursor.reader = null;
+      count();
       loop.consumed(cursor.partition, cursor.generation, reader.chunk().bytes());
       // End this partition's turn even if it has more records, so that it cannot starve the others.
       finished.add(cursor.partition);
+    }
+  }
+
+  /** Adds the records since the last call to the metrics. */
+  void count() {
+    if (uncounted > 0) {
+      meters.count(Metric.RECORDS_CONSUMED, uncounted);
+      uncounted = 0;
     }
   }
 
@@ -133,6 +147,7 @@ final class RecordReader<K, V> {
 
   /** The application has received the failure. Asks the loop to retry. */
   void reported(MillraceException failure) {
+    meters.count(Metric.READ_ERRORS, 1);
     for (PartitionCursor cursor : cursors.values()) {
       if (cursor.failure == failure) {
         cursor.failure = null;

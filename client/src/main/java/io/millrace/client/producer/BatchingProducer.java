@@ -1,10 +1,13 @@
 package io.millrace.client.producer;
 
 import io.millrace.client.BufferExhaustedException;
+import io.millrace.client.ClientMetrics;
+import io.millrace.client.Metric;
 import io.millrace.client.MillraceException;
 import io.millrace.client.Producer;
 import io.millrace.client.ProducerConfig;
 import io.millrace.client.ProducerRecord;
+import io.millrace.client.RecordHeader;
 import io.millrace.client.RecordMetadata;
 import io.millrace.client.SendCallback;
 import io.millrace.client.Serializer;
@@ -17,6 +20,7 @@ import io.millrace.concurrent.Timeouts;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.RecordBatch;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -42,23 +46,25 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
   private static final long GATHER_NANOS = 500_000;
 
   private final ProducerConfig config;
-  private final Serializer<K> keys;
-  private final Serializer<V> values;
+  private final RecordEncoder<K, V> encoder;
   private final ClientRuntime runtime;
   private final MemoryBudget budget;
+  private final SendLedger ledger;
   private final RecordSender sender;
   private final Inbox<PendingRecord> inbox; // its size is limited by the budget
   private final AtomicBoolean closing = new AtomicBoolean();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
   private BatchingProducer(
-      ProducerConfig config, Serializer<K> keys, Serializer<V> values, ClientRuntime runtime) {
+      ProducerConfig config, RecordEncoder<K, V> encoder, ClientRuntime runtime) {
     this.config = config;
-    this.keys = keys;
-    this.values = values;
+    this.encoder = encoder;
     this.runtime = runtime;
     this.budget = new MemoryBudget(config.bufferMemory(), () -> runtime.tryRun(this::hurry));
-    this.sender = new RecordSender(config, runtime.cluster(), budget, runtime.random().split());
+    this.ledger = new SendLedger(budget, runtime.meters());
+    runtime.meters().gauge(Metric.BUFFER_USED, () -> config.bufferMemory() - budget.free());
+    runtime.meters().gauge(Metric.BUFFER_LIMIT, config::bufferMemory);
+    this.sender = new RecordSender(config, runtime.cluster(), ledger, runtime.random().split());
     this.inbox =
         new Inbox<>(
             runtime.loop(),
@@ -71,14 +77,19 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
 
   /** Starts the loop; connects when the first record comes. */
   public static <K, V> BatchingProducer<K, V> start(
-      ProducerConfig config, Serializer<K> keys, Serializer<V> values) {
-    return start(config, keys, values, ClientRuntime.start(config.client(), true));
+      ProducerConfig config, RecordEncoder<K, V> encoder) {
+    return start(config, encoder, ClientRuntime.start(config.client(), true));
   }
 
   /** The producer ends the runtime when it is closed. */
   public static <K, V> BatchingProducer<K, V> start(
       ProducerConfig config, Serializer<K> keys, Serializer<V> values, ClientRuntime runtime) {
-    BatchingProducer<K, V> producer = new BatchingProducer<>(config, keys, values, runtime);
+    return start(config, new RecordEncoder<>(keys, values, List.of()), runtime);
+  }
+
+  private static <K, V> BatchingProducer<K, V> start(
+      ProducerConfig config, RecordEncoder<K, V> encoder, ClientRuntime runtime) {
+    BatchingProducer<K, V> producer = new BatchingProducer<>(config, encoder, runtime);
     runtime.loop().execute(producer::begin);
     return producer;
   }
@@ -113,15 +124,51 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
     return send(record, null, false);
   }
 
-  // hot: every record passes here
   CompletableFuture<RecordMetadata> send(
+      ProducerRecord<K, V> record, @Nullable SendCallback callback, boolean mayWait) {
+    return encoder.hasInterceptors()
+        ? intercept(record, callback, mayWait)
+        : enqueue(record, callback, mayWait);
+  }
+
+  private CompletableFuture<RecordMetadata> intercept(
+      ProducerRecord<K, V> record, @Nullable SendCallback callback, boolean mayWait) {
+    CompletableFuture<RecordMetadata> result = new CompletableFuture<>();
+    SendCallback both =
+        (metadata, failure) -> {
+          if (failure == null) {
+            result.complete(metadata);
+          } else {
+            result.completeExceptionally(failure);
+          }
+          if (callback != null) {
+            callback.onCompletion(metadata, failure);
+          }
+        };
+    ProducerRecord<K, V> changed;
+    try {
+      changed = encoder.intercept(record, result);
+    } catch (RuntimeException broken) {
+      return refused(
+          both,
+          new MillraceException(
+              ErrorCode.INVALID_RECORD,
+              "an interceptor failed for topic '" + record.topic() + "': " + broken.getMessage(),
+              broken));
+    }
+    return enqueue(changed, both, mayWait);
+  }
+
+  // hot: every record passes here
+  private CompletableFuture<RecordMetadata> enqueue(
       ProducerRecord<K, V> record, @Nullable SendCallback callback, boolean mayWait) {
     long now = runtime.clock().monotonicNanos();
     byte @Nullable [] key;
     byte @Nullable [] value;
+    List<RecordHeader> headers = encoder.headers(record);
     try {
-      key = serialize(keys, record.topic(), record.key());
-      value = serialize(values, record.topic(), record.value());
+      key = encoder.key(record, headers);
+      value = encoder.value(record, headers);
     } catch (RuntimeException broken) {
       return refused(
           callback,
@@ -133,7 +180,7 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
                   + broken.getMessage(),
               broken));
     }
-    long size = RecordBatch.HEADER_SIZE + RecordSize.upperBound(key, value, record.headers());
+    long size = RecordBatch.HEADER_SIZE + RecordSize.upperBound(key, value, headers);
     if (size > config.maxRequestSize()) {
       return refused(
           callback,
@@ -160,7 +207,7 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
             timestamp == null ? runtime.clock().wallMillis() : timestamp,
             key,
             value,
-            record.headers(),
+            headers,
             reserved,
             now,
             callback);
@@ -169,11 +216,6 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
           "loop " + runtime.loop().name() + " is overloaded; the record may still be sent later");
     }
     return pending;
-  }
-
-  private static <T> byte @Nullable [] serialize(
-      Serializer<T> serializer, String topic, @Nullable T data) {
-    return data == null ? null : serializer.serialize(topic, data);
   }
 
   private @Nullable MillraceException reserve(long bytes, boolean mayWait) {
@@ -203,7 +245,7 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
   }
 
   private void refuseLate(PendingRecord late) {
-    budget.release(late.reservedBytes);
+    ledger.failed(1, late.reservedBytes);
     Ends.fail(late, closedMeanwhile());
   }
 
@@ -211,8 +253,9 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
     return new MillraceException(ErrorCode.NETWORK_EXCEPTION, "the producer is closed");
   }
 
-  private static CompletableFuture<RecordMetadata> refused(
+  private CompletableFuture<RecordMetadata> refused(
       @Nullable SendCallback callback, MillraceException reason) {
+    ledger.failed(1, 0);
     if (callback != null) {
       callback.onCompletion(null, reason);
     }
@@ -300,6 +343,11 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
           "flush() cannot wait on the producer's event loop; use flushAsync()");
     }
     flushAsync().join();
+  }
+
+  @Override
+  public ClientMetrics metrics() {
+    return runtime.meters();
   }
 
   @Override

@@ -41,7 +41,7 @@ final class PartitionLane {
 
   private final TopicPartition partition;
   private final BatchRules rules;
-  private final MemoryBudget budget;
+  private final SendLedger ledger;
   private final Deque<ProducerBatch> waiting = new ArrayDeque<>();
   private final List<ProducerBatch> inFlight = new ArrayList<>();
   private final SequenceChain chain = new SequenceChain();
@@ -71,10 +71,10 @@ final class PartitionLane {
       long deliveryNanos,
       int maxInFlight) {}
 
-  PartitionLane(TopicPartition partition, BatchRules rules, MemoryBudget budget) {
+  PartitionLane(TopicPartition partition, BatchRules rules, SendLedger ledger) {
     this.partition = partition;
     this.rules = rules;
-    this.budget = budget;
+    this.ledger = ledger;
   }
 
   TopicPartition partition() {
@@ -245,7 +245,7 @@ final class PartitionLane {
   void succeeded(ProducerBatch batch, long baseOffset, long appendTime) {
     inFlight.remove(batch);
     largestAcceptedBytes = Math.max(largestAcceptedBytes, batch.sizeInBytes());
-    batch.succeed(baseOffset, appendTime, budget);
+    batch.succeed(baseOffset, appendTime, ledger);
   }
 
   /**
@@ -271,7 +271,7 @@ final class PartitionLane {
     }
     boolean isOver = batch.hasEnded() || isExpired(batch, nowNanos + backoffNanos);
     switch (verdict) {
-      case SUCCEED, SUCCEED_WITHOUT_OFFSET -> batch.succeed(-1, -1, budget);
+      case SUCCEED, SUCCEED_WITHOUT_OFFSET -> batch.succeed(-1, -1, ledger);
       case RETRY, OUT_OF_SEQUENCE -> {
         if (isOver) {
           endBadly(batch, error, reason);
@@ -350,14 +350,14 @@ final class PartitionLane {
     for (ProducerBatch batch : inFlight) {
       if (isExpired(batch, nowNanos)) {
         batch.noteUnknownOutcome();
-        batch.fail(expiry(batch), budget);
+        batch.fail(expiry(batch), ledger);
         recovering = true; // a batch sent behind it would probably fail with it
       }
     }
     while (!waiting.isEmpty() && isExpired(waiting.getFirst(), nowNanos)) {
       ProducerBatch batch = waiting.removeFirst();
       noteEnd(batch);
-      batch.fail(expiry(batch), budget);
+      batch.fail(expiry(batch), ledger);
     }
   }
 
@@ -407,7 +407,7 @@ final class PartitionLane {
                 + batch.attempts()
                 + (batch.attempts() == 1 ? " attempt: " : " attempts: ")
                 + reason),
-        budget);
+        ledger);
   }
 
   private void noteEnd(ProducerBatch batch) {
@@ -445,7 +445,7 @@ final class PartitionLane {
                     + " failed, and it is unknown whether these "
                     + batch.recordCount()
                     + " records were written; sending them again could write duplicates"),
-            budget);
+            ledger);
       } else if (batch.isNumbered()) {
         batch.loseNumber();
       }
@@ -469,7 +469,7 @@ final class PartitionLane {
   /** Fails all batches, because the producer is closed or its transaction is aborted. */
   void failAll(MillraceException reason) {
     for (ProducerBatch batch : unfinished()) {
-      batch.fail(reason, budget);
+      batch.fail(reason, ledger);
     }
     waiting.clear();
     inFlight.clear();

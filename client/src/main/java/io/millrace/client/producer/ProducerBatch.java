@@ -231,12 +231,12 @@ final class ProducerBatch {
    * @param baseOffset -1 when unknown
    * @param appendTime -1 when records keep their own timestamps
    */
-  void succeed(long baseOffset, long appendTime, MemoryBudget budget) {
+  void succeed(long baseOffset, long appendTime, SendLedger ledger) {
     if (ended) {
       return;
     }
     ended = true;
-    budget.release(reservedBytes); // all at once, so that a waiting sender is woken only once
+    ledger.acknowledged(this, reservedBytes);
     for (int i = 0; i < records.size(); i++) {
       PendingRecord record = records.get(i);
       long offset = baseOffset < 0 ? -1 : baseOffset + i;
@@ -247,12 +247,12 @@ final class ProducerBatch {
     done.complete(null);
   }
 
-  void fail(MillraceException failure, MemoryBudget budget) {
+  void fail(MillraceException failure, SendLedger ledger) {
     if (ended) {
       return;
     }
     ended = true;
-    budget.release(reservedBytes);
+    ledger.failed(records.size(), reservedBytes);
     for (PendingRecord record : records) {
       Ends.fail(record, failure);
     }

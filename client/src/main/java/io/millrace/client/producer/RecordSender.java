@@ -46,7 +46,7 @@ final class RecordSender {
   private final ProducerConfig config;
   private final ClusterClient cluster;
   private final EventLoop loop;
-  private final MemoryBudget budget;
+  private final SendLedger ledger;
   private final SplittableRandom random;
   private final BatchRules rules;
   private final @Nullable TransactionSession transactions;
@@ -66,11 +66,11 @@ final class RecordSender {
   private long roundNanos;
 
   RecordSender(
-      ProducerConfig config, ClusterClient cluster, MemoryBudget budget, SplittableRandom random) {
+      ProducerConfig config, ClusterClient cluster, SendLedger ledger, SplittableRandom random) {
     this.config = config;
     this.cluster = cluster;
     this.loop = cluster.loop();
-    this.budget = budget;
+    this.ledger = ledger;
     this.random = random;
     this.rules =
         new BatchRules(
@@ -203,7 +203,7 @@ final class RecordSender {
   }
 
   private boolean hurry() {
-    return flushes > 0 || budget.isContended();
+    return flushes > 0 || ledger.budget().isContended();
   }
 
   private boolean sendOneRound() {
@@ -274,6 +274,7 @@ final class RecordSender {
       ProducerBatch batch = lane.take();
       if (batch != null) {
         batches.put(lane.partition(), batch);
+        ledger.attempted(batch);
         bytes += batch.bytes().sizeInBytes();
         TopicRouter router = routers.get(lane.partition().topic());
         if (router != null) {
@@ -374,7 +375,7 @@ final class RecordSender {
     Map<Integer, PartitionLane> ofTopic = lanes.computeIfAbsent(topic, name -> new HashMap<>());
     PartitionLane lane = ofTopic.get(partition);
     if (lane == null) {
-      lane = new PartitionLane(new TopicPartition(topic, partition), rules, budget);
+      lane = new PartitionLane(new TopicPartition(topic, partition), rules, ledger);
       ofTopic.put(partition, lane);
     }
     return lane;
@@ -464,7 +465,7 @@ final class RecordSender {
 
     @Override
     public void refuse(PendingRecord record, MillraceException reason) {
-      budget.release(record.reservedBytes);
+      ledger.failed(1, record.reservedBytes);
       Ends.fail(record, reason);
       if (reason.error() == ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
         cluster.refresh(); // the permission may have been granted since

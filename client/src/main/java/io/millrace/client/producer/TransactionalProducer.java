@@ -1,11 +1,11 @@
 package io.millrace.client.producer;
 
+import io.millrace.client.ClientMetrics;
 import io.millrace.client.Producer;
 import io.millrace.client.ProducerConfig;
 import io.millrace.client.ProducerRecord;
 import io.millrace.client.RecordMetadata;
 import io.millrace.client.SendCallback;
-import io.millrace.client.Serializer;
 import io.millrace.client.Transaction;
 import io.millrace.client.TransactionAbortedException;
 import io.millrace.client.TransactionBody;
@@ -36,9 +36,8 @@ public final class TransactionalProducer<K, V> implements Producer<K, V> {
   }
 
   /** Starts the loop and registers the transactional id in the background. */
-  public static <K, V> Producer<K, V> start(
-      ProducerConfig config, Serializer<K> keys, Serializer<V> values) {
-    return new TransactionalProducer<>(BatchingProducer.start(config, keys, values));
+  public static <K, V> Producer<K, V> start(ProducerConfig config, RecordEncoder<K, V> encoder) {
+    return new TransactionalProducer<>(BatchingProducer.start(config, encoder));
   }
 
   @Override
@@ -116,6 +115,11 @@ public final class TransactionalProducer<K, V> implements Producer<K, V> {
   @Override
   public void flush() {
     producer.flush();
+  }
+
+  @Override
+  public ClientMetrics metrics() {
+    return producer.metrics();
   }
 
   @Override

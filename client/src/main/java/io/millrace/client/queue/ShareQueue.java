@@ -1,11 +1,12 @@
 package io.millrace.client.queue;
 
 import io.millrace.client.Admin;
+import io.millrace.client.ClientMetrics;
 import io.millrace.client.ConfigChange;
 import io.millrace.client.ConfigEntry;
 import io.millrace.client.ConfigResource;
 import io.millrace.client.ConsumerRecord;
-import io.millrace.client.Deserializer;
+import io.millrace.client.Metric;
 import io.millrace.client.MillraceException;
 import io.millrace.client.Outcome;
 import io.millrace.client.Queue;
@@ -16,7 +17,11 @@ import io.millrace.client.TopicPartition;
 import io.millrace.client.admin.ClusterAdmin;
 import io.millrace.client.cluster.ClientRuntime;
 import io.millrace.client.consumer.RecordDecoder;
+import io.millrace.client.metrics.Meters;
 import io.millrace.client.network.Failures;
+import io.millrace.client.network.MeteredLinks;
+import io.millrace.client.network.NettyLinks;
+import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.IdleThreadExecutor;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
@@ -37,14 +42,21 @@ public final class ShareQueue<K, V> implements Queue<K, V> {
   private static final String OFFSET_RESET = "share.auto.offset.reset";
 
   private final QueueConfig config;
+  private final Meters meters;
   private final RecordDecoder<K, V> decoder;
   private final AtomicBoolean started = new AtomicBoolean();
   private final CompletableFuture<Void> stopRequested = new CompletableFuture<>();
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
-  public ShareQueue(QueueConfig config, Deserializer<K> keys, Deserializer<V> values) {
+  public ShareQueue(QueueConfig config, RecordDecoder<K, V> decoder) {
     this.config = config;
-    this.decoder = new RecordDecoder<>(keys, values);
+    this.meters = new Meters(config.client().clientId(), Clock.system());
+    meters.declare(
+        Metric.RECORDS_CONSUMED,
+        Metric.FETCH_LATENCY,
+        Metric.HANDLER_LATENCY,
+        Metric.HANDLER_ERRORS);
+    this.decoder = decoder;
   }
 
   @Override
@@ -68,8 +80,15 @@ public final class ShareQueue<K, V> implements Queue<K, V> {
     return started.get() ? stopped.copy() : stopRequested.copy();
   }
 
+  @Override
+  public ClientMetrics metrics() {
+    return meters;
+  }
+
   private void run(QueueHandler.WithOutcome<K, V> handler) {
-    ClientRuntime runtime = ClientRuntime.start(config.client(), false);
+    // The queue has its own meters, because they are read before a runtime exists.
+    var links = new MeteredLinks(NettyLinks.shared(config.client()), meters);
+    ClientRuntime runtime = ClientRuntime.start(config.client(), links, false);
     Receiver receiver =
         new Receiver(
             config,
@@ -92,8 +111,10 @@ public final class ShareQueue<K, V> implements Queue<K, V> {
 
   private Outcome handle(Delivery delivery, QueueHandler.WithOutcome<K, V> handler) {
     TopicPartition partition = new TopicPartition(config.topic(), delivery.partition().index());
+    long start = meters.now();
     try {
       ConsumerRecord<K, V> record = decoder.decode(partition, delivery.batch(), delivery.record());
+      meters.count(Metric.RECORDS_CONSUMED, 1);
       return Objects.requireNonNull(
           handler.handle(new QueueMessage<>(record, delivery.count())),
           "the handler returned null");
@@ -104,7 +125,10 @@ public final class ShareQueue<K, V> implements Queue<K, V> {
           delivery.record().offset(),
           delivery.count(),
           failure);
+      meters.count(Metric.HANDLER_ERRORS, 1);
       return Outcome.RELEASE;
+    } finally {
+      meters.timeSince(Metric.HANDLER_LATENCY, start);
     }
   }
 

@@ -80,8 +80,7 @@ final class GroupHarness {
         PrefetchingConsumer.started(
             new PrefetchingConsumer<>(
                 config,
-                Deserializers.string(),
-                Deserializers.string(),
+                new RecordDecoder<>(Deserializers.string(), Deserializers.string()),
                 runtime,
                 new SimulatedEventQueue(loop))),
         runtime);

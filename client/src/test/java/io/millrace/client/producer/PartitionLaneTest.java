@@ -4,8 +4,10 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.TopicPartition;
+import io.millrace.client.metrics.Meters;
 import io.millrace.client.producer.PartitionLane.BatchRules;
 import io.millrace.client.producer.ProducerIdentity.Identity;
+import io.millrace.concurrent.Clock;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.Compression;
 import java.util.ArrayList;
@@ -20,13 +22,13 @@ class PartitionLaneTest {
       new PartitionLane(
           new TopicPartition("orders", 0),
           new BatchRules(false, false, Compression.NONE, 1_000, 8_000, 0, DELIVERY_NANOS, 5),
-          new MemoryBudget(1 << 20, () -> {}));
+          new SendLedger(new MemoryBudget(1 << 20, () -> {}), new Meters("test", Clock.system())));
 
   private final PartitionLane idempotent =
       new PartitionLane(
           new TopicPartition("orders", 0),
           new BatchRules(true, false, Compression.NONE, 1_000, 1_000, 0, DELIVERY_NANOS, 5),
-          new MemoryBudget(1 << 20, () -> {}));
+          new SendLedger(new MemoryBudget(1 << 20, () -> {}), new Meters("test", Clock.system())));
 
   private static PendingRecord record(long nanos) {
     return new PendingRecord("orders", 0, 0, null, new byte[1], List.of(), 0, nanos, null);
@@ -91,7 +93,8 @@ class PartitionLaneTest {
         new PartitionLane(
             new TopicPartition("orders", 0),
             new BatchRules(true, false, Compression.NONE, 1_000, 8_000, 500, DELIVERY_NANOS, 5),
-            new MemoryBudget(1 << 20, () -> {}));
+            new SendLedger(
+                new MemoryBudget(1 << 20, () -> {}), new Meters("test", Clock.system())));
     growing.begin(new Identity(7, (short) 0));
     while (!growing.append(record(0), 0)) {
       assertThat(growing.readyAtNanos(false)).isEqualTo(500);

@@ -6,6 +6,7 @@ import io.millrace.client.Producer;
 import io.millrace.client.ProducerConfig;
 import io.millrace.client.Serializers;
 import io.millrace.client.cluster.ClusterClient;
+import io.millrace.client.metrics.Meters;
 import io.millrace.client.simulated.FakeBrokers;
 import io.millrace.client.simulated.ScriptedLinks;
 import io.millrace.client.simulated.SimulatedClient;
@@ -73,7 +74,10 @@ class RecordSenderTest {
             .config();
     RecordSender sender =
         new RecordSender(
-            config, cluster, new MemoryBudget(1 << 20, () -> {}), new SplittableRandom(1));
+            config,
+            cluster,
+            new SendLedger(new MemoryBudget(1 << 20, () -> {}), new Meters("test", Clock.system())),
+            new SplittableRandom(1));
     sender.start();
     return sender;
   }
