@@ -36,6 +36,7 @@ public final class HeapBudget {
   private final BudgetUsers users;
   private final AtomicLong used = new AtomicLong();
   private final AtomicLong refused = new AtomicLong();
+  private final AtomicLong warnings = new AtomicLong();
   private final AtomicBoolean warned = new AtomicBoolean();
 
   public HeapBudget(String name, long limitBytes) {
@@ -166,13 +167,18 @@ public final class HeapBudget {
     if (total <= limit / 2) {
       // Far below the warning level, so that use around that level does not fill the log.
       warned.set(false);
-    } else if (total >= limit - limit / 5 && warned.compareAndSet(false, true)) {
+    } else if (total >= limit - limit / 5 && warned.compareAndSet(false, true) && isWarningDue()) {
       log()
           .warn(
               "memory budget is at least 80% full: budget={} usedBytes={} limitBytes={} largestUser={};"
                   + " raise MILLRACE_HEAP or see docs/limits.md",
               name, total, limit, largestName());
     }
+  }
+
+  /** Each large message can fill the budgets for reads and responses, so warnings become rarer. */
+  private boolean isWarningDue() {
+    return Long.bitCount(warnings.incrementAndGet()) == 1;
   }
 
   /** Charges a user for bytes that are counted separately. */

@@ -181,6 +181,11 @@ public final class ReadMemory {
       return IndexedBatch.of(batch, open(batch));
     }
 
+    /** What the failed {@link #take} needed in all; 0 once that is granted. */
+    public long wanted() {
+      return wanted;
+    }
+
     public long taken() {
       return taken;
     }

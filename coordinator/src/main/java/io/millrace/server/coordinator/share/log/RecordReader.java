@@ -14,7 +14,9 @@ import io.millrace.server.coordinator.share.partition.DeliveryRules;
 import io.millrace.server.coordinator.share.partition.Scan;
 import io.millrace.server.coordinator.share.state.OffsetRange;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
@@ -35,6 +37,8 @@ public final class RecordReader {
   /** Each range may require decompressing a separate batch. */
   private static final int MAX_RANGES_TO_SELECT_AT_ONCE = 16;
 
+  private static final int MAX_KNOWN_NEEDS = 1_000;
+
   // 64-bit FNV-1a
   private static final long HASH_START = 0xcbf29ce484222325L;
   private static final long HASH_PRIME = 0x100000001b3L;
@@ -45,6 +49,13 @@ public final class RecordReader {
   private final OpenBatches openBatches;
   private final EventLoop loop;
   private final ReadMemory memory;
+
+  /**
+   * The memory that selections lacked, by their first offset. The next fetch gets in line for it at
+   * once, because finding the size of a batch can mean reading and checking all of it.
+   */
+  private final Map<Long, Long> knownNeeds = new HashMap<>(0);
+
   private boolean closed;
 
   /** From the last batch seen. Used only to size reads and buffers, so races are harmless. */
@@ -80,7 +91,27 @@ public final class RecordReader {
 
   /** The same. Fails with a {@link ShortageException} when it may wait for memory no longer. */
   public CompletableFuture<Selection> select(List<OffsetRange> offsets, ReadLimits limits) {
-    return reserved(limits.mayWait(), lease -> select(offsets, limits, lease));
+    long first = offsets.isEmpty() ? -1 : offsets.get(0).from();
+    return reserved(
+        limits.mayWait(),
+        lease -> {
+          long need = knownNeeds.getOrDefault(first, 0L);
+          lease.take(need);
+          lease.giveBack(need);
+          return select(offsets, limits, lease)
+              .whenComplete((selection, failure) -> noteNeed(first, lease.wanted()));
+        });
+  }
+
+  private void noteNeed(long offset, long bytes) {
+    if (knownNeeds.size() == MAX_KNOWN_NEEDS) {
+      knownNeeds.clear();
+    }
+    if (bytes == 0) {
+      knownNeeds.remove(offset);
+    } else {
+      knownNeeds.put(offset, bytes);
+    }
   }
 
   private CompletableFuture<Selection> select(
