@@ -6,6 +6,8 @@ ARG BASE=eclipse-temurin:17-jre
 FROM maven:3.9-eclipse-temurin-17 AS build
 WORKDIR /source
 COPY . .
+# For "millrace --version", because .git is not copied: --build-arg MILLRACE_COMMIT=$(git rev-parse --short=8 HEAD)
+ARG MILLRACE_COMMIT
 RUN ./millrace --version && deploy/image/stage /millrace
 # Kafka Connect and these plugins are part of the image, so that a worker needs no download.
 ARG CONNECT_PLUGINS="postgres mirror"

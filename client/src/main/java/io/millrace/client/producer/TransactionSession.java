@@ -15,6 +15,7 @@ import io.millrace.client.network.PassingFailure;
 import io.millrace.client.producer.ProducerIdentity.Identity;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.SoftwareVersion;
 import io.millrace.protocol.message.AddOffsetsToTxnRequest;
 import io.millrace.protocol.message.AddOffsetsToTxnResponse;
 import io.millrace.protocol.message.AddPartitionsToTxnResponse;
@@ -147,7 +148,7 @@ final class TransactionSession implements IdentitySource {
     ApiVersionsRequest request =
         ApiVersionsRequest.builder()
             .clientSoftwareName("millrace")
-            .clientSoftwareVersion("1.0.0")
+            .clientSoftwareVersion(SoftwareVersion.CURRENT)
             .build();
     return coordinators
         .send(transactionalId, request, Short.MAX_VALUE, requestNanos())

@@ -1,5 +1,6 @@
 package io.millrace.protocol.network;
 
+import io.millrace.protocol.SoftwareVersion;
 import io.millrace.protocol.codec.FrameLimits;
 import io.millrace.protocol.security.SecuritySettings;
 import java.time.Duration;
@@ -64,7 +65,7 @@ public record ConnectionConfig(
         FrameLimits.DEFAULT.withMaxFrameBytes(Integer.MAX_VALUE - 8),
         false,
         "millrace",
-        "1.0.0");
+        SoftwareVersion.CURRENT);
   }
 
   public ConnectionConfig withConnectTimeout(Duration timeout) {

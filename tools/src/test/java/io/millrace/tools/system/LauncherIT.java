@@ -35,7 +35,8 @@ final class LauncherIT {
 
   @Test
   void version_isThatOfTheBuild() throws Exception {
-    assertThat(run(home, "--version")).matches("(?s)millrace \\d+\\.\\d+\\S*, Java \\d+.*");
+    assertThat(run(home, "--version"))
+        .matches("(?s)millrace \\d+\\.\\d+\\S*, Java \\d+\\S*, commit \\S+\\s*");
   }
 
   @Test
