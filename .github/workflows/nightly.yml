@@ -1,0 +1,61 @@
+name: Nightly
+
+# CI uses fixed seeds, so that its result repeats. These jobs search for new failures.
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  seeds:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: >
+          mvn test -Dquickly -Dsurefire.failIfNoSpecifiedTests=false
+          -Dtest='*SimulationTest,*PropertyTest,QuorumFaultsTest'
+          -Dmillrace.seed=${{ github.run_number }}000 -Dmillrace.seeds=1000
+
+  fuzz:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: mvn test -Dquickly -Dsurefire.failIfNoSpecifiedTests=false -Dtest='*FuzzTest' -Dmillrace.fuzz=60
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: failing-inputs
+          path: "**/target/fuzz"
+
+  chaos:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        options: ["--rounds 3", "--tiered"]
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq python3-confluent-kafka python3-fusepy iproute2 nftables
+      - run: ./millrace --version
+      - run: sudo --preserve-env=JAVA_HOME chaos/run ${{ matrix.options }} --seed ${{ github.run_number }}
