@@ -50,7 +50,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The permissions of every API, in each of its versions. */
+/**
+ * The permissions of every API of Kafka, in each of its versions. See also {@link PrivateApisTest}.
+ */
 class PermissionsTest {
   private static final String DEAD_LETTERS = "dlq.orders";
   private static final int LAST = Short.MAX_VALUE;

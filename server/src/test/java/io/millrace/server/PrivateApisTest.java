@@ -7,17 +7,22 @@ import io.millrace.concurrent.ManualClock;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.RequiredPermission;
+import io.millrace.protocol.codec.FrameLimits;
 import io.millrace.protocol.legacy.LegacyForm;
 import io.millrace.protocol.legacy.LegacyForms;
 import io.millrace.protocol.message.ActForUserRequest;
 import io.millrace.protocol.message.ApiVersionsRequest;
 import io.millrace.protocol.message.ApiVersionsResponse;
+import io.millrace.protocol.message.DescribeTiersRequest;
 import io.millrace.protocol.message.PrivateRequest;
 import io.millrace.protocol.message.PrivateResponse;
 import io.millrace.protocol.message.ReadMetadataChangesRequest;
 import io.millrace.protocol.message.ReadMetadataChangesResponse;
 import io.millrace.protocol.message.VoteRequest;
 import io.millrace.protocol.network.Connection;
+import io.millrace.protocol.network.ConnectionConfig;
 import io.millrace.server.acl.AccessControl;
 import io.millrace.server.acl.Authorizer;
 import io.millrace.server.handler.Route;
@@ -25,13 +30,16 @@ import io.millrace.server.handler.access.GuardedDispatcher;
 import io.millrace.server.handler.access.Guards;
 import io.millrace.server.identity.AuditLog;
 import io.millrace.server.network.Reply;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -42,7 +50,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The rules for all of Millrace's own APIs. Their permissions are in {@link PermissionsTest}. */
+/** The rules for all of Millrace's own APIs. */
 class PrivateApisTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static GuardedNode broker;
@@ -77,6 +85,44 @@ class PrivateApisTest {
       assertThat(error.name()).endsWith("AUTHORIZATION_FAILED");
       assertThat(answer).isEqualTo(request.failed(error, answer.errorMessage()));
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("privateApis")
+  void keyAndPermissions_areThoseOfTheManual(ApiKey api) throws IOException {
+    var request = (PrivateRequest) broker.request(api, api.highestVersion(), Map.of());
+    StringJoiner needs = new StringJoiner(", ").setEmptyValue("a super user");
+    RequiredPermission.of(request)
+        .forEach(
+            one -> needs.add(one.operation().title() + " on " + one.resource().type().title()));
+
+    assertThat(Files.readString(Path.of("..", "docs", "protocol.md")))
+        .contains("| " + api.id() + " | " + api.apiName() + " | " + needs + " |");
+  }
+
+  @Test
+  void permissionOnATopic_isEnough_andOnlyForThatTopic() {
+    broker.grant(GuardedNode.topic(AclOperation.DESCRIBE));
+    var request = DescribeTiersRequest.builder();
+
+    assertThat(answersToAllForms(request.topic(GuardedNode.TOPIC).build()))
+        .extracting(PrivateResponse::errorCode)
+        .containsOnly(ErrorCode.NONE.code());
+    assertThat(answersToAllForms(request.topic("other").build()))
+        .extracting(PrivateResponse::errorCode)
+        .containsOnly(ErrorCode.TOPIC_AUTHORIZATION_FAILED.code());
+  }
+
+  /** The anonymous user is a super user of this node, so the guard alone would let it pass. */
+  @Test
+  void oldProbeBeforeTheLogin_getsOnlyTheVersions() {
+    var prober =
+        new ConnectionConfig("test", TIMEOUT, 1, FrameLimits.DEFAULT, false, "millrace-probe", "1");
+
+    Connection connection =
+        TestNodes.await(broker.connect(broker.node.listeners().get(1).port(), prober));
+
+    assertThat(connection.versions().range(ApiKey.SASL_HANDSHAKE)).isNotNull();
   }
 
   @Test
