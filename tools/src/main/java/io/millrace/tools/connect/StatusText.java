@@ -82,8 +82,8 @@ final class StatusText {
           + Presets.REQUEST_BYTES
           + "=BYTES";
     }
-    if (part.cause().contains("no longer available on the server")) {
-      return "Changes are lost. To read the tables again: millrace connectors offsets "
+    if (part.cause().contains("is trying to read change stream")) {
+      return "The database no longer has the changes that come next. To read the tables again: millrace connectors offsets "
           + ShellWord.of(part.name())
           + " --reset --execute";
     }

@@ -94,11 +94,29 @@ class TableFaultsIT {
   }
 
   @Test
+  void sourceBehindAnOpenTransaction_isFailedUntilThatEnds() throws IOException {
+    createWithCopy("blocked");
+    Process session = shop.database.psql().start();
+    try (var input = session.outputWriter(UTF_8)) {
+      input.write("BEGIN; SELECT txid_current();\n");
+      input.flush();
+      assertThat(session.inputReader(UTF_8).readLine()).containsOnlyDigits();
+      assertOk(shop.source("blocked", "blocked", "--wait-s 0"));
+
+      shop.worker.awaitFailure("waits for older transactions");
+    }
+
+    shop.awaitSnapshot("blocked");
+    shop.await(() -> shop.worker.run("connectors list").code(), ExitCode.OK);
+  }
+
+  @Test
   void refusedRecords_stopTheirTasksAndAreNamed() throws IOException {
     createWithCopy("docs");
     shop.sql(
         """
         INSERT INTO docs SELECT n, 'a' FROM generate_series(3, 30) n; INSERT INTO docs VALUES (31, repeat('x', 50000));
+        INSERT INTO docs SELECT generate_series(32, 60);
         ALTER TABLE docs_copy DROP CONSTRAINT docs_copy_pkey, ADD CHECK (id <> 2)
         """);
     Ended source =

@@ -47,13 +47,19 @@ final class Supervisor {
   void check(long nowSeconds) {
     List<Part> parts =
         api.statuses().stream()
-            .flatMap(ConnectorStatus::parts)
+            .flatMap(Supervisor::partsOf)
             .filter(part -> part.worker().equals(workerId))
             .toList();
     Set<String> titles = titles(parts.stream());
     lastStates.keySet().retainAll(titles);
     upgraded.retainAll(titles);
     rule.retain(titles);
+    // A task that has just started must not inherit the problem that delayed it.
+    parts.stream()
+        .filter(
+            part ->
+                part.state().equals("RUNNING") && !"RUNNING".equals(lastStates.get(part.title())))
+        .forEach(part -> watches.remove(part.title()));
     watches.keySet().retainAll(titles(parts.stream().filter(Supervisor::isAlive)));
     Set<String> due =
         schedule.due(titles(parts.stream().filter(Supervisor::awaitsRestart)), nowSeconds);
@@ -81,9 +87,18 @@ final class Supervisor {
     }
   }
 
+  /** A task has no status until it has started, and it can hang before that. */
+  private static Stream<Part> partsOf(ConnectorStatus status) {
+    return status.state().equals("NO_TASKS")
+        ? Stream.of(
+            status.connector(),
+            new Part(status.name(), 0, "STARTING", status.connector().worker(), ""))
+        : status.parts();
+  }
+
   /** Whether this is a task that runs, even if it is shown as failed. */
   private static boolean isAlive(Part part) {
-    return part.task() >= 0 && (part.state().equals("RUNNING") || part.isStalled());
+    return part.task() >= 0 && (part.state().matches("STARTING|RUNNING") || part.isStalled());
   }
 
   private static boolean awaitsRestart(Part part) {
@@ -106,7 +121,9 @@ final class Supervisor {
       }
     } else if (task.isStalled() && isUnchanged(task)) {
       runtime.markRunning(task);
-    } else if (!upgraded.contains(task.title()) && SourceUpgrade.apply(api, task.name())) {
+    } else if (task.state().equals("RUNNING")
+        && !upgraded.contains(task.title())
+        && SourceUpgrade.apply(api, task.name())) {
       upgraded.add(task.title());
     }
   }
@@ -142,7 +159,7 @@ final class Supervisor {
 
   /** Checks take time, in which a task can fail, pause or restart. */
   private boolean isUnchanged(Part part) {
-    return api.status(part.name()).stream().flatMap(ConnectorStatus::parts).anyMatch(part::equals);
+    return api.status(part.name()).stream().flatMap(Supervisor::partsOf).anyMatch(part::equals);
   }
 
   private Optional<String> databaseProblem(String connector) {
@@ -172,10 +189,10 @@ final class Supervisor {
   }
 
   private void fail(Part part, String cause) {
-    LOG.warn("{} cannot run, will try again: {}", part.title(), cause);
+    LOG.warn("{} cannot go on: {}", part.title(), cause);
     // It may have been stopped, deleted or moved meanwhile.
     if (api.status(part.name()).stream()
-        .flatMap(ConnectorStatus::parts)
+        .flatMap(Supervisor::partsOf)
         .anyMatch(now -> now.task() == part.task() && now.worker().equals(workerId))) {
       runtime.markFailed(part, cause);
     }
