@@ -65,7 +65,7 @@ class TableCopyIT {
    */
   record Original(String name, String definition) {
     String copy() {
-      return "copies." + name.replaceFirst("^(\\w+|\"[^\"]+\")\\.\n", "");
+      return "copies." + name.replaceFirst("^(\\w+|\"[^\"]+\")\\.", "");
     }
   }
 
@@ -275,7 +275,7 @@ class TableCopyIT {
   @ValueSource(
       strings = {
         "INSERT INTO changes SELECT n, n FROM generate_series(1, 3000) n",
-        "COPY changes FROM STDIN;\n-1\tx\n-2\ty\n\\.",
+        "COPY changes FROM STDIN;\n-1\tx\n-2\ty\n\\.\n",
         "UPDATE changes SET v = NULL WHERE id = 1",
         "UPDATE changes SET id = id + 5000 WHERE id > 2900",
         "UPDATE changes SET v = 't' WHERE id = 2; UPDATE changes SET v = 2 WHERE id = 3; UPDATE changes SET v = 3 WHERE id = 2",
