@@ -51,6 +51,13 @@ public final class PostgresSinkTask extends SinkTask {
   public void start(Map<String, String> given) {
     settings = given;
     config = SinkConfig.of(given);
+    // Otherwise a database that is down would not show until a record comes.
+    JdbcProbe.ofResolved(given)
+        .problem()
+        .ifPresent(
+            problem -> {
+              throw new ConnectException("connection.url: " + problem);
+            });
   }
 
   @Override
