@@ -19,10 +19,10 @@
       <groupId>io.millrace</groupId>
       <artifactId>millrace-log-engine</artifactId>
     </dependency>
-    <!-- The JDK's HTTP client replaces the SDK's default ones, which would bring a second Netty. -->
+    <!-- Unlike the JDK's HTTP client, this one can abort a TLS connection on which a write is blocked. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
-      <artifactId>url-connection-client</artifactId>
+      <artifactId>apache5-client</artifactId>
       <version>${aws.version}</version>
     </dependency>
     <dependency>
@@ -37,10 +37,6 @@
         <exclusion>
           <groupId>software.amazon.awssdk</groupId>
           <artifactId>apache-client</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>apache5-client</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
@@ -69,6 +65,11 @@
       <artifactId>millrace-log-engine</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

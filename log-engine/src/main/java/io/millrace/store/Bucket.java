@@ -26,6 +26,27 @@ public interface Bucket extends AutoCloseable {
   /** Begins an upload and discards it, to find out whether that is permitted. */
   void tryAbort(String key) throws IOException;
 
+  /**
+   * Names an object that is never deleted. A store that can be replaced by an empty one without an
+   * error, such as a mounted disk, fails its calls while that object is absent.
+   */
+  default void expect(String key) {}
+
+  /** Writes a small object with the calls that a large one needs. */
+  default void putInParts(String key, ObjectContent content) throws IOException {
+    put(key, content);
+  }
+
+  /**
+   * Finds properties of the store that need the operator's attention, and describes each in full
+   * sentences.
+   *
+   * @param key an object that was just written
+   */
+  default List<String> warnings(String key) throws IOException {
+    return List.of();
+  }
+
   @Override
   default void close() {}
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps each object in a file. An upload is written to a staging directory and then renamed, so
@@ -40,9 +41,23 @@ public final class DirectoryBucket implements Bucket {
   private static final int FLUSH_BYTES = 4 * COPY_BYTES;
 
   private final Path root;
+  private volatile @Nullable String expectedKey;
 
   public DirectoryBucket(Path root) {
     this.root = root.toAbsolutePath().normalize();
+  }
+
+  @Override
+  public void expect(String key) {
+    expectedKey = key;
+  }
+
+  private void requireMounted() throws StoreException {
+    String key = expectedKey;
+    if (key != null && !Files.exists(pathOf(key))) {
+      throw new StoreException(
+          StoreException.Kind.FAILED, root + " lacks " + key + "; check that its disk is mounted");
+    }
   }
 
   @Override
@@ -51,6 +66,8 @@ public final class DirectoryBucket implements Bucket {
     Path upload = beginUpload();
     try {
       write(upload, content);
+      // If the disk comes or goes after this check, the rename does not find the staged file.
+      requireMounted();
       try {
         publish(upload, target);
       } catch (NoSuchFileException e) {
@@ -69,6 +86,7 @@ public final class DirectoryBucket implements Bucket {
   }
 
   private Path beginUpload() throws IOException {
+    requireMounted();
     Path uploads = root.resolve(UPLOADS);
     if (!Files.isDirectory(uploads)) {
       DurableFiles.createDirectories(uploads);
@@ -119,6 +137,7 @@ public final class DirectoryBucket implements Bucket {
     try {
       return FileChannel.open(pathOf(key));
     } catch (NoSuchFileException e) {
+      requireMounted();
       // An empty root may be an unmounted disk, so it does not prove that the object is missing.
       throw children(root).isEmpty()
           ? new StoreException(
@@ -143,8 +162,10 @@ public final class DirectoryBucket implements Bucket {
 
   @Override
   public List<ListedObject> list(String prefix, String after) throws IOException {
+    requireMounted();
     List<ListedObject> page = new ArrayList<>();
     collect(prefix.substring(0, prefix.lastIndexOf('/') + 1), prefix, after, page);
+    requireMounted();
     return page;
   }
 
@@ -190,6 +211,7 @@ public final class DirectoryBucket implements Bucket {
 
   @Override
   public void delete(List<String> keys) throws IOException {
+    requireMounted();
     for (String key : keys) {
       try {
         for (Path path = pathOf(key); !path.equals(root); path = requireNonNull(path.getParent())) {

@@ -25,6 +25,11 @@ public final class PooledStore implements ObjectStore, AutoCloseable {
   /** Runs on the store's thread just before each write or deletion, and throws to prevent it. */
   public interface WriteGuard {
     void check() throws IOException;
+
+    /** Runs instead of {@link #check} before a deletion. */
+    default void checkDeletion() throws IOException {
+      check();
+    }
   }
 
   /** Totals for one kind of call. A missing object does not count as an error. */
@@ -91,7 +96,7 @@ public final class PooledStore implements ObjectStore, AutoCloseable {
             smallCalls,
             Operation.DELETE,
             () -> {
-              guard.check();
+              guard.checkDeletion();
               bucket.delete(keys);
               return keys;
             })

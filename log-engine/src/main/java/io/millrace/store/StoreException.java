@@ -52,6 +52,14 @@ public final class StoreException extends IOException {
     return of(failure).kind == Kind.MISSING;
   }
 
+  /**
+   * Whether the store has answered, and the object is missing or damaged. Repeating the call will
+   * not help.
+   */
+  public static boolean isLost(Throwable failure) {
+    return isMissing(failure) || of(failure).kind == Kind.DAMAGED;
+  }
+
   public static StoreException missing(String key) {
     return new StoreException(Kind.MISSING, "object " + key + " does not exist");
   }

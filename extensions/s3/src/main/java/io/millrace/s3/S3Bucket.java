@@ -7,7 +7,9 @@ import io.millrace.store.ObjectContent;
 import io.millrace.store.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +20,6 @@ import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
-import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
-import software.amazon.awssdk.services.s3.model.S3Error;
 
 /** The objects under one prefix of an S3 bucket. */
 final class S3Bucket implements Bucket {
@@ -34,6 +34,7 @@ final class S3Bucket implements Bucket {
   private final S3Calls calls;
   private final String bucket;
   private final String root;
+  private final S3Deletions deletions;
 
   /**
    * When each upload id was first listed. Some stores, such as SeaweedFS, do not report when an
@@ -41,16 +42,22 @@ final class S3Bucket implements Bucket {
    */
   private final Map<String, Instant> firstSeen = new HashMap<>();
 
-  S3Bucket(BucketAddress address) {
+  S3Bucket(BucketAddress address, Duration callTimeout) {
     String path = address.url().getPath();
-    this.calls = new S3Calls(address);
+    this.calls = new S3Calls(address, callTimeout);
     this.bucket = address.url().getAuthority();
     this.root = path.isEmpty() ? "" : path.substring(1) + "/";
+    this.deletions = new S3Deletions(calls, bucket, root);
   }
 
   @Override
   public void put(String key, ObjectContent content) throws IOException {
     upload(key).send(content);
+  }
+
+  @Override
+  public void putInParts(String key, ObjectContent content) throws IOException {
+    upload(key).sendInParts(content);
   }
 
   @Override
@@ -149,50 +156,12 @@ final class S3Bucket implements Bucket {
 
   @Override
   public void delete(List<String> keys) throws IOException {
-    for (int from = 0; from < keys.size(); from += KEYS_PER_REQUEST) {
-      List<ObjectIdentifier> objects =
-          keys.subList(from, Math.min(keys.size(), from + KEYS_PER_REQUEST)).stream()
-              .map(key -> ObjectIdentifier.builder().key(root + key).build())
-              .toList();
-      // The request succeeds even if single deletions fail, so check the errors in the response.
-      List<S3Error> errors =
-          calls
-              .call(
-                  "s3:DeleteObject",
-                  keys.get(from),
-                  s3 ->
-                      s3.deleteObjects(
-                          request ->
-                              request
-                                  .bucket(bucket)
-                                  .delete(delete -> delete.objects(objects).quiet(true))))
-              .errors();
-      for (S3Error error : errors) {
-        if (!"NoSuchKey".equals(error.code())) {
-          throw calls.refusal(
-              "s3:DeleteObject",
-              error.key().substring(root.length()),
-              String.valueOf(error.code()),
-              null);
-        }
-      }
-    }
+    deletions.delete(keys);
   }
 
   @Override
   public synchronized int abortUploads(long beforeMillis) throws IOException {
-    List<MultipartUpload> unfinished =
-        calls.call(
-            "s3:ListBucketMultipartUploads",
-            "",
-            s3 ->
-                s3
-                    .listMultipartUploadsPaginator(list -> list.bucket(bucket).prefix(root))
-                    .uploads()
-                    .stream()
-                    .filter(upload -> isOurs(upload.key()))
-                    .limit(KEYS_PER_REQUEST)
-                    .toList());
+    List<MultipartUpload> unfinished = unfinishedUploads();
     firstSeen.keySet().retainAll(unfinished.stream().map(MultipartUpload::uploadId).toList());
     int aborted = 0;
     for (MultipartUpload upload : unfinished) {
@@ -208,6 +177,28 @@ final class S3Bucket implements Bucket {
     return aborted;
   }
 
+  /** Empty in a store that cannot list them. {@link #warnings} tells the operator about that. */
+  private List<MultipartUpload> unfinishedUploads() throws StoreException {
+    try {
+      return calls.call(
+          "s3:ListBucketMultipartUploads",
+          "",
+          s3 ->
+              s3
+                  .listMultipartUploadsPaginator(list -> list.bucket(bucket).prefix(root))
+                  .uploads()
+                  .stream()
+                  .filter(upload -> isOurs(upload.key()))
+                  .limit(KEYS_PER_REQUEST)
+                  .toList());
+    } catch (StoreException e) {
+      if (S3Calls.isUnsupported(e)) {
+        return List.of();
+      }
+      throw e;
+    }
+  }
+
   /**
    * Whether Millrace uses this key. Other programs may upload to the same bucket, which matters
    * most when the prefix is empty.
@@ -220,6 +211,36 @@ final class S3Bucket implements Bucket {
   public void tryAbort(String key) throws IOException {
     S3Upload upload = upload(key);
     upload.abort(upload.begin());
+  }
+
+  @Override
+  public List<String> warnings(String key) throws IOException {
+    List<String> warnings = new ArrayList<>();
+    // Unlike GetBucketVersioning, this needs no further permission.
+    String version =
+        calls
+            .call(
+                "s3:GetObject",
+                key,
+                s3 -> s3.headObject(head -> head.bucket(bucket).key(root + key)))
+            .versionId();
+    if (version != null && !version.equals("null")) {
+      warnings.add(
+          "The bucket keeps versions, so deleted records stay in it, and cluster/heartbeat gets about 35,000 versions a day."
+              + " Add a lifecycle rule that expires noncurrent versions. If the store limits the versions of an object, turn versioning off.");
+    }
+    S3Upload upload = upload(key);
+    String id = upload.begin();
+    try {
+      if (unfinishedUploads().stream().noneMatch(listed -> listed.key().equals(root + key))) {
+        warnings.add(
+            "The store does not list unfinished uploads by prefix, so the nodes cannot remove those that a crash leaves."
+                + " MinIO removes them itself after a day. In other stores, add a lifecycle rule that aborts them.");
+      }
+    } finally {
+      upload.abort(id);
+    }
+    return warnings;
   }
 
   private S3Upload upload(String key) {

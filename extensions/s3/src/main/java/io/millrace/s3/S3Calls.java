@@ -3,6 +3,7 @@ package io.millrace.s3;
 import io.millrace.store.BucketAddress;
 import io.millrace.store.StoreException;
 import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.time.Duration;
 import java.util.function.Function;
@@ -11,7 +12,7 @@ import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.retries.api.BackoffStrategy;
 import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
@@ -24,15 +25,21 @@ final class S3Calls implements AutoCloseable {
   private static final int ATTEMPTS = 6;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(20);
-  private static final Duration CALL_TIMEOUT = Duration.ofMinutes(2);
+
+  /** More than a node can have threads for the store, so that no call waits for a connection. */
+  private static final int MAX_CONNECTIONS = 512;
 
   private final BucketAddress address;
+  private final Duration callTimeout;
   private volatile @Nullable S3Client client;
 
-  S3Calls(BucketAddress address) {
+  /**
+   * @param callTimeout ends a request and its retries, even if the store has stopped reading or
+   *     answers very slowly
+   */
+  S3Calls(BucketAddress address, Duration callTimeout) {
     this.address = address;
-    // The JDK keeps only five idle connections, so most downloads would begin with a TLS handshake.
-    System.getProperties().putIfAbsent("http.maxConnections", "64");
+    this.callTimeout = callTimeout;
   }
 
   /**
@@ -64,6 +71,15 @@ final class S3Calls implements AutoCloseable {
       throw new StoreException(
           StoreException.Kind.FAILED, describe(permission, key) + e.getMessage(), e);
     }
+  }
+
+  /** Whether the store has said that it does not offer the call. */
+  static boolean isUnsupported(StoreException failure) {
+    return failure.getCause() instanceof S3Exception refusal
+        && (refusal.statusCode() == HttpURLConnection.HTTP_NOT_IMPLEMENTED
+            || refusal.statusCode() == HttpURLConnection.HTTP_BAD_METHOD
+            || (refusal.awsErrorDetails() != null
+                && "NotImplemented".equals(refusal.awsErrorDetails().errorCode())));
   }
 
   StoreException refusal(String permission, String key, String code, @Nullable S3Exception cause) {
@@ -120,7 +136,9 @@ final class S3Calls implements AutoCloseable {
     S3ClientBuilder builder =
         S3Client.builder()
             .httpClientBuilder(
-                UrlConnectionHttpClient.builder()
+                Apache5HttpClient.builder()
+                    .maxConnections(MAX_CONNECTIONS)
+                    .expectContinueEnabled(false)
                     .connectionTimeout(CONNECT_TIMEOUT)
                     .socketTimeout(SILENCE_TIMEOUT))
             // Many compatible stores reject the SDK's newer checksums. All of them check
@@ -133,7 +151,7 @@ final class S3Calls implements AutoCloseable {
             .overrideConfiguration(
                 calls ->
                     calls
-                        .apiCallTimeout(CALL_TIMEOUT)
+                        .apiCallTimeout(callTimeout)
                         .addExecutionInterceptor(new WholeBodies())
                         .retryStrategy(
                             AwsRetryStrategy.standardRetryStrategy().toBuilder()

@@ -3,9 +3,11 @@ package io.millrace.s3;
 import io.millrace.store.Bucket;
 import io.millrace.store.BucketAddress;
 import io.millrace.store.BucketProvider;
+import java.time.Duration;
 
 /** Opens {@code s3://bucket/prefix}. */
 public final class S3Provider implements BucketProvider {
+  private static final Duration CALL_TIMEOUT = Duration.ofMinutes(2);
 
   @Override
   public String scheme() {
@@ -14,6 +16,6 @@ public final class S3Provider implements BucketProvider {
 
   @Override
   public Bucket open(BucketAddress address) {
-    return new S3Bucket(address);
+    return new S3Bucket(address, CALL_TIMEOUT);
   }
 }

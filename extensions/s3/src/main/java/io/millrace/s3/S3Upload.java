@@ -47,8 +47,12 @@ final class S3Upload {
           s3 ->
               s3.putObject(
                   put -> put.bucket(bucket).key(fullKey).contentMD5(all.md5()), all.body()));
-      return;
+    } else {
+      sendInParts(content);
     }
+  }
+
+  void sendInParts(ObjectContent content) throws IOException {
     String id = begin();
     try {
       complete(id, sendParts(id, content), content.size());

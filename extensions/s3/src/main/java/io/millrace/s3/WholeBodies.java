@@ -13,8 +13,8 @@ import software.amazon.awssdk.http.SdkHttpMethod;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 
 /**
- * Makes the SDK repeat a request whose answer was cut off. The JDK's client can end such a body
- * without an exception, and the SDK would take an empty one for an empty listing.
+ * Makes the SDK repeat a request whose answer was cut off. Otherwise it would report malformed XML,
+ * or take an empty body for an empty listing.
  */
 final class WholeBodies implements ExecutionInterceptor {
   /** Far more than a page of a listing. */

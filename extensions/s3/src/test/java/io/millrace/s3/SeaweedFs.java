@@ -62,12 +62,7 @@ public final class SeaweedFs implements AutoCloseable {
   public SeaweedFs(Path program, Path scratch) throws IOException, InterruptedException {
     directory =
         Files.createTempDirectory(Files.createDirectories(scratch), "seaweedfs-").toAbsolutePath();
-    System.setProperty("aws.accessKeyId", "testkey");
-    System.setProperty("aws.secretAccessKey", "testsecret");
-    System.setProperty("aws.region", "us-east-1");
-    System.setProperty("aws.disableEc2Metadata", "true");
-    System.setProperty("aws.configFile", "/dev/null");
-    System.setProperty("aws.sharedCredentialsFile", "/dev/null");
+    useStaticCredentials();
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -100,6 +95,16 @@ public final class SeaweedFs implements AutoCloseable {
     createBucket(log);
   }
 
+  /** Gives this JVM the settings of {@link #ENVIRONMENT}. */
+  static void useStaticCredentials() {
+    System.setProperty("aws.accessKeyId", "testkey");
+    System.setProperty("aws.secretAccessKey", "testsecret");
+    System.setProperty("aws.region", "us-east-1");
+    System.setProperty("aws.disableEc2Metadata", "true");
+    System.setProperty("aws.configFile", "/dev/null");
+    System.setProperty("aws.sharedCredentialsFile", "/dev/null");
+  }
+
   public int port() {
     return port;
   }
@@ -112,7 +117,7 @@ public final class SeaweedFs implements AutoCloseable {
 
   private void createBucket(Path log) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
-    try (S3Calls calls = new S3Calls(address("start", port))) {
+    try (S3Calls calls = new S3Calls(address("start", port), Duration.ofMinutes(2))) {
       while (true) {
         try {
           calls.call(

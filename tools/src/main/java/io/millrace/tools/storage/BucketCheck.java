@@ -15,7 +15,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Tries every kind of call that a node makes, on one small object of its own. Used once. */
+/** Tries every kind of call that a node makes, on a small object of its own. Used once. */
 final class BucketCheck {
   private static final byte[] CONTENT = "Written by 'millrace storage check'.\n".getBytes(UTF_8);
 
@@ -31,6 +31,7 @@ final class BucketCheck {
   private final Bucket bucket;
   private final String key = "cluster/checks/" + UUID.randomUUID();
   private final List<Outcome> outcomes = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
   private boolean unreachable;
 
   BucketCheck(Bucket bucket) {
@@ -59,11 +60,75 @@ final class BucketCheck {
               expect(
                   bucket.get(key, 3, 10).equals(ByteBuffer.wrap(CONTENT, 3, 10)),
                   "the store returned other bytes than were written"));
+      attempt("read whole", this::readWhole);
+      attempt(
+          "read missing",
+          () ->
+              expect(
+                  isMissing(key + ".absent"),
+                  "the store returns an object that was never written"));
+      attempt(
+          "list after",
+          () ->
+              expect(
+                  bucket.list(key, key).isEmpty(),
+                  "the store ignores where a listing is to continue; use a store with ListObjectsV2"));
+      attempt("overwrite", this::overwriteWithNothing);
+      attempt(
+          "write in parts",
+          () -> {
+            bucket.putInParts(key, ObjectContent.of(CONTENT));
+            readWhole();
+          });
       attempt("abort upload", () -> bucket.tryAbort(key));
     }
     attempt("list uploads", () -> bucket.abortUploads(0));
-    attempt("delete", () -> bucket.delete(List.of(key)));
+    if (allWorked()) {
+      attempt("settings", () -> warnings.addAll(bucket.warnings(key)));
+    }
+    attempt("delete", this::delete);
     return outcomes;
+  }
+
+  /** What works, but needs attention. */
+  List<String> warnings() {
+    return warnings;
+  }
+
+  private boolean allWorked() {
+    return outcomes.stream().allMatch(outcome -> outcome.problem() == null);
+  }
+
+  private void readWhole() throws IOException {
+    expect(
+        bucket.getAll(key, CONTENT.length).equals(ByteBuffer.wrap(CONTENT)),
+        "the store returned other bytes than were written");
+  }
+
+  /** Nodes replace their heartbeat, and mark commits with empty objects. */
+  private void overwriteWithNothing() throws IOException {
+    bucket.put(key, ObjectContent.of(new byte[0]));
+    expect(
+        !bucket.getAll(key, CONTENT.length).hasRemaining(),
+        "the store returned a replaced object; use a store with consistent reads");
+  }
+
+  private void delete() throws IOException {
+    bucket.delete(List.of(key, key + ".absent"));
+    expect(
+        !allWorked() || isMissing(key), "the store confirmed a deletion, but still has the object");
+  }
+
+  private boolean isMissing(String wanted) throws IOException {
+    try {
+      bucket.getAll(wanted, CONTENT.length);
+      return false;
+    } catch (StoreException e) {
+      if (StoreException.isMissing(e)) {
+        return true;
+      }
+      throw e;
+    }
   }
 
   private boolean attempt(String check, Attempt attempt) {

@@ -46,8 +46,10 @@ final class StorageCheckCommand implements Callable<Integer> {
           "Name the node's file, or add --override remote.storage.url=s3://BUCKET/PREFIX");
     }
     try (Bucket bucket = address.open()) {
-      List<BucketCheck.Outcome> outcomes = new BucketCheck(bucket).run();
+      BucketCheck check = new BucketCheck(bucket);
+      List<BucketCheck.Outcome> outcomes = check.run();
       print(outcomes);
+      check.warnings().forEach(warning -> console.err().println("Warning: " + warning));
       if (outcomes.stream().anyMatch(outcome -> outcome.problem() != null)) {
         return ExitCode.FAILED;
       }

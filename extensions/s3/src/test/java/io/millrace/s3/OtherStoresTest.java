@@ -1,0 +1,181 @@
+package io.millrace.s3;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.millrace.protocol.tls.TestAuthority;
+import io.millrace.store.Bucket;
+import io.millrace.store.BucketAddress;
+import io.millrace.store.ObjectContent;
+import io.millrace.store.StoreException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.ThrowingConsumer;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Stores that hang or lack calls, played by an HTTPS server on loopback. */
+@Timeout(120)
+class OtherStoresTest {
+  private static final String TRUST_STORE = "javax.net.ssl.trustStore";
+  private static final Duration PATIENT = Duration.ofMinutes(1);
+
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private HttpsServer server;
+
+  @BeforeEach
+  void start(@TempDir Path directory) throws Exception {
+    SeaweedFs.useStaticCredentials();
+    TestAuthority.Issued own = new TestAuthority("store").root();
+    char[] password = "testing".toCharArray();
+    KeyStore keys = KeyStore.getInstance("JKS");
+    keys.load(null, null);
+    keys.setKeyEntry("store", own.key(), password, new Certificate[] {own.certificate()});
+    try (OutputStream out = Files.newOutputStream(directory.resolve("keys"))) {
+      keys.store(out, password);
+    }
+    System.setProperty(TRUST_STORE, directory.resolve("keys").toString());
+    KeyManagerFactory managers = KeyManagerFactory.getInstance("PKIX");
+    managers.init(keys, password);
+    SSLContext tls = SSLContext.getInstance("TLS");
+    tls.init(managers.getKeyManagers(), null, null);
+    server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.setHttpsConfigurator(new HttpsConfigurator(tls));
+    server.setExecutor(threads);
+    server.start();
+  }
+
+  @AfterEach
+  void stop() {
+    System.clearProperty(TRUST_STORE);
+    threads.shutdownNow();
+    server.stop(0);
+  }
+
+  @Test
+  void uploadThatIsNotRead_endsAtTheTimeout() {
+    assertTimesOut(
+        exchange -> {}, bucket -> bucket.put("a", ObjectContent.of(new byte[S3Upload.PART_BYTES])));
+  }
+
+  @Test
+  void downloadThatTrickles_endsAtTheTimeout() {
+    assertTimesOut(
+        exchange -> {
+          exchange.sendResponseHeaders(200, 100_000);
+          while (!threads.isShutdown()) {
+            exchange.getResponseBody().write(0);
+            exchange.getResponseBody().flush();
+            LockSupport.parkNanos(100_000_000);
+          }
+        },
+        bucket -> bucket.getAll("a", 100_000));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"400, NotImplemented", "501, Unknown", "405, MethodNotAllowed"})
+  void storeWithoutBatches_deletesSingleObjects(int status, String code) throws IOException {
+    List<String> methods = new CopyOnWriteArrayList<>();
+    HttpHandler store =
+        exchange -> {
+          methods.add(exchange.getRequestMethod());
+          boolean isSingle = exchange.getRequestMethod().equals("DELETE");
+          answer(
+              exchange,
+              isSingle ? 404 : status,
+              "<Error><Code>" + (isSingle ? "NoSuchKey" : code) + "</Code></Error>");
+        };
+    try (Bucket bucket = open(store, PATIENT)) {
+      bucket.delete(List.of("a", "b"));
+      bucket.delete(List.of("c"));
+
+      assertThat(methods).containsExactly("POST", "DELETE", "DELETE", "DELETE");
+      assertThat(bucket.abortUploads(Long.MAX_VALUE)).isZero();
+    }
+  }
+
+  @Test
+  void versionsAndUnlistedUploads_areWarnedOf() throws IOException {
+    HttpHandler store =
+        exchange -> {
+          exchange.getResponseHeaders().add("x-amz-version-id", "7");
+          answer(
+              exchange,
+              200,
+              exchange.getRequestMethod().equals("HEAD")
+                  ? ""
+                  : "<Result><UploadId>1</UploadId><IsTruncated>false</IsTruncated></Result>");
+        };
+    try (Bucket bucket = open(store, PATIENT)) {
+      assertThat(String.join(" ", bucket.warnings("cluster/a")))
+          .contains("keeps versions", "does not list unfinished");
+    }
+  }
+
+  /**
+   * Repeats the call until it reaches the store, which can take longer than the timeout on a busy
+   * machine.
+   */
+  private void assertTimesOut(HttpHandler store, ThrowingConsumer<Bucket> call) {
+    AtomicBoolean reached = new AtomicBoolean();
+    try (Bucket bucket =
+        open(
+            exchange -> {
+              reached.set(true);
+              store.handle(exchange);
+            },
+            Duration.ofSeconds(2))) {
+      while (!reached.get()) {
+        assertThatThrownBy(() -> call.accept(bucket))
+            .isInstanceOf(StoreException.class)
+            .hasMessageContaining("timeout");
+      }
+    }
+  }
+
+  private Bucket open(HttpHandler store, Duration timeout) {
+    server.createContext("/", store);
+    return new S3Bucket(
+        new BucketAddress(
+            URI.create("s3://bucket/p"),
+            "https://localhost:" + server.getAddress().getPort(),
+            "us-east-1"),
+        timeout);
+  }
+
+  private static void answer(HttpExchange exchange, int status, String body) throws IOException {
+    try (exchange) {
+      exchange.getRequestBody().readAllBytes();
+      exchange.sendResponseHeaders(status, body.isEmpty() ? -1 : body.length());
+      if (!body.isEmpty()) {
+        exchange.getResponseBody().write(body.getBytes(UTF_8));
+      }
+    }
+  }
+}
