@@ -115,7 +115,7 @@ public final class ReplicatedPartition {
     return tier.status();
   }
 
-  PartitionTier tier() {
+  public PartitionTier tier() {
     return tier;
   }
 

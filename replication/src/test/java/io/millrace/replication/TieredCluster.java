@@ -15,6 +15,7 @@ import io.millrace.log.PartitionLog;
 import io.millrace.log.ProducerExpiration;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.directory.DirectoryLogManager;
+import io.millrace.log.producer.ReplayedProducers;
 import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataDelta;
@@ -27,6 +28,7 @@ import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.request.CommitRemoteLog;
 import io.millrace.metadata.request.ControlDecision;
+import io.millrace.metadata.request.ReplaceRemoteLog;
 import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
@@ -35,7 +37,9 @@ import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.record.RecordBatch;
 import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.replication.follower.LeaderEndpoint;
+import io.millrace.replication.tier.AuditDepth;
 import io.millrace.replication.tier.Manifest;
+import io.millrace.replication.tier.PartitionAudit;
 import io.millrace.replication.tier.RemoteObjects;
 import io.millrace.replication.tier.TierContext;
 import io.millrace.replication.tier.TierStatus;
@@ -53,6 +57,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -69,6 +74,7 @@ final class TieredCluster implements AutoCloseable {
   final MemoryStore store = new MemoryStore(clock);
   final Map<Integer, Broker> brokers = new TreeMap<>();
   boolean controllerIsDown;
+  boolean isHeld;
   private final SplittableRandom random = new SplittableRandom(1);
   private MetadataImage image = MetadataImage.EMPTY;
 
@@ -127,9 +133,51 @@ final class TieredCluster implements AutoCloseable {
   }
 
   /** Loses all disks, and takes the partition's state from the store. */
-  void restore() {
-    Manifest manifest = latestInStore();
-    restartWith(manifest.pointer(), manifest.leaderEpoch() + 1);
+  PartitionAudit.Outcome restore() {
+    PartitionAudit.Outcome outcome = saved(audit(AuditDepth.INDEXES).forRestore(null));
+    restartWith(outcome.manifest().pointer(), outcome.manifest().leaderEpoch() + 1);
+    return outcome;
+  }
+
+  /** Does what {@code storage repair --accept-loss} does. */
+  @SuppressWarnings("NullAway") // this decision uses no context
+  PartitionAudit.Outcome repair() {
+    RemoteLog recorded = state().remote();
+    PartitionAudit.Outcome outcome =
+        saved(audit(AuditDepth.RECORDS).forRepair(recorded, leader().log().logStartOffset()));
+    new ReplaceRemoteLog(
+            ID.topicId(),
+            0,
+            recorded.sequence(),
+            outcome.manifest().pointer(),
+            outcome.manifest().leaderEpoch())
+        .decide(image, null)
+        .changes()
+        .forEach(this::apply);
+    loop.run();
+    return outcome;
+  }
+
+  PartitionAudit audit(AuditDepth depth) {
+    return new PartitionAudit(
+        new RemoteObjects(store, ID.topicId(), 0),
+        depth,
+        new ReplayedProducers(clock.wallMillis()));
+  }
+
+  private PartitionAudit.Outcome saved(PartitionAudit.Outcome outcome) {
+    if (outcome.isDraft()) {
+      new RemoteObjects(store, ID.topicId(), 0).putManifest(outcome.manifest()).join();
+    }
+    return outcome;
+  }
+
+  /** Deletes the objects in whose keys a regular expression is found. */
+  void lose(String pattern) {
+    List<String> keys =
+        store.keys().stream().filter(Pattern.compile(pattern).asPredicate()).toList();
+    assertThat(keys).isNotEmpty();
+    store.delete(keys).join();
   }
 
   void restartWith(RemoteLog remote, int leaderEpoch) {
@@ -309,7 +357,8 @@ final class TieredCluster implements AutoCloseable {
                   commit(new CommitRemoteLog(id, ID.topicId(), 0, epoch, wanted)),
               () -> loop,
               loop,
-              random.split());
+              random.split(),
+              () -> isHeld);
       ReplicaContext context =
           new ReplicaContext(
               id,

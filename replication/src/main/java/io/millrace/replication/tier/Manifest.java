@@ -1,5 +1,6 @@
 package io.millrace.replication.tier;
 
+import io.millrace.log.AbortedTransaction;
 import io.millrace.metadata.image.RemoteLog;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -57,6 +58,20 @@ public final class Manifest {
   /** The largest timestamp of its records, or -1. */
   public long maxTimestamp() {
     return extents.stream().mapToLong(Extent::maxTimestamp).max().orElse(-1);
+  }
+
+  /** The offset before which the lost end of the partition has taken no transaction with it. */
+  public long stableOffset() {
+    return end.cutOff().stream()
+        .filter(transaction -> transaction.lastOffset() == end.offset())
+        .mapToLong(AbortedTransaction::firstOffset)
+        .min()
+        .orElse(endOffset());
+  }
+
+  /** A draft for the next manifest, in which these transactions count as aborted. */
+  Manifest withCutOff(List<AbortedTransaction> transactions) {
+    return new Manifest(name, leaderEpoch, startOffset, extents, end.withCutOff(transactions));
   }
 
   String name() {

@@ -21,6 +21,7 @@ final class ManifestWriter {
   private final Executor threads;
   private final RemoteObjects objects;
   private final Leadership leadership;
+  private final OpenTransactions transactions;
   private final long startOffset;
   private final String name;
   private final List<Extent> extents;
@@ -31,18 +32,18 @@ final class ManifestWriter {
   private long uploadedBytes;
 
   ManifestWriter(
-      TierContext context,
+      PartitionTier tier,
       Executor threads,
-      RemoteObjects objects,
       Leadership leadership,
       Manifest previous,
       long sequence,
       long startOffset) {
     this.threads = threads;
-    this.objects = objects;
+    this.objects = tier.objects;
+    this.transactions = new OpenTransactions(tier.log);
     this.leadership = leadership;
     this.startOffset = startOffset;
-    this.name = RemoteObjects.newName(sequence, leadership.epoch(), context.nextRandom());
+    this.name = RemoteObjects.newName(sequence, leadership.epoch(), tier.context.nextRandom());
     this.extents = new ArrayList<>(previous.extents());
     this.end = previous.end();
   }
@@ -151,6 +152,9 @@ final class ManifestWriter {
         extents.add(upload.extent());
         end = end.followedBy(upload.end(i == uploads.size() - 1), startOffset);
         uploadedBytes += upload.size();
+      }
+      if (!uploads.isEmpty() && end.maxProducerId() >= 0) {
+        end = end.withCommitting(transactions.committingAt(end.offset()));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -5,6 +5,7 @@ import io.millrace.concurrent.SingleWriter;
 import io.millrace.log.LocalSegment;
 import io.millrace.log.LogConfig;
 import io.millrace.log.PartitionLog;
+import io.millrace.log.TierConfig;
 import io.millrace.metadata.image.RemoteLog;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -91,6 +92,20 @@ public final class PartitionTier {
     long localStart = log.logStartOffset();
     RemoteLog now = remote;
     return now.hasRecords() ? Math.max(now.startOffset(), deletedBefore) : localStart;
+  }
+
+  /** Whether this replica leads, and its last attempt to upload has failed. */
+  public boolean isUploadFailing() {
+    Uploader running = uploader;
+    return running != null && running.isFailing();
+  }
+
+  /** How long the settings let a record wait for its upload. */
+  public long allowedLagMs() {
+    TierConfig settings = config().tier();
+    return settings.uploads() && settings.copyLagMs() >= 0
+        ? Math.max(context.settings.maxLagMs(), settings.copyLagMs())
+        : Long.MAX_VALUE;
   }
 
   /** Null if the partition is not tiered. */
@@ -260,7 +275,7 @@ public final class PartitionTier {
   public CompletableFuture<Restart> prepareRestart() {
     RemoteLog now = remote;
     return objects
-        .manifest(now.startOffset() > now.endOffset() ? "" : now.manifest())
+        .manifestOf(now.startOffset() > now.endOffset() ? RemoteLog.NONE : now)
         .thenApply(manifest -> new Restart(now.nextOffset(), manifest.end().producers()))
         .whenCompleteAsync(
             (restart, failure) -> {

@@ -1,10 +1,13 @@
 package io.millrace.replication.tier;
 
+import io.millrace.metadata.image.RemoteLog;
 import io.millrace.protocol.Uuid;
 import io.millrace.store.ListedObject;
 import io.millrace.store.ObjectContent;
 import io.millrace.store.ObjectRef;
 import io.millrace.store.ObjectStore;
+import io.millrace.store.StoreException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -48,18 +51,26 @@ public final class RemoteObjects {
 
   /** The newest committed manifest, found without the cluster's metadata. */
   public CompletableFuture<Optional<Manifest>> latest() {
+    return latestName()
+        .thenCompose(
+            name ->
+                name.isEmpty()
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : manifest(name).thenApply(Optional::of));
+  }
+
+  /** The name in the newest mark of a commit; empty if there is none. */
+  CompletableFuture<String> latestName() {
     return latestAfter("", "");
   }
 
-  private CompletableFuture<Optional<Manifest>> latestAfter(String after, String newest) {
+  private CompletableFuture<String> latestAfter(String after, String newest) {
     return store
         .list(prefix + COMMITTED, after)
         .thenCompose(
             page -> {
               if (page.isEmpty()) {
-                return newest.isEmpty()
-                    ? CompletableFuture.completedFuture(Optional.empty())
-                    : manifest(newest).thenApply(Optional::of);
+                return CompletableFuture.completedFuture(newest);
               }
               String name =
                   page.stream()
@@ -85,7 +96,7 @@ public final class RemoteObjects {
                           + ", but the metadata end at manifest "
                           + sequence
                           + ". Nothing is uploaded or deleted. If the metadata come from a backup,"
-                          + " run 'millrace storage restore' on a new cluster");
+                          + " run 'millrace storage repair', or 'millrace storage restore' on a new cluster");
                 }
               }
             });
@@ -119,7 +130,7 @@ public final class RemoteObjects {
   List<String> keysOf(Extent extent) {
     return extent.isPage()
         ? List.of(pageKey(extent))
-        : List.of(records(extent).key(), indexKey(extent));
+        : List.of(records(extent).key(), indexKey(extent.name()));
   }
 
   ObjectRef records(Extent segment) {
@@ -132,6 +143,25 @@ public final class RemoteObjects {
         : cache.get(store, manifestKey(name), Manifest::read);
   }
 
+  /**
+   * The manifest of a state. If all its records are deleted, an empty one stands in for a lost
+   * object.
+   */
+  CompletableFuture<Manifest> manifestOf(RemoteLog remote) {
+    return manifest(remote.manifest())
+        .exceptionallyCompose(
+            failure ->
+                remote.hasRecords() || !StoreException.isLost(failure)
+                    ? CompletableFuture.failedFuture(failure)
+                    : CompletableFuture.completedFuture(
+                        new Manifest(
+                            remote.manifest(),
+                            -1,
+                            -1,
+                            List.of(),
+                            EndState.unknownAt(remote.endOffset()))));
+  }
+
   /** The segments of a page, or the segment itself. */
   CompletableFuture<List<Extent>> segments(Extent extent) {
     return extent.isPage()
@@ -140,11 +170,20 @@ public final class RemoteObjects {
   }
 
   CompletableFuture<SegmentIndex> index(Extent segment) {
-    return cache.get(store, indexKey(segment), SegmentIndex::read);
+    return index(segment.name());
+  }
+
+  CompletableFuture<SegmentIndex> index(String segmentName) {
+    return cache.get(store, indexKey(segmentName), SegmentIndex::read);
+  }
+
+  /** Downloads a part of a segment, past the cache. */
+  CompletableFuture<ByteBuffer> download(Extent segment, int position, int length) {
+    return store.get(records(segment).key(), position, length);
   }
 
   CompletableFuture<Void> putSegment(Extent segment, ObjectContent records, SegmentIndex index) {
-    String key = indexKey(segment);
+    String key = indexKey(segment.name());
     ObjectContent encoded = ObjectContent.of(ObjectFormat.encode(key, index, SegmentIndex::write));
     return CompletableFuture.allOf(
         store.put(records(segment).key(), records), store.put(key, encoded));
@@ -155,7 +194,10 @@ public final class RemoteObjects {
     return store.put(key, ObjectContent.of(ObjectFormat.encode(key, segments, Extent::writeAll)));
   }
 
-  CompletableFuture<Void> putManifest(Manifest manifest) {
+  /**
+   * Stores a manifest. The partition's leader marks it as committed once the metadata point to it.
+   */
+  public CompletableFuture<Void> putManifest(Manifest manifest) {
     String key = manifestKey(manifest.name());
     byte[] bytes = ObjectFormat.encode(key, manifest, Manifest::write);
     return store
@@ -186,7 +228,7 @@ public final class RemoteObjects {
     return prefix + page.name() + ".page";
   }
 
-  private String indexKey(Extent segment) {
-    return prefix + segment.name() + ".index";
+  private String indexKey(String segmentName) {
+    return prefix + segmentName + ".index";
   }
 }

@@ -155,11 +155,12 @@ final class RemoteReader {
             .manifest(tier.remote().manifest())
             .thenCompose(
                 manifest ->
-                    locateIn(manifest.extents(), offset, Math.min(maxBytes, MAX_READ_BYTES)));
+                    locateIn(
+                        manifest, manifest.extents(), offset, Math.min(maxBytes, MAX_READ_BYTES)));
   }
 
   private CompletableFuture<Optional<RemoteRange>> locateIn(
-      List<Extent> all, long offset, int maxBytes) {
+      Manifest manifest, List<Extent> all, long offset, int maxBytes) {
     List<Extent> extents = Extent.from(all, offset);
     if (extents.isEmpty()) {
       return CompletableFuture.completedFuture(Optional.empty());
@@ -172,6 +173,7 @@ final class RemoteReader {
           .thenCompose(
               segments ->
                   locateIn(
+                      manifest,
                       Stream.concat(segments.stream(), following.stream()).toList(),
                       offset,
                       maxBytes));
@@ -182,10 +184,15 @@ final class RemoteReader {
             index -> {
               List<SegmentIndex.Block> blocks = index.blocksFrom(offset, maxBytes);
               return blocks.isEmpty() // compaction has left a gap at the end of the segment
-                  ? locateIn(following, offset, maxBytes)
+                  ? locateIn(manifest, following, offset, maxBytes)
                   : CompletableFuture.completedFuture(
                       Optional.of(
-                          new RemoteRange(objects.records(first), index, blocks, following)));
+                          new RemoteRange(
+                              objects.records(first),
+                              index,
+                              blocks,
+                              following,
+                              manifest.end().cutOff())));
             });
   }
 
@@ -218,7 +225,7 @@ final class RemoteReader {
     return new LogRead.Data(
         size < MAX_READ_BYTES / 8 ? MemoryRecords.copyOf(selected) : MemoryRecords.wrap(selected),
         next,
-        committed ? range.index().abortedBetween(offset, next) : List.of());
+        committed ? range.abortedBetween(offset, next) : List.of());
   }
 
   private void readAhead(RemoteRange range) {

@@ -66,6 +66,18 @@ record SegmentIndex(List<Block> blocks, List<AbortedTransaction> aborted) {
         .toList();
   }
 
+  /** The producers whose transaction is open at the end of the segment, and was aborted later. */
+  List<Long> abortingAt(long endOffset) {
+    return aborted.stream()
+        .filter(transaction -> transaction.lastOffset() >= endOffset)
+        .map(AbortedTransaction::producerId)
+        .toList();
+  }
+
+  long maxTimestamp() {
+    return blocks.stream().mapToLong(Block::maxTimestamp).max().orElse(-1);
+  }
+
   private int firstWhere(Predicate<Block> holdsFromThereOn) {
     int low = 0;
     int high = blocks.size();
@@ -82,6 +94,11 @@ record SegmentIndex(List<Block> blocks, List<AbortedTransaction> aborted) {
 
   void write(DataOutputStream out) throws IOException {
     ObjectFormat.writeList(blocks, out, Block::write);
+    writeAborted(aborted, out);
+  }
+
+  static void writeAborted(List<AbortedTransaction> aborted, DataOutputStream out)
+      throws IOException {
     ObjectFormat.writeList(
         aborted,
         out,
@@ -104,10 +121,14 @@ record SegmentIndex(List<Block> blocks, List<AbortedTransaction> aborted) {
                     from.readLong(),
                     from.readLong(),
                     from.readInt())),
-        ObjectFormat.readList(
-            in,
-            from ->
-                new AbortedTransaction(
-                    from.readLong(), from.readLong(), from.readLong(), from.readLong())));
+        readAborted(in));
+  }
+
+  static List<AbortedTransaction> readAborted(DataInputStream in) throws IOException {
+    return ObjectFormat.readList(
+        in,
+        from ->
+            new AbortedTransaction(
+                from.readLong(), from.readLong(), from.readLong(), from.readLong()));
   }
 }

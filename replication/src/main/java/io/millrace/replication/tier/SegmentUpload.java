@@ -1,6 +1,5 @@
 package io.millrace.replication.tier;
 
-import io.millrace.log.AbortedTransaction;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.LocalSegment;
 import io.millrace.protocol.record.RecordBatch;
@@ -43,7 +42,7 @@ final class SegmentUpload implements ObjectContent {
     }
     buffer = ByteBuffer.allocate(0); // not needed while the upload waits for its turn
     index = new SegmentIndex(blocks, content.aborted());
-    long maxTimestamp = blocks.stream().mapToLong(Block::maxTimestamp).max().orElse(-1);
+    long maxTimestamp = index.maxTimestamp();
     extent =
         new Extent(
             manifestName + "-" + from,
@@ -67,16 +66,12 @@ final class SegmentUpload implements ObjectContent {
    * @param isLast whether the manifest ends here. Only then are the producers read from the disk
    */
   EndState end(boolean isLast) throws IOException {
-    List<Long> aborting =
-        index.aborted().stream()
-            .filter(transaction -> transaction.lastOffset() >= extent.endOffset())
-            .map(AbortedTransaction::producerId)
-            .toList();
+
     return new EndState(
         extent.endOffset(),
         epochs,
         isLast ? content.producers() : new byte[0],
-        aborting,
+        index.abortingAt(extent.endOffset()),
         maxProducerId);
   }
 

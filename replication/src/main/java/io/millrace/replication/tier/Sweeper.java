@@ -98,7 +98,7 @@ final class Sweeper {
     }
     nextListingNanos = clock.monotonicNanos() + LISTING_NANOS;
     return objects
-        .manifest(committed.manifest())
+        .manifestOf(committed)
         .thenCombine(deleted, (manifest, done) -> manifest)
         .thenCompose(manifest -> sweepAfter("", committed.sequence(), manifest))
         .whenCompleteAsync(

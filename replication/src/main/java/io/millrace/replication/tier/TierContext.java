@@ -9,6 +9,7 @@ import java.util.SplittableRandom;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** What the tiered partitions of a node share. Any thread. */
@@ -59,11 +60,9 @@ public final class TierContext {
   final IndexCache indexes;
   private final Map<EventLoop, UploadSlots> slots = new WeakHashMap<>();
   private final SplittableRandom random;
+  private final BooleanSupplier held;
 
-  /**
-   * @param uploaders creates the upload threads of one log directory, which may block on its disk
-   * @param readers threads that may wait for the store
-   */
+  /** For a cluster that never has a hold. */
   public TierContext(
       RemoteStorage storage,
       Settings settings,
@@ -71,6 +70,22 @@ public final class TierContext {
       Supplier<Executor> uploaders,
       Executor readers,
       SplittableRandom random) {
+    this(storage, settings, committer, uploaders, readers, random, () -> false);
+  }
+
+  /**
+   * @param uploaders creates the upload threads of one log directory, which may block on its disk
+   * @param readers threads that may wait for the store
+   * @param held whether the metadata have an active {@code StorageHold}
+   */
+  public TierContext(
+      RemoteStorage storage,
+      Settings settings,
+      Committer committer,
+      Supplier<Executor> uploaders,
+      Executor readers,
+      SplittableRandom random,
+      BooleanSupplier held) {
     this.storage = storage;
     this.settings = settings;
     this.committer = committer;
@@ -78,6 +93,12 @@ public final class TierContext {
     this.readers = readers;
     this.indexes = new IndexCache(settings.indexCacheBytes);
     this.random = random;
+    this.held = held;
+  }
+
+  /** Whether records must not expire, and objects must not be deleted. */
+  boolean isHeld() {
+    return held.getAsBoolean();
   }
 
   /**

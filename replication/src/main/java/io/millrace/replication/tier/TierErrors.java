@@ -69,15 +69,17 @@ final class TierErrors {
   }
 
   private void note(String action, Throwable failure) {
+    String reason =
+        describe(failure)
+            + (StoreException.isLost(failure)
+                ? "; if this continues, run 'millrace storage repair'"
+                : "");
     lastNanos = clock.monotonicNanos();
     if (last == null || lastNanos - loggedNanos >= MINUTE_NANOS) {
       loggedNanos = lastNanos;
       LOG.warn(
-          "cannot {} remote storage, will try again partition={} reason={}",
-          action,
-          id,
-          describe(failure));
+          "cannot {} remote storage, will try again partition={} reason={}", action, id, reason);
     }
-    last = describe(failure);
+    last = reason;
   }
 }

@@ -86,7 +86,8 @@ record TimeSearch(RemoteObjects objects, ChunkCache cache, long start, long loca
   }
 
   private List<RecordBatch> batches(Extent segment, SegmentIndex index, Block block) {
-    RemoteRange range = new RemoteRange(objects.records(segment), index, List.of(block), List.of());
+    RemoteRange range =
+        new RemoteRange(objects.records(segment), index, List.of(block), List.of(), List.of());
     return range.batches(await(cache.read(range.object(), block.position(), block.size())), cache);
   }
 }

@@ -2,13 +2,13 @@ package io.millrace.replication.tier;
 
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
+import io.millrace.log.AbortedTransaction;
 import io.millrace.log.LocalSegment;
 import io.millrace.log.LocalTier;
 import io.millrace.log.LogConfig;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.ProducerState;
 import io.millrace.log.TierConfig;
-import io.millrace.log.TransactionMarker;
 import io.millrace.metadata.image.RemoteLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -40,7 +40,11 @@ final class Uploader {
    */
   private record Proposal(RemoteLog wanted, @Nullable ManifestWriter writer) {}
 
-  private record Plan(Manifest previous, long startOffset, List<LocalSegment> due) {}
+  /**
+   * @param amended whether {@code previous} differs from the stored manifest
+   */
+  private record Plan(
+      Manifest previous, boolean amended, long startOffset, List<LocalSegment> due) {}
 
   private final PartitionTier tier;
   private final PartitionLog log;
@@ -121,13 +125,13 @@ final class Uploader {
         && (isFailing()
             || proposal != null
             || hasClosedSegments
-            || tier.clock.wallMillis() >= idleUntilMs)) {
+            || tier.clock.earliestMillis() >= idleUntilMs)) {
       look();
     }
   }
 
   private void sweep() {
-    if (marked == null || sweeping || !sweeps.tick() || !sweeper.hasWork()) {
+    if (marked == null || sweeping || context.isHeld() || !sweeps.tick() || !sweeper.hasWork()) {
       return;
     }
     sweeping = true;
@@ -194,7 +198,7 @@ final class Uploader {
       return CompletableFuture.completedFuture(null);
     }
     return tier.objects
-        .manifest(remote.manifest())
+        .manifestOf(remote)
         .thenComposeAsync(manifest -> plan(remote, manifest, config), loop)
         .thenComposeAsync(plan -> carryOut(remote, plan), loop);
   }
@@ -222,7 +226,7 @@ final class Uploader {
   private CompletableFuture<Plan> plan(RemoteLog remote, Manifest manifest, LogConfig config) {
     leadership.require();
     idleUntilMs = nextExpiryMs(manifest, config);
-    endLostTransactions(manifest.end());
+    List<AbortedTransaction> partial = endLostTransactions(manifest.end());
     LocalTier local = log.localTier();
     long start = Math.max(remote.startOffset(), tier.startOffset());
     TierRules rules =
@@ -230,15 +234,22 @@ final class Uploader {
             config,
             local.segmentsFrom(Math.max(start, remote.endOffset())),
             local.settledEnd(),
-            tier.clock.wallMillis());
+            tier.clock.earliestMillis());
     long lastStable = log.lastStableOffset();
     boolean ignoresLag = urgent;
     urgent = false;
     return CompletableFuture.supplyAsync(
         () -> {
           try { // the age of a segment may have to be read from the disk
-            long newStart = rules.startAfterRetention(manifest, start, local.unfinishedFrom());
-            return new Plan(manifest, newStart, rules.due(newStart, lastStable, ignoresLag));
+            long newStart =
+                context.isHeld()
+                    ? start
+                    : rules.startAfterRetention(manifest, start, local.unfinishedFrom());
+            return new Plan(
+                manifest.withCutOff(partial),
+                !partial.isEmpty(),
+                newStart,
+                rules.due(newStart, lastStable, ignoresLag));
           } catch (IOException e) {
             throw new UncheckedIOException(e);
           }
@@ -247,7 +258,7 @@ final class Uploader {
   }
 
   private long nextExpiryMs(Manifest manifest, LogConfig config) {
-    long now = tier.clock.wallMillis();
+    long now = tier.clock.earliestMillis();
     long left =
         manifest.extents().isEmpty() || config.retentionMs() < 0
             ? -1
@@ -256,29 +267,25 @@ final class Uploader {
   }
 
   /**
-   * Rewrites the missing markers of uploaded transactions. A restore or an unclean election can
-   * lose a marker, and the coordinator will not send it again.
+   * Writes the lost markers of uploaded transactions.
+   *
+   * @return the transactions that a manifest must list as cut off first, so that both tiers agree
+   *     on their outcome
    */
-  private void endLostTransactions(EndState end) {
-    if (log.lastStableOffset() > end.offset()) {
-      return;
+  private List<AbortedTransaction> endLostTransactions(EndState end) {
+    List<ProducerState> open = new OpenTransactions(log).withoutMarker(end);
+    List<AbortedTransaction> partial = end.partial(open);
+    if (!open.isEmpty() && partial.isEmpty()) {
+      idleUntilMs = 0; // check again at the next tick, because an append can be refused
+      open.forEach(producer -> leadership.append(OpenTransactions.marker(producer, end)));
     }
-    for (ProducerState producer : log.producers()) {
-      if (producer.transactionStart() >= 0 && producer.transactionStart() < end.offset()) {
-        idleUntilMs = 0; // check again at the next tick, because the append can be refused
-        leadership.append(
-            new TransactionMarker(
-                producer.producerId(),
-                producer.producerEpoch(),
-                !end.aborting().contains(producer.producerId()),
-                Math.max(0, producer.coordinatorEpoch()),
-                false));
-      }
-    }
+    return partial;
   }
 
   private CompletableFuture<Void> carryOut(RemoteLog remote, Plan plan) {
-    if (plan.due.isEmpty() && plan.startOffset <= Math.max(0, plan.previous.startOffset())) {
+    if (plan.due.isEmpty()
+        && !plan.amended
+        && plan.startOffset <= Math.max(0, plan.previous.startOffset())) {
       return CompletableFuture.completedFuture(null);
     }
     if (isFailing() && plan.startOffset > tier.startOffset()) {
@@ -286,9 +293,8 @@ final class Uploader {
     }
     ManifestWriter writer =
         new ManifestWriter(
-            context,
+            tier,
             slots.threads(),
-            tier.objects,
             leadership,
             plan.previous,
             remote.sequence() + 1,
