@@ -222,6 +222,34 @@ public interface Admin extends AutoCloseable {
   }
 
   /**
+   * Tells whether deletions in the object store are held, and which uploads have stopped. Needs
+   * Millrace brokers.
+   */
+  default CompletableFuture<StorageStatus> describeStorage() {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("describeStorage"));
+  }
+
+  /**
+   * Lets tiered records expire and objects be deleted again after a restore, a repair or a recovery
+   * of the quorum. Nothing is released if the report has problems.
+   *
+   * @param dryRun only reports what would be deleted
+   * @param discard the ids of topics that recovered metadata do not know, and whose objects may be
+   *     deleted
+   */
+  default CompletableFuture<StorageReport> releaseStorage(boolean dryRun, List<String> discard) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("releaseStorage"));
+  }
+
+  /**
+   * Compares the manifests of tiered partitions with the object store, and rebuilds those that are
+   * lost or wrong. Can be repeated.
+   */
+  default CompletableFuture<StorageReport> repairStorage(RepairOptions options) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("repairStorage"));
+  }
+
+  /**
    * Lists the ACLs that a filter selects (KIP-140). Needs Describe on the cluster. Fails with
    * {@code SECURITY_DISABLED} if the broker does not enforce ACLs.
    */

@@ -9,9 +9,14 @@ import java.util.List;
  * @param partitions the partitions of the tiered topics
  * @param groups the groups whose offsets were restored
  * @param notes messages for the user about what is missing or has changed
+ * @param problems those of the notes that are about missing or damaged objects
  */
 public record RestoreReport(
-    String clusterId, List<Partition> partitions, List<String> groups, List<String> notes) {
+    String clusterId,
+    List<Partition> partitions,
+    List<String> groups,
+    List<String> notes,
+    List<String> problems) {
 
   /**
    * @param endOffset the offset after the last restored record
@@ -23,5 +28,12 @@ public record RestoreReport(
     partitions = List.copyOf(partitions);
     groups = List.copyOf(groups);
     notes = List.copyOf(notes);
+    problems = List.copyOf(problems);
+  }
+
+  /** A report without problems. */
+  public RestoreReport(
+      String clusterId, List<Partition> partitions, List<String> groups, List<String> notes) {
+    this(clusterId, partitions, groups, notes, List.of());
   }
 }

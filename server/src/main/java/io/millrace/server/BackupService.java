@@ -2,11 +2,14 @@ package io.millrace.server;
 
 import static java.util.Objects.requireNonNull;
 
+import io.millrace.server.metrics.HeapBudgets;
 import io.millrace.server.storage.ClusterStore;
-import io.millrace.server.storage.Restore;
+import io.millrace.server.storage.GroupProgress;
+import io.millrace.server.storage.LedPartitions;
 import io.millrace.server.storage.StorageMetrics;
 import io.millrace.server.storage.StorageRoutes;
 import io.millrace.server.storage.StorageUpkeep;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Sets up backups, restore and the object store's metrics after the broker has started. */
@@ -14,27 +17,43 @@ final class BackupService implements NodeService {
   private final NodeContext context;
   private final @Nullable ClusterStore store;
   private final BrokerRuntime broker;
-  private @Nullable StorageUpkeep upkeep;
+  private final HeapBudgets budgets;
+  private final @Nullable StorageUpkeep upkeep;
 
-  BackupService(NodeContext context, @Nullable ClusterStore store, BrokerRuntime broker) {
+  BackupService(
+      NodeContext context,
+      @Nullable ClusterStore store,
+      BrokerRuntime broker,
+      HeapBudgets budgets) {
     this.context = context;
     this.store = store;
     this.broker = broker;
+    this.budgets = budgets;
+    this.upkeep =
+        store == null ? null : new StorageUpkeep(context.nodeId(), store, context.clock());
   }
 
   @Override
   public void start() {
-    Restore restore =
-        store == null ? null : new Restore(store, context.config().topicConfigDefaults());
-    broker.dispatcher().add(StorageRoutes.of(broker.registry(), restore));
-    if (store != null) {
+    GroupProgress groups = broker.groupProgress(budgets);
+    var led = new LedPartitions(context.nodeId(), broker.registry(), groups.brokers().image());
+    broker
+        .dispatcher()
+        .add(
+            StorageRoutes.of(
+                led,
+                store,
+                context.config().topicConfigDefaults(),
+                upkeep == null ? Map::of : upkeep::failures,
+                context.clock()));
+    if (store != null && upkeep != null) {
       StorageMetrics.publish(
           context.metrics(),
           store.objects(),
           requireNonNull(context.remoteStorage()).cache(),
           broker.registry());
-      upkeep = new StorageUpkeep(context.nodeId(), store, context.clock());
-      upkeep.start(context.config(), broker.groups(), context.metrics());
+
+      upkeep.start(context.config(), groups, led, context.metrics());
     }
   }
 

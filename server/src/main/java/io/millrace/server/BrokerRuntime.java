@@ -55,6 +55,7 @@ import io.millrace.server.peer.PartitionEnds;
 import io.millrace.server.peer.Probes;
 import io.millrace.server.peer.QueueRegistrations;
 import io.millrace.server.peer.TransactionQuestions;
+import io.millrace.server.storage.GroupProgress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -357,6 +358,11 @@ final class BrokerRuntime {
   GroupLags newLags(HeapBudgets budgets) {
     return new GroupLags(
         groups.coordinator(), shares.leaders(), budgets.of(HeapShare.QUEUES), brokers, clock);
+  }
+
+  GroupProgress groupProgress(HeapBudgets budgets) {
+    return new GroupProgress(
+        groups.coordinator(), shares.leaders(), budgets.of(HeapShare.QUEUES), brokers);
   }
 
   AccessControl access() {

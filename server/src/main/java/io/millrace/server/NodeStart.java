@@ -54,7 +54,9 @@ final class NodeStart {
       // The logs are recovered while the quorum elects its leader.
       var broker = services.start(new BrokerService(context, security, listeners, logs, metadata));
       String clusterId = quorum.join();
-      services.start(new BackupService(context, objects.store(), broker.runtime()));
+      services.start(
+          new BackupService(
+              context, objects.store(), broker.runtime(), listeners.server().budgets()));
       services.start(new RegistrationService(context, listeners, logs, quorum, broker, clusterId));
     } else {
       quorum.join();

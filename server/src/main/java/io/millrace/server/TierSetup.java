@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.metadata.image.StorageHold;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.metadata.request.CommitRemoteLog;
 import io.millrace.metadata.request.Result;
@@ -33,7 +34,8 @@ final class TierSetup {
                 .thenAccept(TierSetup::requireOk),
         () -> node.loops().startReaders("tier-upload"),
         node.loops().startReaders("tier-read"),
-        node.random().split());
+        node.random().split(),
+        () -> StorageHold.of(metadata.image()).isActive());
   }
 
   private static void requireOk(Result result) {

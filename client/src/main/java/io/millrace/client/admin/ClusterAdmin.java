@@ -30,8 +30,11 @@ import io.millrace.client.PeekedMessage;
 import io.millrace.client.QueuePartition;
 import io.millrace.client.QuorumDescription;
 import io.millrace.client.RedriveResult;
+import io.millrace.client.RepairOptions;
 import io.millrace.client.RestoreOptions;
 import io.millrace.client.RestoreReport;
+import io.millrace.client.StorageReport;
+import io.millrace.client.StorageStatus;
 import io.millrace.client.StreamsDescription;
 import io.millrace.client.TokenDescription;
 import io.millrace.client.TopicDescription;
@@ -305,7 +308,23 @@ public final class ClusterAdmin implements Admin {
 
   @Override
   public CompletableFuture<RestoreReport> restoreCluster(RestoreOptions options) {
-    return counted(new ClusterRestore(cluster, this, options).run());
+    return counted(
+        new ClusterRestore(new StorageCalls(cluster, this, timeoutNanos), options).run());
+  }
+
+  @Override
+  public CompletableFuture<StorageStatus> describeStorage() {
+    return counted(new StorageCalls(cluster, this, timeoutNanos).describe());
+  }
+
+  @Override
+  public CompletableFuture<StorageReport> releaseStorage(boolean dryRun, List<String> discard) {
+    return counted(new StorageCalls(cluster, this, timeoutNanos).release(dryRun, discard));
+  }
+
+  @Override
+  public CompletableFuture<StorageReport> repairStorage(RepairOptions options) {
+    return counted(new StorageCalls(cluster, this, timeoutNanos).repair(options));
   }
 
   @Override

@@ -6,14 +6,12 @@ import io.millrace.client.OffsetAndMetadata;
 import io.millrace.client.RestoreOptions;
 import io.millrace.client.RestoreReport;
 import io.millrace.client.TopicPartition;
-import io.millrace.client.cluster.Attempts;
-import io.millrace.client.cluster.ClusterClient;
 import io.millrace.client.network.Failures;
 import io.millrace.concurrent.Futures;
-import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.RestoreClusterRequest;
 import io.millrace.protocol.message.RestoreClusterResponse;
+import io.millrace.protocol.message.RestoreClusterResponse.QueueOffset;
 import io.millrace.protocol.message.RestoreClusterResponse.SavedOffset;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -24,38 +22,42 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * Runs the steps of one restore in order. A broker reads the store and creates the topics. The
  * offsets are committed from here, because each group has its own coordinator.
  */
 final class ClusterRestore {
-  /** This is long because the first step reads an object for every partition. */
-  private static final long STEP_TIMEOUT_NANOS = TimeUnit.HOURS.toNanos(1);
 
   private static final int GROUPS_AT_ONCE = 100;
 
   private record PartitionId(Uuid topicId, int partition) {}
 
-  private final ClusterClient cluster;
+  private final StorageCalls calls;
   private final Admin admin;
   private final RestoreOptions options;
   private final Map<PartitionId, RestoreReport.Partition> partitions = new LinkedHashMap<>();
   private final Set<String> groups = new TreeSet<>();
   private final Set<String> notes = new LinkedHashSet<>();
 
-  ClusterRestore(ClusterClient cluster, Admin admin, RestoreOptions options) {
-    this.cluster = cluster;
-    this.admin = admin;
+  /** All steps go to this broker, so that the store is audited only once. */
+  private int broker;
+
+  ClusterRestore(StorageCalls calls, RestoreOptions options) {
+    this.calls = calls;
+    this.admin = calls.admin();
     this.options = options;
   }
 
   CompletableFuture<RestoreReport> run() {
-    // Describe the cluster first, so that an unreachable cluster fails within the usual timeout.
-    return admin
-        .describeCluster()
-        .thenCompose(reached -> step("topics", ""))
+    return calls
+        .liveBrokers()
+        .thenCompose(
+            live -> {
+              broker = live.get(0);
+              return step("topics", "");
+            })
         .thenCompose(this::continueAfter);
   }
 
@@ -78,7 +80,8 @@ final class ClusterRestore {
                     topics.clusterId(),
                     List.copyOf(partitions.values()),
                     List.copyOf(groups),
-                    List.copyOf(notes)));
+                    List.copyOf(notes),
+                    topics.problems()));
   }
 
   private CompletableFuture<RestoreClusterResponse> restoreOffsets(String after) {
@@ -88,6 +91,7 @@ final class ClusterRestore {
                 page.next().isEmpty()
                     ? CompletableFuture.completedFuture(page)
                     : commit(usable(page.offsets()))
+                        .thenCompose(done -> startQueues(page.queueOffsets()))
                         .thenCompose(done -> restoreOffsets(page.next())));
   }
 
@@ -136,19 +140,47 @@ final class ClusterRestore {
 
   private CompletableFuture<List<Void>> commit(
       String group, Map<TopicPartition, OffsetAndMetadata> offsets) {
-    return Futures.all(List.copyOf(admin.alterGroupOffsets(group, offsets).values()))
-        .exceptionally(
-            failure -> {
-              MillraceException cause = Failures.of(failure);
-              throw new MillraceException(
-                  cause.error(),
-                  "cannot restore the offsets of group "
-                      + group
-                      + " ("
-                      + cause.getMessage()
-                      + "); stop its members if it has any, and restore again",
-                  cause);
-            });
+    return explained(
+        group, Futures.all(List.copyOf(admin.alterGroupOffsets(group, offsets).values())));
+  }
+
+  private CompletableFuture<Void> startQueues(List<QueueOffset> offsets) {
+    Map<String, Map<TopicPartition, Long>> byGroup =
+        offsets.stream()
+            .collect(
+                Collectors.groupingBy(
+                    QueueOffset::group,
+                    Collectors.toMap(
+                        one -> new TopicPartition(one.topic(), one.partition()),
+                        QueueOffset::offset)));
+    groups.addAll(byGroup.keySet());
+    CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+    if (!options.dryRun()) {
+      for (var group : byGroup.entrySet()) {
+        done =
+            done.thenCompose(
+                earlier ->
+                    explained(
+                        group.getKey(),
+                        admin.alterShareGroupOffsets(group.getKey(), group.getValue())));
+      }
+    }
+    return done;
+  }
+
+  private static <T> CompletableFuture<T> explained(String group, CompletableFuture<T> change) {
+    return change.exceptionally(
+        failure -> {
+          MillraceException cause = Failures.of(failure);
+          throw new MillraceException(
+              cause.error(),
+              "cannot restore the offsets of group "
+                  + group
+                  + " ("
+                  + cause.getMessage()
+                  + "); stop its members if it has any, and restore again",
+              cause);
+        });
   }
 
   private CompletableFuture<RestoreClusterResponse> step(String action, String after) {
@@ -160,29 +192,16 @@ final class ClusterRestore {
             .replicas(options.replicationFactor())
             .discard(options.discard())
             .dryRun(options.dryRun())
+            .acceptLoss(options.acceptLoss())
+            .verify(options.verify())
+            .latestOffsets(options.latestOffsets())
             .build();
-    return Attempts.run(
-        cluster,
-        "restoreCluster",
-        STEP_TIMEOUT_NANOS,
-        () ->
-            cluster
-                .sendToAny(request, STEP_TIMEOUT_NANOS)
-                .handle(
-                    (answer, failure) -> {
-                      if (failure != null) {
-                        throw new FinalFailure(Failures.of(failure)); // do not retry for an hour
-                      }
-                      return read((RestoreClusterResponse) answer);
-                    }));
-  }
-
-  private RestoreClusterResponse read(RestoreClusterResponse result) {
-    if (result.errorCode() != ErrorCode.NONE.code()) {
-      throw new MillraceException(
-          ErrorCode.forCode(result.errorCode()), String.valueOf(result.errorMessage()));
-    }
-    notes.addAll(result.notes());
-    return result;
+    return calls
+        .run(broker, request, RestoreClusterResponse.class)
+        .thenApply(
+            result -> {
+              notes.addAll(result.notes());
+              return result;
+            });
   }
 }

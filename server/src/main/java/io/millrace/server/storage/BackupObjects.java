@@ -2,6 +2,7 @@ package io.millrace.server.storage;
 
 import com.google.protobuf.ByteString;
 import io.millrace.metadata.request.RecordCodec;
+import io.millrace.store.Bucket;
 import io.millrace.store.ObjectStore;
 import io.millrace.store.StoreException;
 import java.io.ByteArrayOutputStream;
@@ -23,7 +24,9 @@ import java.util.zip.GZIPOutputStream;
  * cluster/groups/GENERATION/PARTITION.LEADER_EPOCH    a {@link SavedGroups}
  * </pre>
  *
- * Newer backups have names that sort later, so a delayed write never replaces a newer backup. The
+ * Newer backups have names that sort later, so a delayed write never replaces a newer backup. A key
+ * that ends in {@code .0} holds a spare, which sorts first and stays for the whole generation. A
+ * tool that copies a live store may find the other keys deleted after it has listed them. The
  * records are compressed with gzip, whose checksum reveals damage.
  */
 final class BackupObjects {
@@ -37,6 +40,25 @@ final class BackupObjects {
 
   static String topicsKey(int generation, long revision) {
     return String.format(Locale.ROOT, "%s%06d.%019d", TOPICS, generation, revision);
+  }
+
+  /** The metadata revision of a generation's newest backup; -1 if it has none. */
+  static long revision(Bucket bucket, int generation) throws IOException {
+    String prefix = String.format(Locale.ROOT, "%s%06d.", TOPICS, generation);
+    return bucket.listAll(prefix).stream()
+        .map(object -> object.key().substring(prefix.length()))
+        .filter(digits -> digits.matches("[0-8]\\d{18}"))
+        .mapToLong(Long::parseLong)
+        .max()
+        .orElse(-1);
+  }
+
+  static String spareOf(String key) {
+    return key.substring(0, key.lastIndexOf('.')) + ".0";
+  }
+
+  static boolean isSpare(String key) {
+    return key.equals(spareOf(key));
   }
 
   static String groupsOf(int generation) {

@@ -7,10 +7,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Waits for asynchronous calls, on threads that may block. */
 final class Blocking {
@@ -40,5 +44,29 @@ final class Blocking {
       page = await(store.list(prefix, keys.get(keys.size() - 1)));
     }
     return keys;
+  }
+
+  /**
+   * The names between a prefix and the next slash. Needs at most one request for each, however many
+   * objects it has.
+   *
+   * @param form a regular expression; other names are left out
+   */
+  static Set<String> directories(ObjectStore store, String prefix, String form) throws IOException {
+    Pattern directory = Pattern.compile(Pattern.quote(prefix) + "(" + form + ")/");
+    Set<String> names = new TreeSet<>();
+    String after = "";
+    List<ListedObject> page;
+    while (!(page = await(store.list(prefix, after))).isEmpty()) {
+      for (ListedObject object : page) {
+        Matcher found = directory.matcher(object.key());
+        after = object.key();
+        if (found.lookingAt()) {
+          names.add(found.group(1));
+          after = prefix + found.group(1) + "0"; // the character after the slash
+        }
+      }
+    }
+    return names;
   }
 }

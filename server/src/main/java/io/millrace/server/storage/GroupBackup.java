@@ -1,144 +1,201 @@
 package io.millrace.server.storage;
 
+import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
-import io.millrace.metadata.image.TopicsImage;
-import io.millrace.protocol.ErrorCode;
-import io.millrace.protocol.message.ListGroupsRequest;
-import io.millrace.protocol.message.ListGroupsResponse;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ListGroupsResponse.ListedGroup;
-import io.millrace.protocol.message.OffsetFetchRequest;
-import io.millrace.protocol.message.OffsetFetchRequest.OffsetFetchRequestGroup;
 import io.millrace.server.coordinator.group.GroupCoordinator;
-import io.millrace.server.coordinator.group.record.GroupType;
 import io.millrace.store.ObjectContent;
+import io.millrace.store.StoreException;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Saves the offsets of the groups that this broker coordinates, if they have changed. One thread at
  * a time.
  */
 final class GroupBackup {
-  private static final short OFFSET_FETCH_VERSION = 8;
-
   private record Written(String key, UUID digest) {}
+
+  private record Change(int partition, Written version, SavedGroups current) {}
 
   private final int nodeId;
   private final ClusterStore store;
-  private final GroupCoordinator groups;
+  private final GroupProgress progress;
   private final Map<Integer, Written> written = new HashMap<>();
 
-  GroupBackup(int nodeId, ClusterStore store, GroupCoordinator groups) {
+  GroupBackup(int nodeId, ClusterStore store, GroupProgress progress) {
     this.nodeId = nodeId;
     this.store = store;
-    this.groups = groups;
+    this.progress = progress;
   }
 
+  /** Saves all partitions that it can, and then throws the first failure. */
   void run() throws IOException {
+    List<IOException> failures = new ArrayList<>();
+    List<Change> changes = readChanges(failures);
+    if (!changes.isEmpty()) {
+      Round round = new Round();
+      for (Change change : changes) {
+        try {
+          round.save(change);
+        } catch (IOException e) {
+          failures.add(e);
+        }
+      }
+    }
+    if (!failures.isEmpty()) {
+      throw failures.get(0);
+    }
+  }
+
+  private List<Change> readChanges(List<IOException> failures) throws IOException {
     int generation = store.ownership().generation();
     Map<Integer, Integer> epochs = loadedPartitions();
-    ListGroupsResponse listed =
-        Blocking.await(groups.listGroups(ListGroupsRequest.builder().build()));
-    if (listed.errorCode() != ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code()) {
-      require(listed.errorCode());
-    }
+    Map<Integer, List<ListedGroup>> byPartition = progress.list();
     // Skip partitions that were loaded or unloaded meanwhile, because their groups may be missing
     // from the list.
     epochs.entrySet().retainAll(loadedPartitions().entrySet());
-    Map<Integer, List<ListedGroup>> byPartition =
-        listed.groups().stream()
-            .sorted(Comparator.comparing(ListedGroup::groupId))
-            .collect(Collectors.groupingBy(group -> groups.partitionOf(group.groupId())));
-    IOException failure = null;
-    for (var led : epochs.entrySet()) {
-      int partition = led.getKey();
-      try {
-        save(
-            partition,
-            BackupObjects.groupsKey(generation, partition, led.getValue()),
-            read(byPartition.getOrDefault(partition, List.of())));
-      } catch (IOException e) {
-        failure = e; // the other partitions may still work
-      }
-    }
-    if (failure != null) {
-      throw failure;
-    }
-  }
-
-  private void save(int partition, String key, SavedGroups saved) throws IOException {
-    byte[] bytes = BackupObjects.encode(saved);
-    Written next = new Written(key, UUID.nameUUIDFromBytes(bytes));
-    // Remove the entry before writing, because a write that fails may still take effect.
-    if (!next.equals(written.remove(partition))) {
-      Blocking.await(store.objects().put(key, ObjectContent.of(bytes)));
-    }
-    written.put(partition, next);
+    List<Change> changes = new ArrayList<>();
+    epochs.forEach(
+        (partition, epoch) -> {
+          try {
+            SavedGroups current = progress.read(byPartition.getOrDefault(partition, List.of()));
+            var version =
+                new Written(
+                    BackupObjects.groupsKey(generation, partition, epoch),
+                    UUID.nameUUIDFromBytes(BackupObjects.encode(current)));
+            if (!version.equals(written.get(partition))) {
+              changes.add(new Change(partition, version, current));
+            }
+          } catch (IOException e) {
+            failures.add(e);
+          }
+        });
+    return changes;
   }
 
   /** The leader epoch of each partition whose groups are ready on this broker. */
   private Map<Integer, Integer> loadedPartitions() throws IOException {
     Map<Integer, Integer> epochs = new TreeMap<>();
-    TopicImage topic = store.metadata().image().topics().topic(GroupCoordinator.TOPIC);
-    for (PartitionImage partition :
-        topic == null ? List.<PartitionImage>of() : topic.partitions()) {
-      if (partition.leader() == nodeId && Blocking.await(groups.isLoaded(partition.partition()))) {
+    for (PartitionImage partition : offsetPartitions()) {
+      if (partition.leader() == nodeId
+          && Blocking.await(progress.groups().isLoaded(partition.partition()))) {
         epochs.put(partition.partition(), partition.leaderEpoch());
       }
     }
     return epochs;
   }
 
-  private SavedGroups read(List<ListedGroup> listed) throws IOException {
-    List<SavedGroups.Group> saved = new ArrayList<>();
-    List<String> shareGroups = new ArrayList<>();
-    for (ListedGroup group : listed) {
-      if (group.groupType().equalsIgnoreCase(GroupType.SHARE.wireName())) {
-        shareGroups.add(group.groupId());
-      } else {
-        saved.add(new SavedGroups.Group(group.groupId(), offsetsOf(group.groupId())));
-      }
-    }
-    return new SavedGroups(saved, shareGroups);
+  private List<PartitionImage> offsetPartitions() {
+    TopicImage topic = store.metadata().image().topics().topic(GroupCoordinator.TOPIC);
+    return topic == null ? List.of() : topic.partitions();
   }
 
-  private List<SavedGroups.Offset> offsetsOf(String group) throws IOException {
-    TopicsImage topics = store.metadata().image().topics();
-    var request =
-        OffsetFetchRequest.builder()
-            .groups(List.of(OffsetFetchRequestGroup.builder().groupId(group).topics(null).build()))
-            .build();
-    var answer = Blocking.await(groups.fetchOffsets(OFFSET_FETCH_VERSION, request)).groups().get(0);
-    require(answer.errorCode());
-    List<SavedGroups.Offset> offsets = new ArrayList<>();
-    for (var committed : answer.topics()) {
-      TopicImage topic = topics.topic(committed.name());
-      for (var one : committed.partitions()) {
-        if (topic != null && one.committedOffset() >= 0) {
-          offsets.add(
-              new SavedGroups.Offset(
-                  topic.id(),
-                  one.partitionIndex(),
-                  one.committedOffset(),
-                  Objects.requireNonNullElse(one.metadata(), "")));
+  /** What the writes of one run share. It must be created after their offsets were read. */
+  private final class Round {
+    private final List<String> stored;
+    private final Map<PartitionKey, Long> uploaded = new HashMap<>();
+    private final Optional<Map<Uuid, List<Long>>> ends;
+
+    Round() throws IOException {
+      MetadataImage image = store.metadata().image();
+      List<TopicImage> topics =
+          TieredTopics.all(image).stream()
+              .filter(topic -> TieredTopics.uploads(image, topic))
+              .toList();
+      for (TopicImage topic : topics) {
+        topic
+            .partitions()
+            .forEach(
+                one ->
+                    uploaded.put(
+                        new PartitionKey(topic.id(), one.partition()), one.remote().nextOffset()));
+      }
+      ends = progress.endsOf(topics);
+      stored =
+          BackupObjects.latestOfGroups(BackupObjects.keys(store.objects(), BackupObjects.GROUPS));
+    }
+
+    void save(Change change) throws IOException {
+      SavedGroups previous = previous(change.version.key);
+      SavedGroups current = change.current;
+      List<SavedGroups.Group> queues =
+          current.queues().stream().map(queue -> completed(queue, previous)).toList();
+      List<SavedGroups.Group> all =
+          Stream.concat(current.groups().stream(), queues.stream()).toList();
+      List<GroupCheckpoint> checkpoints =
+          all.isEmpty()
+              ? List.of(GroupCheckpoint.BEGINNING)
+              : ends.map(
+                      known ->
+                          new GroupCheckpoint(all, known).after(previous.checkpoints(), uploaded))
+                  .orElse(previous.checkpoints());
+      var next =
+          new SavedGroups(
+              current.groups(),
+              current.shareGroups(),
+              queues,
+              checkpoints,
+              offsetPartitions().size());
+      String key = change.version.key;
+      ObjectContent content = ObjectContent.of(BackupObjects.encode(next));
+      written.remove(change.partition); // a write that fails may still take effect
+      if (!stored.contains(key)) { // the sweep will delete the former leader's key
+        Blocking.await(store.objects().put(BackupObjects.spareOf(key), content));
+      }
+      Blocking.await(store.objects().put(key, content));
+      if (all.isEmpty() || ends.isPresent()) {
+        written.put(change.partition, change.version);
+      }
+    }
+
+    /**
+     * The checkpoints are read back from the store, so that they survive a change of coordinator
+     * and take no heap.
+     */
+    private SavedGroups previous(String key) throws IOException {
+      String withoutEpoch = key.substring(0, key.lastIndexOf('.') + 1);
+      Optional<String> found =
+          stored.stream().filter(other -> other.startsWith(withoutEpoch)).findAny();
+      if (found.isEmpty()) {
+        return store.ownership().wasRestored()
+            ? SavedGroups.EMPTY
+            : new SavedGroups(
+                List.of(), List.of(), List.of(), List.of(GroupCheckpoint.BEGINNING), 0);
+      }
+      try {
+        return BackupObjects.read(store.objects(), found.get(), SavedGroups.class);
+      } catch (StoreException e) {
+        if (StoreException.isLost(e)) {
+          return SavedGroups.EMPTY;
         }
+        throw e;
       }
     }
-    return offsets;
   }
 
-  private static void require(short errorCode) throws IOException {
-    if (errorCode != ErrorCode.NONE.code()) {
-      throw new IOException("the group coordinator answered " + ErrorCode.forCode(errorCode));
-    }
+  /**
+   * Replaces the unknown start offsets of a queue with the saved ones, or else with the beginning.
+   */
+  private static SavedGroups.Group completed(SavedGroups.Group queue, SavedGroups previous) {
+    var before = SavedGroups.offsetsOf(queue.name(), previous.queues());
+    return new SavedGroups.Group(
+        queue.name(),
+        queue.offsets().stream()
+            .map(
+                one ->
+                    one.offset() == GroupProgress.UNKNOWN
+                        ? before.getOrDefault(one.key(), one.at(0))
+                        : one)
+            .toList());
   }
 }

@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.metadata.image.StorageHold;
 import io.millrace.metadata.request.ClaimStorage;
 import io.millrace.store.Bucket;
 import io.millrace.store.ObjectContent;
+import io.millrace.store.ObjectStore;
 import io.millrace.store.PooledStore;
 import io.millrace.store.StoreException;
 import java.io.IOException;
@@ -86,6 +88,17 @@ public final class Ownership implements PooledStore.WriteGuard {
     }
   }
 
+  /** Every deletion of an object passes here, so none escapes a hold. */
+  @Override
+  public void checkDeletion() throws IOException {
+    check();
+    if (StorageHold.of(metadata.image()).isActive()) {
+      throw new StoreException(
+          StoreException.Kind.RESTORING,
+          "no object is deleted until you run 'millrace storage release'");
+    }
+  }
+
   /** The number of restores before this cluster became the owner. Throws if it is not the owner. */
   int generation() throws IOException {
     check();
@@ -105,18 +118,29 @@ public final class Ownership implements PooledStore.WriteGuard {
     return uncontested(markers()).isPresent();
   }
 
-  /** Fences the former owner. Nobody may write until {@link #finishTakeover}. */
+  /** Fences the former owner. Only the restore may write until {@link #finishTakeover}. */
   void beginTakeover() throws IOException {
     mark(markers().stream().mapToInt(Marker::generation).max().orElse(0) + 1);
   }
 
+  /**
+   * The store for the manifests that a restore drafts. It takes writes only during this cluster's
+   * takeover, and needs no closing.
+   */
+  ObjectStore duringTakeover() {
+    return new PooledStore(bucket, this::takeoverMarker, 1, 1);
+  }
+
+  private Marker takeoverMarker() throws IOException {
+    return uncontested(markers())
+        .orElseThrow(
+            () ->
+                denied(
+                    "another cluster is being restored from remote.storage.url; stop one of the two, and restore again"));
+  }
+
   synchronized void finishTakeover() throws IOException {
-    Marker ours =
-        uncontested(markers())
-            .orElseThrow(
-                () ->
-                    denied(
-                        "another cluster is being restored from remote.storage.url; stop one of the two, and restore again"));
+    Marker ours = takeoverMarker();
     metadata.send(new ClaimStorage(ours.key()));
     leaseEndNanos = clock.monotonicNanos();
   }
@@ -158,6 +182,7 @@ public final class Ownership implements PooledStore.WriteGuard {
               + "; give all nodes the same bucket or shared disk");
     }
 
+    bucket.expect(ours.key());
     if (!comparedRevisions) {
       compareRevisions(ours.generation());
       comparedRevisions = true;
@@ -174,7 +199,10 @@ public final class Ownership implements PooledStore.WriteGuard {
    * disks were rolled back would otherwise delete all newer objects as orphans.
    */
   private void compareRevisions(int generation) throws IOException {
-    long stored = StoreHeartbeat.revision(bucket, generation);
+    long stored =
+        Math.max(
+            StoreHeartbeat.revision(bucket, generation),
+            BackupObjects.revision(bucket, generation));
     if (stored > metadata.image().revision()) {
       metadata.send(new ClaimStorage("")); // refreshes this broker's image, which may be stale
       if (stored > metadata.image().revision()) {

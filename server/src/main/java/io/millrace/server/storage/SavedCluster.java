@@ -4,6 +4,7 @@ import io.millrace.config.ConfigKey;
 import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.protocol.Uuid;
 import io.millrace.replication.TopicSettings;
@@ -30,14 +31,39 @@ public record SavedCluster(
     boolean hadAccessRules,
     long leaseMs) {
 
+  /**
+   * @param uploadedPartitions those with records in the store, so that a restore notices if all
+   *     objects of one are gone
+   */
   public record Topic(
-      String name, Uuid id, int partitions, int replicationFactor, Map<String, String> configs) {
+      String name,
+      Uuid id,
+      int partitions,
+      int replicationFactor,
+      Map<String, String> configs,
+      List<Integer> uploadedPartitions) {
+    public Topic(
+        String name, Uuid id, int partitions, int replicationFactor, Map<String, String> configs) {
+      this(name, id, partitions, replicationFactor, configs, List.of());
+    }
+
     boolean isTiered() {
       return Boolean.parseBoolean(configs.getOrDefault("remote.storage.enable", "").trim());
     }
   }
 
   public record Configs(ConfigResource resource, Map<String, String> values) {}
+
+  SavedCluster withoutUploads() {
+    List<Topic> plain =
+        topics.stream()
+            .map(
+                one ->
+                    new Topic(one.name, one.id, one.partitions, one.replicationFactor, one.configs))
+            .toList();
+    return new SavedCluster(
+        clusterId, plain, configs, fileDefaults, nextProducerId, hadAccessRules, leaseMs);
+  }
 
   static SavedCluster of(MetadataImage image, Map<String, String> fileDefaults, long leaseMs) {
     List<Topic> topics = new ArrayList<>();
@@ -49,7 +75,11 @@ public record SavedCluster(
                 topic.id(),
                 topic.partitions().size(),
                 TopicSettings.replicationFactor(topic),
-                values(image, ConfigResource.topic(topic.name()))));
+                values(image, ConfigResource.topic(topic.name())),
+                topic.partitions().stream()
+                    .filter(one -> one.remote().hasRecords())
+                    .map(PartitionImage::partition)
+                    .toList()));
       }
     }
     Map<String, String> defaults = values(image, ConfigResource.BROKER_DEFAULT);
@@ -82,7 +112,7 @@ public record SavedCluster(
     return key == null || DynamicBrokerConfigs.ONLY_DYNAMIC.contains(key);
   }
 
-  private static Map<String, String> values(MetadataImage image, ConfigResource resource) {
+  static Map<String, String> values(MetadataImage image, ConfigResource resource) {
     Map<String, String> values = new TreeMap<>();
     image.configs().of(resource).forEach(entry -> values.put(entry.getKey(), entry.getValue()));
     return values;

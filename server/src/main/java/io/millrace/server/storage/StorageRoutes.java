@@ -1,27 +1,83 @@
 package io.millrace.server.storage;
 
+import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.IdleThreadExecutor;
 import io.millrace.protocol.ApiKey;
+import io.millrace.protocol.message.DescribeStorageRequest;
 import io.millrace.protocol.message.DescribeTiersRequest;
+import io.millrace.protocol.message.ReleaseStorageRequest;
+import io.millrace.protocol.message.RepairStorageRequest;
 import io.millrace.protocol.message.RestoreClusterRequest;
-import io.millrace.replication.PartitionRegistry;
 import io.millrace.server.handler.Route;
+import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The APIs of tiered storage. */
 public final class StorageRoutes {
+  private static final int MAX_WAITING_TASKS = 4;
+
   private StorageRoutes() {}
 
   /**
-   * @param restore null if the node has no object store
+   * @param store null if the node has none
+   * @param fileDefaults the topic defaults in this broker's file
+   * @param failingJobs see {@link StorageUpkeep#failures}
    */
-  public static List<Route<?>> of(PartitionRegistry replicas, @Nullable Restore restore) {
+  public static List<Route<?>> of(
+      LedPartitions led,
+      @Nullable ClusterStore store,
+      Map<String, String> fileDefaults,
+      Supplier<Map<String, String>> failingJobs,
+      Clock clock) {
+    Executor thread = new IdleThreadExecutor("store-admin", 1, MAX_WAITING_TASKS);
+    Restore restore = store == null ? null : new Restore(store, fileDefaults, clock);
     return List.of(
         Route.of(
-            ApiKey.DESCRIBE_TIERS, DescribeTiersRequest.class, new DescribeTiersHandler(replicas)),
+            ApiKey.DESCRIBE_TIERS,
+            DescribeTiersRequest.class,
+            new DescribeTiersHandler(led.replicas())),
+        Route.of(
+            ApiKey.DESCRIBE_STORAGE,
+            DescribeStorageRequest.class,
+            new DescribeStorageHandler(led, failingJobs)),
         Route.of(
             ApiKey.RESTORE_CLUSTER,
             RestoreClusterRequest.class,
-            new RestoreClusterHandler(restore)));
+            new StoreTaskHandler<>(
+                thread,
+                step -> configured(restore).run(step),
+                step ->
+                    step.dryRun() || !step.action().equals("topics")
+                        ? ""
+                        : "begins a restore from the object store")),
+        Route.of(
+            ApiKey.RELEASE_STORAGE,
+            ReleaseStorageRequest.class,
+            new StoreTaskHandler<>(
+                thread,
+                request -> new HoldRelease(configured(store), led, clock).run(request),
+                request -> request.dryRun() ? "" : "asks to release the object store")),
+        Route.of(
+            ApiKey.REPAIR_STORAGE,
+            RepairStorageRequest.class,
+            new StoreTaskHandler<>(
+                thread,
+                request -> new ManifestRepair(configured(store), clock, request).run(led),
+                request ->
+                    request.dryRun()
+                        ? ""
+                        : "begins a repair of manifests, acceptLoss=" + request.acceptLoss())));
+  }
+
+  private static <T> T configured(@Nullable T part) throws IOException {
+    if (part == null) {
+      throw new IOException(
+          "this broker has no remote.storage.url; give all nodes the URL of the store");
+    }
+    return part;
   }
 }

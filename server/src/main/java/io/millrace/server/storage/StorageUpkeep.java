@@ -3,18 +3,18 @@ package io.millrace.server.storage;
 import io.millrace.concurrent.Clock;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.Feature;
-import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
 import io.millrace.protocol.Uuid;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.RemoteStorageConfig;
-import io.millrace.server.coordinator.group.GroupCoordinator;
 import io.millrace.server.metrics.Metric;
 import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.store.StoreException;
 import java.io.IOException;
-import java.util.List;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -35,7 +35,7 @@ public final class StorageUpkeep implements AutoCloseable {
   private static final long TOPIC_CHECK_MS = 500;
 
   /** One for each job, so that a long sweep cannot delay the heartbeat. */
-  private static final int THREADS = 4;
+  private static final int THREADS = 5;
 
   private interface Job {
     void run() throws IOException;
@@ -45,10 +45,10 @@ public final class StorageUpkeep implements AutoCloseable {
   private final ClusterStore store;
   private final Clock clock;
   private final ScheduledExecutorService threads;
-  private final Set<String> failing = ConcurrentHashMap.newKeySet();
+  private final Map<String, String> failing = new ConcurrentHashMap<>();
 
   // Only the sweep uses these.
-  private List<Uuid> topicsAtLastLook = List.of();
+  private final Set<Uuid> seenTopics = new HashSet<>();
   private long nextSweepNanos;
 
   public StorageUpkeep(int nodeId, ClusterStore store, Clock clock) {
@@ -66,7 +66,8 @@ public final class StorageUpkeep implements AutoCloseable {
             });
   }
 
-  public void start(NodeConfig config, GroupCoordinator groups, ServerMetrics metrics) {
+  public void start(
+      NodeConfig config, GroupProgress groups, LedPartitions led, ServerMetrics metrics) {
     long intervalMs = RemoteStorageConfig.of(config).backupIntervalMs();
     schedule("group-backup", intervalMs, new GroupBackup(nodeId, store, groups)::run, metrics);
     schedule(
@@ -80,13 +81,21 @@ public final class StorageUpkeep implements AutoCloseable {
         onFirstBrokers(2, () -> StoreHeartbeat.write(store, clock)),
         metrics);
     schedule("sweep", store.leaseMs(), onFirstBrokers(1, () -> sweepIfDue(intervalMs)), metrics);
+    schedule("recovery", TOPIC_CHECK_MS, new RecoveredManifests(store, led, clock)::run, metrics);
+    metrics.add(
+        Metric.REMOTE_DELETIONS_HELD, "remote-deletions-held", () -> store.isHeld() ? 1 : 0);
+  }
+
+  /** The jobs whose last run has failed, with the reason. */
+  public Map<String, String> failures() {
+    return new TreeMap<>(failing);
   }
 
   private void schedule(String name, long intervalMs, Job job, ServerMetrics metrics) {
     metrics.add(
         Metric.REMOTE_JOB_FAILING.with(name),
         "remote-" + name + "-failing",
-        () -> failing.contains(name) ? 1 : 0);
+        () -> failing.containsKey(name) ? 1 : 0);
     threads.scheduleWithFixedDelay(
         () -> run(name, job), TOPIC_CHECK_MS, intervalMs, TimeUnit.MILLISECONDS);
   }
@@ -96,15 +105,16 @@ public final class StorageUpkeep implements AutoCloseable {
       if (Feature.TIERED_STORAGE.level(store.metadata().image()) > 0) {
         job.run();
       }
-      if (failing.remove(name)) {
+      if (failing.remove(name) != null) {
         LOG.info("a job on the object store has stopped failing, job={}", name);
       }
     } catch (IOException | RuntimeException e) {
-      if (!threads.isShutdown() && failing.add(name)) {
+      String reason = String.valueOf(StoreException.of(e).getMessage());
+      if (!threads.isShutdown() && failing.put(name, reason) == null) {
         LOG.warn(
             "a job on the object store failed and will be repeated, job={} reason={}",
             name,
-            StoreException.of(e).getMessage());
+            reason);
       }
     }
   }
@@ -122,22 +132,20 @@ public final class StorageUpkeep implements AutoCloseable {
   }
 
   private void sweepIfDue(long backupIntervalMs) throws IOException {
+    if (store.isHeld()) {
+      nextSweepNanos = clock.monotonicNanos(); // due as soon as the hold ends
+      return;
+    }
     TopicsImage topics = store.metadata().image().topics();
-    boolean oneWasDeleted = topicsAtLastLook.stream().anyMatch(id -> topics.topic(id) == null);
+    boolean oneWasDeleted = !seenTopics.stream().allMatch(topics::isKept);
     if (oneWasDeleted || clock.monotonicNanos() - nextSweepNanos >= 0) {
       new Sweep(store, clock).run();
       nextSweepNanos =
           clock.monotonicNanos()
               + TimeUnit.MILLISECONDS.toNanos(BACKUPS_PER_SWEEP * backupIntervalMs);
     }
-    topicsAtLastLook =
-        StreamSupport.stream(topics.byId().values().spliterator(), false)
-            .filter(
-                topic ->
-                    topic.partitions().stream()
-                        .anyMatch(partition -> partition.remote().isActive()))
-            .map(TopicImage::id)
-            .toList();
+    seenTopics.removeIf(id -> !topics.isKept(id));
+    TieredTopics.all(store.metadata().image()).forEach(topic -> seenTopics.add(topic.id()));
   }
 
   @Override

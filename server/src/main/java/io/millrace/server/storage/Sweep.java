@@ -13,8 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
 record Sweep(ClusterStore store, Clock clock) {
   private static final Logger LOG = LoggerFactory.getLogger(Sweep.class);
   private static final String TOPICS = "topics/";
-  private static final Pattern TOPIC = Pattern.compile(TOPICS + "([\\w-]{21}[AQgw])/");
+  private static final String TOPIC_ID = "[\\w-]{21}[AQgw]";
   private static final long ABANDONED_AFTER_MS = TimeUnit.HOURS.toMillis(6);
 
   void run() throws IOException {
@@ -33,41 +32,21 @@ record Sweep(ClusterStore store, Clock clock) {
     removeDeletedTopics();
     removeReplacedOffsets(generation);
     int aborted =
-        Blocking.await(store.objects().abortUploads(clock.wallMillis() - ABANDONED_AFTER_MS));
+        Blocking.await(store.objects().abortUploads(clock.earliestMillis() - ABANDONED_AFTER_MS));
     if (aborted > 0) {
       LOG.info("aborted abandoned uploads, count={}", aborted);
     }
   }
 
-  /** The ids of all topics with objects. Needs at most one request per topic, however large. */
+  /** The ids of all topics with objects. */
   static Set<Uuid> storedTopics(ObjectStore objects) throws IOException {
-    Set<Uuid> ids = new TreeSet<>();
-    String after = "";
-    List<ListedObject> page;
-    while (!(page = Blocking.await(objects.list(TOPICS, after))).isEmpty()) {
-      for (ListedObject object : page) {
-        Matcher topic = TOPIC.matcher(object.key());
-        after = object.key();
-        if (topic.lookingAt()) {
-          ids.add(Uuid.parse(topic.group(1)));
-          after = TOPICS + topic.group(1) + "0"; // the character after the slash
-        }
-      }
-    }
-    return ids;
+    return Blocking.directories(objects, TOPICS, TOPIC_ID).stream()
+        .map(Uuid::parse)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   private void removeDeletedTopics() throws IOException {
-    Set<Uuid> deleted = storedTopics(store.objects());
-    deleted.removeIf(this::exists);
-    if (deleted.isEmpty()) {
-      return;
-    }
-    // A topic may be missing only because the image is stale. After a write, the image has every
-    // topic that existed at the time of the listing.
-    store.metadata().send(new ClaimStorage(""));
-    deleted.removeIf(this::exists);
-    for (Uuid id : deleted) {
+    for (Uuid id : unknownTopics()) {
       LOG.info(
           "removed a deleted topic from the object store, id={} objects={}",
           id,
@@ -75,8 +54,17 @@ record Sweep(ClusterStore store, Clock clock) {
     }
   }
 
-  private boolean exists(Uuid topicId) {
-    return store.metadata().image().topics().topic(topicId) != null;
+  /** The topics that have objects, but neither exist nor can be undeleted. */
+  Set<Uuid> unknownTopics() throws IOException {
+    Set<Uuid> unknown = storedTopics(store.objects());
+    unknown.removeIf(store.metadata().image().topics()::isKept);
+    if (!unknown.isEmpty()) {
+      // A topic may be missing only because the image is stale. After a write, the image has every
+      // topic that existed at the time of the listing.
+      store.metadata().send(new ClaimStorage(""));
+      unknown.removeIf(store.metadata().image().topics()::isKept);
+    }
+    return unknown;
   }
 
   private long removeAll(String prefix) throws IOException {
@@ -104,6 +92,7 @@ record Sweep(ClusterStore store, Clock clock) {
             >= offsets.partitions().size()) {
       kept.removeIf(key -> key.compareTo(ours) < 0);
     }
+    kept.addAll(kept.stream().map(BackupObjects::spareOf).toList());
     Blocking.await(
         store.objects().delete(all.stream().filter(key -> !kept.contains(key)).toList()));
   }

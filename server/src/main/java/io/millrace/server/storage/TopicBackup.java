@@ -37,10 +37,20 @@ final class TopicBackup {
       List<String> keys = BackupObjects.keys(store.objects(), BackupObjects.TOPICS);
       saved = null; // a write that fails may still take effect
       String key = BackupObjects.topicsKey(generation, image.revision());
-      Blocking.await(store.objects().put(key, ObjectContent.of(BackupObjects.encode(current))));
+      ObjectContent content = ObjectContent.of(BackupObjects.encode(current));
+      Blocking.await(store.objects().put(key, content));
+      Blocking.await(store.objects().put(BackupObjects.spareOf(key), content));
       saved = current;
       brokersWhenSaved = image.cluster();
-      Blocking.await(store.objects().delete(keys.subList(0, Math.max(0, keys.size() + 1 - KEPT))));
+      List<String> earlier =
+          keys.stream()
+              .filter(
+                  other -> other.compareTo(key) < 0 && !other.equals(BackupObjects.spareOf(key)))
+              .toList();
+      if (!store.isHeld()) {
+        Blocking.await(
+            store.objects().delete(earlier.subList(0, Math.max(0, earlier.size() + 1 - KEPT))));
+      }
     }
     checkedRevision = image.revision();
   }

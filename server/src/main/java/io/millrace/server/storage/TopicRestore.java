@@ -1,12 +1,8 @@
 package io.millrace.server.storage;
 
-import static java.util.Objects.requireNonNull;
-
-import io.millrace.concurrent.Futures;
-import io.millrace.config.TopicConfigKey;
-import io.millrace.config.TopicConfigs;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.StorageHold;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.request.AlterConfigs;
 import io.millrace.metadata.request.CreateTopics;
@@ -15,22 +11,19 @@ import io.millrace.metadata.request.Result;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.RestoreClusterRequest;
 import io.millrace.protocol.message.RestoreClusterResponse;
-import io.millrace.protocol.message.RestoreClusterResponse.RestoredPartition;
-import io.millrace.replication.tier.Manifest;
 import io.millrace.replication.tier.RemoteObjects;
-import io.millrace.store.StoreException;
+import io.millrace.server.handler.InternalTopics;
+import io.millrace.store.ObjectStore;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.stream.IntStream;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -39,18 +32,13 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class TopicRestore {
-  private static final int PARTITIONS_AT_ONCE = 16;
-
-  /** With another default for one of these, the new cluster could delete the restored records. */
-  private static final List<String> PROTECTIVE_KEYS =
-      List.of("retention.ms", "retention.bytes", "cleanup.policy");
 
   private final ClusterStore store;
   private final SavedCluster saved;
-  private final Map<String, String> fileDefaults;
+
   private final RestoreClusterRequest options;
   private final List<SavedCluster.Topic> topics;
-  private final List<RestoredPartition> partitions = new ArrayList<>();
+  private final RestoredDefaults defaults;
   private final Set<String> unknownIds = new TreeSet<>();
   private final Set<String> notes = new LinkedHashSet<>();
 
@@ -62,7 +50,7 @@ final class TopicRestore {
       throws IOException {
     this.store = store;
     this.saved = saved;
-    this.fileDefaults = fileDefaults;
+    this.defaults = defaults(store.metadata().image(), saved, fileDefaults);
     this.options = options;
     this.topics =
         saved.topics().stream().filter(topic -> !options.discard().contains(topic.name())).toList();
@@ -75,7 +63,8 @@ final class TopicRestore {
         throw new IOException(
             "cannot discard topic " + name + ", because the backup has no such topic");
       }
-      notes.add("Topic " + name + " is discarded, and its objects will be deleted.");
+      notes.add(
+          "Topic " + name + " is discarded, and its objects will be deleted after the release.");
     }
   }
 
@@ -116,35 +105,30 @@ final class TopicRestore {
     }
   }
 
-  RestoreClusterResponse preview() throws IOException {
-    for (SavedCluster.Topic topic : topics) {
-      plan(topic);
-    }
-    return result();
-  }
-
-  RestoreClusterResponse run() throws IOException {
+  RestoreClusterResponse run(RestorePlan plan) throws IOException {
     checkFit();
-    // Restore the configs first, because the cluster's defaults decide how long topics keep their
-    // records.
+    store.hold(StorageHold.RESTORE);
+    // Restore the configs first, because a topic's own configs are checked against the defaults.
     for (SavedCluster.Configs configs : saved.configs()) {
-      restore(configs);
+      restore(
+          configs.resource().equals(ConfigResource.BROKER_DEFAULT)
+              ? new SavedCluster.Configs(configs.resource(), defaults.clusterWide)
+              : configs);
     }
-    restore(protectiveDefaults());
-    for (SavedCluster.Topic topic : topics) {
+    ObjectStore writable = store.ownership().duringTakeover();
+    for (RestorePlan.Topic planned : plan.topics) {
+      SavedCluster.Topic topic = planned.saved();
       if (!topic.isTiered() && isNameTaken(topic)) {
         notes.add(
             "Topic "
                 + topic.name()
                 + " was not tiered, and this cluster keeps its own topic of that name.");
       } else {
-        Result result = store.metadata().send(plan(topic));
-        if (!result.isOk()) {
-          throw failure(topic, result.message());
-        }
+        create(planned, writable, plan.nextProducerId());
       }
     }
-    return result();
+    notes.add(ReportText.HELD);
+    return report(plan);
   }
 
   private void restore(SavedCluster.Configs configs) throws IOException {
@@ -167,109 +151,53 @@ final class TopicRestore {
     }
   }
 
-  private RestoreTopic plan(SavedCluster.Topic topic) throws IOException {
-    Map<Integer, RestoreTopic.Uploaded> uploads = new HashMap<>();
-    long nextProducerId = saved.nextProducerId();
-    for (int from = 0; topic.isTiered() && from < topic.partitions(); from += PARTITIONS_AT_ONCE) {
-      int partition = from;
-      for (Optional<Manifest> found : manifests(topic, from)) {
-        var row =
-            RestoredPartition.builder()
-                .topic(topic.name())
-                .topicId(topic.id())
-                .partition(partition);
-        if (found.isPresent()) {
-          Manifest manifest = found.get();
-          uploads.put(
-              partition, new RestoreTopic.Uploaded(manifest.pointer(), manifest.leaderEpoch()));
-          nextProducerId = Math.max(nextProducerId, manifest.maxProducerId() + 1);
-          row.startOffset(manifest.pointer().startOffset())
-              .endOffset(manifest.pointer().nextOffset())
-              .maxTimestamp(manifest.maxTimestamp());
-        }
-        partitions.add(row.build());
-        partition++;
-      }
+  private void create(RestorePlan.Topic planned, ObjectStore writable, long nextProducerId)
+      throws IOException {
+    SavedCluster.Topic topic = planned.saved();
+    for (var draft : planned.drafts().entrySet()) {
+      Blocking.await(
+          new RemoteObjects(writable, topic.id(), draft.getKey()).putManifest(draft.getValue()));
     }
-    if (!topic.isTiered()) {
-      boolean compacted = topic.configs().getOrDefault("cleanup.policy", "").contains("compact");
-      notes.add(
-          "Topic "
-              + topic.name()
-              + " comes back empty, because it was "
-              + (compacted ? "compacted." : "not tiered."));
-    }
+    Map<String, String> configs = new TreeMap<>(defaults.forTopics);
+    configs.putAll(topic.configs());
     var created =
         new CreateTopics.NewTopic(
-            topic.name(), topic.partitions(), replicationFactor(topic), Map.of(), topic.configs());
-    return new RestoreTopic(topic.id(), created, uploads, nextProducerId);
-  }
-
-  private List<Optional<Manifest>> manifests(SavedCluster.Topic topic, int from)
-      throws IOException {
-    List<Integer> some =
-        IntStream.range(from, Math.min(topic.partitions(), from + PARTITIONS_AT_ONCE))
-            .boxed()
-            .toList();
-    try {
-      return Blocking.await(
-          Futures.all(
-              some,
-              partition -> new RemoteObjects(store.objects(), topic.id(), partition).latest()));
-    } catch (StoreException e) {
-      throw failure(topic, e.getMessage());
+            topic.name(), topic.partitions(), replicationFactor(topic), Map.of(), configs);
+    Result result =
+        store
+            .metadata()
+            .send(new RestoreTopic(topic.id(), created, planned.uploads(), nextProducerId));
+    if (!result.isOk()) {
+      throw failure(topic, result.message());
     }
   }
 
-  /**
-   * The cluster-wide defaults that preserve the old retention and cleanup policy. They are not set
-   * on the topics, because a queue with its own retention drops unfinished messages.
-   */
-  private SavedCluster.Configs protectiveDefaults() {
-    Map<String, String> configs = new TreeMap<>();
+  private static RestoredDefaults defaults(
+      MetadataImage image, SavedCluster saved, Map<String, String> fileDefaults) {
     Map<String, String> savedDefaults =
         saved.configs().stream()
             .filter(one -> one.resource().equals(ConfigResource.BROKER_DEFAULT))
             .findAny()
             .map(SavedCluster.Configs::values)
             .orElse(Map.of());
-    for (String key : PROTECTIVE_KEYS) {
-      String before = defaultOf(key, savedDefaults::get, saved.fileDefaults());
-      String now =
-          defaultOf(
-              key,
-              store.metadata().image().configs().of(ConfigResource.BROKER_DEFAULT)::get,
-              fileDefaults);
-      if (!before.equals(now)) {
-        configs.put("log." + key, before);
-        notes.add(
-            "The default of "
-                + key
-                + " was "
-                + before
-                + " and is "
-                + now
-                + " here, so the old value becomes the cluster-wide log."
-                + key
-                + ".");
-      }
-    }
-    return new SavedCluster.Configs(ConfigResource.BROKER_DEFAULT, configs);
-  }
-
-  private static String defaultOf(
-      String name, Function<String, @Nullable String> ofCluster, Map<String, String> ofFile) {
-    TopicConfigKey key = requireNonNull(TopicConfigs.find(name));
-    String dynamic = ofCluster.apply(requireNonNull(key.nodeKey()).name());
-    return dynamic != null ? dynamic : ofFile.getOrDefault(name, key.key().defaultText());
+    Set<Uuid> savedIds =
+        saved.topics().stream().map(SavedCluster.Topic::id).collect(Collectors.toSet());
+    return new RestoredDefaults(
+        new RestoredDefaults.Defaults(savedDefaults, saved.fileDefaults()),
+        new RestoredDefaults.Defaults(
+            SavedCluster.values(image, ConfigResource.BROKER_DEFAULT), fileDefaults),
+        StreamSupport.stream(image.topics().byName().spliterator(), false)
+            .anyMatch(
+                topic ->
+                    !InternalTopics.isInternal(topic.name()) && !savedIds.contains(topic.id())));
   }
 
   private String aboutUnknownTopics() {
-    return "Some objects under topics/ belong to topics that were deleted or are newer than the backup. Copy what you need of them, and confirm their deletion with --discard="
-        + String.join(" --discard=", unknownIds);
+    return "Some objects under topics/ belong to topics that were deleted or are newer than the backup. Copy what you need of them, and confirm their deletion with "
+        + ReportText.discardOptions(unknownIds);
   }
 
-  private RestoreClusterResponse result() {
+  RestoreClusterResponse report(RestorePlan plan) {
     if (!unknownIds.isEmpty()) {
       notes.add(aboutUnknownTopics());
     }
@@ -279,8 +207,12 @@ final class TopicRestore {
     }
     return RestoreClusterResponse.builder()
         .clusterId(saved.clusterId())
-        .partitions(partitions)
-        .notes(List.copyOf(notes))
+        .partitions(plan.partitions)
+        .problems(plan.problems)
+        .notes(
+            Stream.of(plan.problems, plan.notes, defaults.notes, notes)
+                .flatMap(Collection::stream)
+                .toList())
         .build();
   }
 
@@ -293,7 +225,7 @@ final class TopicRestore {
     return options.replicas() > 0 ? options.replicas() : topic.replicationFactor();
   }
 
-  private static IOException failure(SavedCluster.Topic topic, @Nullable String reason) {
+  static IOException failure(SavedCluster.Topic topic, @Nullable String reason) {
     return new IOException(
         "cannot restore topic "
             + topic.name()

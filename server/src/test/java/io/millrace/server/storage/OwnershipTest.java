@@ -11,6 +11,7 @@ import io.millrace.store.ObjectStore;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -116,7 +117,7 @@ class OwnershipTest {
   @Test
   void answerThatIsOlderThanTheLease_provesNothing() throws IOException {
     brokerOf(first).check();
-    Bucket slow = interruptedAt(3, () -> clock.advanceMillis(FakeCluster.LEASE_MS + 1));
+    Bucket slow = interruptedAt(5, () -> clock.advanceMillis(FakeCluster.LEASE_MS + 1));
 
     assertThatThrownBy(first.broker(slow, clock).ownership()::check)
         .hasMessageContaining("took 5001 ms");
@@ -129,5 +130,22 @@ class OwnershipTest {
 
     assertThatThrownBy(brokerOf(first)::finishTakeover)
         .hasMessageContaining("another cluster is being restored");
+  }
+
+  @Test
+  void diskThatIsUnmountedDuringTheLease_failsEveryCall() throws IOException {
+    ObjectStore store = first.broker(bucket(), clock).objects();
+    store.put("a", ObjectContent.of(new byte[1])).join();
+    Files.move(directory.resolve("store"), directory.resolve("disk"));
+    Path stray = Files.createDirectories(directory.resolve("store/stray"));
+
+    assertThat(
+            List.of(
+                store.put("b", ObjectContent.of(new byte[1])),
+                store.getAll("a", 1),
+                store.list("", ""),
+                store.delete(List.of("a"))))
+        .allSatisfy(call -> assertThatThrownBy(call::join).hasMessageContaining("is mounted"));
+    assertThat(directory.resolve("store")).isDirectoryNotContaining(path -> !path.equals(stray));
   }
 }

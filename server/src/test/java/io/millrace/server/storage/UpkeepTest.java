@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.concurrent.ManualClock;
+import io.millrace.metadata.image.StorageHold;
 import io.millrace.metadata.request.ClaimStorage;
 import io.millrace.protocol.Uuid;
 import io.millrace.store.Bucket;
@@ -104,7 +105,7 @@ class UpkeepTest {
   }
 
   @Test
-  void topicBackup_isWrittenAfterChanges_andKeepsTwoVersions() throws IOException {
+  void topicBackup_isWrittenAfterChanges_andKeepsTwoVersionsAndASpare() throws IOException {
     TopicBackup backup = new TopicBackup(store, Map.of());
     for (int round = 0; round < 8; round++) {
       cluster.createTopic(new Uuid(1, round / 2));
@@ -113,10 +114,10 @@ class UpkeepTest {
     }
 
     List<String> keys = keys(BackupObjects.TOPICS);
-    assertThat(keys).hasSize(2);
-    assertThat(BackupObjects.read(store.objects(), keys.get(1), SavedCluster.class).topics())
+    assertThat(keys).hasSize(3).startsWith(BackupObjects.spareOf(keys.get(2)));
+    assertThat(BackupObjects.read(store.objects(), keys.get(2), SavedCluster.class).topics())
         .hasSize(4);
-    assertThat(store.objects().counts(Operation.PUT).calls().sum()).isEqualTo(4);
+    assertThat(store.objects().counts(Operation.PUT).calls().sum()).isEqualTo(8);
   }
 
   @Test
@@ -130,5 +131,38 @@ class UpkeepTest {
       assertThatThrownBy(() -> BackupObjects.read(store.objects(), "backup", SavedGroups.class))
           .hasMessageContaining("is damaged");
     }
+  }
+
+  @Test
+  void hold_refusesEveryDeletion_untilItEnds() throws IOException {
+    put(SEGMENT, BackupObjects.topicsKey(0, 0), BackupObjects.topicsKey(0, 1));
+    store.hold(StorageHold.RESTORE);
+
+    new TopicBackup(store, Map.of()).run();
+    assertThatThrownBy(new Sweep(store, clock)::run).hasMessageContaining("storage release");
+    assertThat(keys("")).contains(SEGMENT, BackupObjects.topicsKey(0, 0));
+
+    store.hold(StorageHold.NONE);
+    new Sweep(store, clock).run();
+    assertThat(keys("topics/")).isEmpty();
+  }
+
+  @Test
+  void oldCopyOfTheDisks_isRecognizedWithoutAHeartbeat() throws IOException {
+    put(SEGMENT, BackupObjects.topicsKey(0, 1000));
+
+    assertThatThrownBy(new Sweep(cluster.broker(bucket, clock), clock)::run)
+        .hasMessageContaining("from a backup");
+    assertThat(keys("topics/")).containsExactly(SEGMENT);
+  }
+
+  @Test
+  void twoBrokersThatSaveTheSameRevision_keepThePreviousBackup() throws IOException {
+    put(BackupObjects.topicsKey(0, 1));
+
+    new TopicBackup(store, Map.of()).run();
+    new TopicBackup(store, Map.of()).run();
+
+    assertThat(keys(BackupObjects.TOPICS)).contains(BackupObjects.topicsKey(0, 1));
   }
 }

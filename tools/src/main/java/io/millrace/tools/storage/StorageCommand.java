@@ -6,14 +6,21 @@ import picocli.CommandLine.Command;
 /** {@code millrace storage}. */
 @Command(
     name = "storage",
-    description = "Checks the object store, and restores a cluster from it.",
+    description = "Checks and repairs the object store, and restores a cluster from it.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {StorageCheckCommand.class, StorageRestoreCommand.class},
+    subcommands = {
+      StorageCheckCommand.class,
+      StorageRestoreCommand.class,
+      StorageReleaseCommand.class,
+      StorageRepairCommand.class
+    },
     footerHeading = "%nExamples:%n",
     footer = {
       "  millrace storage check node.properties",
       "  millrace storage restore --dry-run",
+      "  millrace storage release",
+      "  millrace storage repair orders",
       "",
       "To use tiered storage, set remote.storage.url on all nodes and remote.storage.enable=true on a topic."
     })

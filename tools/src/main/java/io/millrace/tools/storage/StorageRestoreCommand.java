@@ -33,7 +33,8 @@ import picocli.CommandLine.Option;
       "  millrace storage restore",
       "  millrace storage restore --replication-factor 1",
       "",
-      "Start the new nodes with the remote.storage.url of the lost cluster, and keep clients away until the restore has finished. If it is interrupted, run it again."
+      "Start the new nodes with the remote.storage.url of the lost cluster, and keep clients away until the restore has finished. If it is interrupted, run it again.",
+      "Nothing is deleted from the store until you run 'millrace storage release'."
     })
 final class StorageRestoreCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster;
@@ -42,7 +43,7 @@ final class StorageRestoreCommand implements Callable<Integer> {
   @Option(
       names = "--dry-run",
       description =
-          "Only show what would come back. This also works on the cluster that owns the store.")
+          "Only check the backup and show what would come back. This also works on the cluster that owns the store.")
   private boolean dryRun;
 
   @Option(
@@ -63,6 +64,23 @@ final class StorageRestoreCommand implements Callable<Integer> {
       description = "Leave out this topic and delete its records from the store. Can be repeated.")
   private List<String> discard = new ArrayList<>();
 
+  @Option(
+      names = "--accept-loss",
+      description = "Restore the rest even if objects are missing or damaged.")
+  private boolean acceptLoss;
+
+  @Option(
+      names = "--verify",
+      description =
+          "Download all records and compare them with their checksums. This can take hours.")
+  private boolean verify;
+
+  @Option(
+      names = "--latest-offsets",
+      description =
+          "Do not set back groups whose output may be lost. They repeat fewer records, but can skip some.")
+  private boolean latestOffsets;
+
   @Override
   public Integer call() {
     if (replicationFactor != null && replicationFactor < 1) {
@@ -73,18 +91,30 @@ final class StorageRestoreCommand implements Callable<Integer> {
       cluster.await(admin.describeCluster());
       if (!dryRun && !force) {
         console.say(
-            "Making sure that no other cluster writes to the store. This takes up to 20 seconds.");
+            "Making sure that no other cluster writes to the store. This takes up to 20 seconds. Then its objects are checked.");
         console.out().flush();
       }
       RestoreReport report =
           cluster.await(
               admin.restoreCluster(
                   new RestoreOptions(
-                      dryRun, force, Objects.requireNonNullElse(replicationFactor, -1), discard)));
+                      dryRun,
+                      force,
+                      Objects.requireNonNullElse(replicationFactor, -1),
+                      discard,
+                      acceptLoss,
+                      verify,
+                      latestOffsets)));
       if (console.json()) {
         console.printJson(json(report));
       } else {
         print(report);
+      }
+      if (!report.problems().isEmpty() && !acceptLoss) {
+        throw new CommandFailure(
+            ExitCode.FAILED,
+            "the backup is incomplete",
+            "Put the objects back. If the cluster still runs, 'millrace storage repair' uploads what its leaders have.");
       }
       return ExitCode.OK;
     }
@@ -123,6 +153,7 @@ final class StorageRestoreCommand implements Callable<Integer> {
     json.put("partitions", report.partitions().stream().map(StorageRestoreCommand::json).toList());
     json.put("groups", report.groups());
     json.put("notes", report.notes());
+    json.put("problems", report.problems());
     return json;
   }
 

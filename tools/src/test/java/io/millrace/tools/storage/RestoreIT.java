@@ -16,6 +16,7 @@ import io.millrace.s3.FaultyProxy.Fault;
 import io.millrace.s3.SeaweedFs;
 import io.millrace.store.Bucket;
 import io.millrace.store.BucketAddress;
+import io.millrace.store.ListedObject;
 import io.millrace.store.ObjectContent;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.system.Await;
@@ -124,12 +125,13 @@ class RestoreIT {
     expected.addAll(abortOneAndCommitOne(lost));
     commit(lost, "billing", 40);
     commit(lost, "ahead", 999);
+    get(lost.admin().alterShareGroupOffsets("workers", Map.of(ORDERS, 30L)));
     awaitOnlyInStore(lost, 104);
     Await.until(
         "the backup is complete",
         LIMIT,
         () ->
-            succeed(lost, "storage restore --dry-run").matches("(?s).* 104 .*prices.*2 groups.*"));
+            succeed(lost, "storage restore --dry-run").matches("(?s).* 104 .*prices.*3 groups.*"));
     assertThat(read(lost)).isEqualTo(expected);
     get(lost.node().kill());
 
@@ -158,11 +160,19 @@ class RestoreIT {
         .containsEntry(ORDERS, new OffsetAndMetadata(40, "note"));
     assertThat(get(fresh.admin().committedOffsets("ahead")))
         .containsEntry(ORDERS, new OffsetAndMetadata(104, "note"));
+    // A backup between the creation of the group and its first offset has 0.
+    assertThat(get(fresh.admin().shareGroupOffsets("workers")).get(ORDERS)).isIn(0L, 30L);
     expected.addAll(send(fresh, "later", 10));
     awaitOnlyInStore(fresh, 114);
     assertThat(succeed(fresh, "topics describe orders")).doesNotContain("has not finished");
     assertThat(read(fresh)).isEqualTo(expected);
 
+    assertThat(fresh.run("doctor").out()).contains("since the restore");
+    assertThat(succeed(fresh, "storage release"))
+        .contains(unknown.toString(), "Nothing has changed");
+    assertThat(bucket.listAll("topics/" + unknown + "/")).isNotEmpty();
+    assertThat(succeed(fresh, "storage release --yes")).contains("Released");
+    assertThat(fresh.run("doctor").out()).doesNotContain("since the restore");
     get(fresh.admin().deleteTopic("orders"));
     Await.until("the topic has left the store", LIMIT, () -> bucket.listAll("topics/").isEmpty());
   }
@@ -208,6 +218,7 @@ class RestoreIT {
     List<String> expected = send(node, "waiting", 100);
 
     awaitDescribed(node, "grant the permission s3:PutObject");
+    assertThat(node.run("doctor").out()).contains("uploads have stopped for orders-0");
     assertThat(check()).contains("grant the permission s3:PutObject").containsPattern("list +ok");
     assertThat(node.node().metrics().getValues())
         .containsEntry("remote-failing-partitions", 1L)
@@ -216,6 +227,33 @@ class RestoreIT {
     proxy.faults(request -> Fault.NONE);
     awaitOnlyInStore(node, 100);
     assertThat(check()).contains("A cluster owns it");
+  }
+
+  @Test
+  void lostObjects_failTheCheck_andAreGivenUpOnlyOnRequest() throws Exception {
+    CommandNode node = clusterWithOrders(Map.of());
+    send(node, "lost", 5);
+    awaitOnlyInStore(node, 5);
+    List<String> first = keysEndingIn(".log");
+    List<String> expected = send(node, "kept", 5);
+    awaitOnlyInStore(node, 10);
+    Await.until(
+        "there is a backup", LIMIT, () -> node.run("storage restore --dry-run").code() == 0);
+
+    bucket.delete(keysEndingIn(".manifest"));
+    assertThat(succeed(node, "storage repair orders"))
+        .contains("orders-0 now has a rebuilt manifest");
+    bucket.delete(first);
+
+    for (String command : List.of("storage restore --dry-run", "storage repair")) {
+      CommandNode.Ended ended = node.run(command);
+      assertThat(ended.code()).isOne();
+      assertThat(ended.out()).contains("orders-0 has lost the offsets 0 to 4");
+    }
+    assertThat(cluster(Map.of()).run("storage restore --force").err()).contains("--accept-loss");
+    assertThat(succeed(node, "storage repair --accept-loss")).contains("storage release");
+    assertThat(succeed(node, "storage repair --verify")).contains("Nothing needs");
+    assertThat(read(node)).isEqualTo(expected);
   }
 
   @Test
@@ -267,8 +305,17 @@ class RestoreIT {
                             "segment.bytes",
                             "4096",
                             "local.retention.ms",
-                            "1"))));
+                            "1",
+                            "file.delete.delay.ms",
+                            "0"))));
     return node;
+  }
+
+  private List<String> keysEndingIn(String suffix) throws IOException {
+    return bucket.listAll("topics/").stream()
+        .map(ListedObject::key)
+        .filter(key -> key.endsWith(suffix))
+        .toList();
   }
 
   private String check() {

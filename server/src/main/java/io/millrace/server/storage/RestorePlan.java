@@ -1,0 +1,242 @@
+package io.millrace.server.storage;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.IdleThreadExecutor;
+import io.millrace.config.TierKeys;
+import io.millrace.log.producer.ReplayedProducers;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.request.RestoreTopic;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.RestoreClusterRequest;
+import io.millrace.protocol.message.RestoreClusterResponse.RestoredPartition;
+import io.millrace.replication.tier.AuditDepth;
+import io.millrace.replication.tier.Manifest;
+import io.millrace.replication.tier.PartitionAudit;
+import io.millrace.replication.tier.RemoteObjects;
+import io.millrace.store.StoreException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
+
+/**
+ * What the store has of the topics in a backup. Creating a plan reads the store, and changes
+ * nothing.
+ */
+final class RestorePlan {
+  private static final int PARTITIONS_AT_ONCE = 16;
+
+  /**
+   * @param drafts by partition, the manifests that must be stored before the topic is created
+   */
+  record Topic(
+      SavedCluster.Topic saved,
+      Map<Integer, RestoreTopic.Uploaded> uploads,
+      Map<Integer, Manifest> drafts) {}
+
+  private record Audited(PartitionAudit.Outcome outcome, boolean hasTransactions) {}
+
+  final SavedCluster saved;
+  final List<Topic> topics = new ArrayList<>();
+  final List<RestoredPartition> partitions = new ArrayList<>();
+  final Map<PartitionKey, RestoredRange> ranges = new HashMap<>();
+  final List<String> notes = new ArrayList<>();
+
+  /** About objects that are missing or damaged. */
+  final List<String> problems = new ArrayList<>();
+
+  private final ClusterStore store;
+  private final Clock clock;
+  private final AuditDepth depth;
+  private final Executor threads =
+      new IdleThreadExecutor("restore-audit", PARTITIONS_AT_ONCE, PARTITIONS_AT_ONCE);
+  private final Set<String> transactional = new TreeSet<>();
+  private long nextProducerId;
+
+  RestorePlan(ClusterStore store, Clock clock, SavedCluster saved, RestoreClusterRequest options)
+      throws IOException {
+    this.store = store;
+    this.clock = clock;
+    this.saved = saved;
+    this.nextProducerId = saved.nextProducerId();
+    AuditDepth usual =
+        options.dryRun() || options.acceptLoss() ? AuditDepth.INDEXES : AuditDepth.LISTING;
+    this.depth = options.verify() ? AuditDepth.RECORDS : usual;
+    Set<Uuid> stored = Sweep.storedTopics(store.objects());
+    for (SavedCluster.Topic topic : saved.topics()) {
+      if (!options.discard().contains(topic.name())) {
+        add(stored.contains(topic.id()) ? asStored(topic) : topic);
+      }
+    }
+    if (!transactional.isEmpty() && (partitions.size() > 1 || saved.topics().size() > 1)) {
+      notes.add(
+          "Transactions wrote to "
+              + ReportText.some(transactional)
+              + ". Each partition ends at its own last upload, so the last transactions may be in only some of their partitions.");
+    }
+    checkGroups();
+  }
+
+  /** Above all producer ids that the lost cluster has used. */
+  long nextProducerId() {
+    return nextProducerId;
+  }
+
+  /** The objects can be newer than the backup, most of all in a copy of the store. */
+  private SavedCluster.Topic asStored(SavedCluster.Topic topic) throws IOException {
+    int count =
+        Blocking.directories(store.objects(), "topics/" + topic.id() + "/", "\\d{1,5}").stream()
+            .mapToInt(name -> Integer.parseInt(name) + 1)
+            .reduce(topic.partitions(), Math::max);
+    Map<String, String> configs = new TreeMap<>(topic.configs());
+    if (!topic.isTiered() && !Boolean.parseBoolean(configs.get("remote.log.delete.on.disable"))) {
+      configs.put(TierKeys.ENABLE.name(), "true");
+      notes.add(
+          "Topic "
+              + topic.name()
+              + " was tiered after the last backup of its configs. Check them.");
+    }
+    if (count > topic.partitions()) {
+      notes.add(
+          "Topic "
+              + topic.name()
+              + " grew after the last backup of its configs. The store has records of "
+              + count
+              + " partitions; add more if it had more.");
+    }
+    return new SavedCluster.Topic(
+        topic.name(),
+        topic.id(),
+        count,
+        topic.replicationFactor(),
+        configs,
+        topic.uploadedPartitions());
+  }
+
+  private void add(SavedCluster.Topic topic) throws IOException {
+    Topic planned = new Topic(topic, new HashMap<>(), new HashMap<>());
+    topics.add(planned);
+    if (!topic.isTiered()) {
+      boolean compacted = topic.configs().getOrDefault("cleanup.policy", "").contains("compact");
+      notes.add(
+          "Topic "
+              + topic.name()
+              + " comes back empty, because it was "
+              + (compacted ? "compacted." : "not tiered."));
+      return;
+    }
+    try {
+      for (int from = 0; from < topic.partitions(); from += PARTITIONS_AT_ONCE) {
+        var audits =
+            IntStream.range(from, Math.min(topic.partitions(), from + PARTITIONS_AT_ONCE))
+                .mapToObj(
+                    partition ->
+                        CompletableFuture.supplyAsync(() -> audit(topic.id(), partition), threads))
+                .toList();
+        for (int i = 0; i < audits.size(); i++) {
+          addPartition(planned, from + i, audits.get(i).join());
+        }
+      }
+    } catch (CompletionException e) {
+      throw TopicRestore.failure(topic, StoreException.of(e).getMessage());
+    }
+  }
+
+  private Audited audit(Uuid topicId, int partition) {
+    var audit =
+        new PartitionAudit(
+            new RemoteObjects(store.objects(), topicId, partition),
+            depth,
+            new ReplayedProducers(clock.latestMillis()));
+    PartitionImage known = store.metadata().image().topics().partition(topicId, partition);
+    PartitionAudit.Outcome outcome =
+        audit.forRestore(known != null && store.ownership().wasEverOwner() ? known.remote() : null);
+    return new Audited(outcome, audit.hasTransactions(outcome.manifest()));
+  }
+
+  private void addPartition(Topic planned, int partition, Audited audited) {
+    SavedCluster.Topic topic = planned.saved;
+    Manifest manifest = audited.outcome.manifest();
+    if (manifest.pointer().isActive()) {
+      planned.uploads.put(
+          partition, new RestoreTopic.Uploaded(manifest.pointer(), manifest.leaderEpoch()));
+    }
+    if (audited.outcome.isDraft()) {
+      planned.drafts.put(partition, manifest);
+    }
+    if (audited.hasTransactions) {
+      transactional.add(topic.name());
+    }
+    nextProducerId = Math.max(nextProducerId, manifest.maxProducerId() + 1);
+    var range =
+        new RestoredRange(
+            topic.name(),
+            Math.max(0, manifest.startOffset()),
+            manifest.stableOffset(),
+            manifest.endOffset());
+    ranges.put(new PartitionKey(topic.id(), partition), range);
+    partitions.add(
+        new RestoredPartition(
+            topic.name(),
+            topic.id(),
+            partition,
+            range.start(),
+            range.end(),
+            manifest.maxTimestamp()));
+    report(
+        topic.name() + "-" + partition,
+        audited.outcome,
+        topic.uploadedPartitions().contains(partition));
+  }
+
+  private void report(String name, PartitionAudit.Outcome outcome, boolean hadUploads) {
+    Manifest manifest = outcome.manifest();
+    if (!outcome.lost().isEmpty()) {
+      problems.add(ReportText.lost(name, outcome.lost()));
+    } else if (hadUploads && !manifest.pointer().isActive()) {
+      problems.add("Partition " + name + " had uploaded records, but the store has none of them.");
+    } else if (outcome.isRebuilt()) {
+      notes.add(
+          "Partition "
+              + name
+              + " has no current manifest, so the restore rebuilds one from its segments. Check its start and end.");
+    }
+    if (manifest.stableOffset() < manifest.endOffset()) {
+      notes.add(
+          "Partition "
+              + name
+              + " ends inside a transaction that began at offset "
+              + manifest.stableOffset()
+              + ". Transactions without their end are aborted.");
+    }
+  }
+
+  /**
+   * Reads the backups of the groups, so that a damaged one stops the restore before it has changed
+   * anything.
+   */
+  private void checkGroups() throws IOException {
+    List<String> keys =
+        BackupObjects.latestOfGroups(BackupObjects.keys(store.objects(), BackupObjects.GROUPS));
+    int parts = 0;
+    for (String key : keys) {
+      parts = BackupObjects.read(store.objects(), key, SavedGroups.class).parts();
+    }
+    if (keys.size() < parts) {
+      notes.add(
+          "The store has only "
+              + keys.size()
+              + " of the "
+              + parts
+              + " objects with the offsets of groups. Groups without offsets start as their auto.offset.reset says.");
+    }
+  }
+}

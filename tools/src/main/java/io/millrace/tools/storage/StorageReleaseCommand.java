@@ -1,0 +1,86 @@
+package io.millrace.tools.storage;
+
+import io.millrace.client.Admin;
+import io.millrace.client.StorageReport;
+import io.millrace.tools.cli.ClusterOptions;
+import io.millrace.tools.cli.Console;
+import io.millrace.tools.cli.ExitCode;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code millrace storage release}. */
+@Command(
+    name = "release",
+    description =
+        "Lets tiered records expire again after a restore, a repair or a recovery of the quorum.",
+    mixinStandardHelpOptions = true,
+    customSynopsis = "millrace storage release [OPTIONS]",
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  millrace storage release          shows what would be deleted",
+      "  millrace storage release --yes",
+      "",
+      "Until the release, the cluster deletes nothing from the object store. Check the topics and their retention first."
+    })
+final class StorageReleaseCommand implements Callable<Integer> {
+  @Mixin private ClusterOptions cluster;
+  @Mixin private Console console;
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Release the store. Without this, nothing changes.")
+  private boolean yes;
+
+  @Option(
+      names = "--discard",
+      paramLabel = "TOPIC_ID",
+      description =
+          "Delete the objects of this topic, which the recovered metadata do not know. Can be repeated.")
+  private List<String> discard = new ArrayList<>();
+
+  @Override
+  public Integer call() {
+    try (Admin admin = cluster.admin()) {
+      String hold = cluster.await(admin.describeStorage()).hold();
+      StorageReport report =
+          hold == null
+              ? new StorageReport(List.of(), List.of())
+              : cluster.await(admin.releaseStorage(!yes, discard));
+      boolean released = hold != null && yes && report.problems().isEmpty();
+      if (console.json()) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("hold", hold);
+        json.put("released", released);
+        json.put("notes", report.notes());
+        json.put("problems", report.problems());
+        console.printJson(json);
+      } else if (hold == null) {
+        console.say("The store is not held, so there is nothing to release.");
+      } else {
+        print(report, released);
+      }
+      return report.problems().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+    }
+  }
+
+  private void print(StorageReport report, boolean released) {
+    if (report.notes().isEmpty()) {
+      console.say("No uploaded records are past their retention.");
+    }
+    report.notes().forEach(console::say);
+    console.say(
+        "The release deletes the objects that no manifest lists, such as old manifests and the remains of damaged segments.");
+    report.problems().forEach(console::say);
+    if (released) {
+      console.say("Released the store.");
+    } else {
+      console.say("Nothing has changed." + (yes ? "" : " To release the store, add --yes."));
+    }
+  }
+}
