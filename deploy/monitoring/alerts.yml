@@ -122,6 +122,16 @@ groups:
             Records stay on the local disks, and a restore would lose them. 'millrace topics describe' and the node's log
             show the error, and 'millrace storage check' tries the bucket. An open transaction also holds up uploads.
 
+      - alert: MillraceStorageNotReleased
+        expr: millrace_remote_deletions_held > 0
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} deletes nothing from its object store"
+          description: >-
+            Since a restore, a repair or a recovery of the quorum, tiered records do not expire. Check the topics and their
+            retention, and run 'millrace storage release'.
+
       - alert: MillraceDiskFilling
         expr: >-
           millrace_disk_free_bytes / millrace_disk_size_bytes < 0.1
