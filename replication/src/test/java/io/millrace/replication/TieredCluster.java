@@ -2,6 +2,7 @@ package io.millrace.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.ManualClock;
 import io.millrace.concurrent.ManualLoop;
@@ -75,6 +76,12 @@ final class TieredCluster implements AutoCloseable {
   final Map<Integer, Broker> brokers = new TreeMap<>();
   boolean controllerIsDown;
   boolean isHeld;
+
+  /**
+   * What the brokers' wall clocks are ahead by. They doubt them, so the earliest time stays right.
+   */
+  long clockErrorMs;
+
   private final SplittableRandom random = new SplittableRandom(1);
   private MetadataImage image = MetadataImage.EMPTY;
 
@@ -322,6 +329,23 @@ final class TieredCluster implements AutoCloseable {
     return CompletableFuture.completedFuture(null);
   }
 
+  private final class DoubtedClock implements Clock {
+    @Override
+    public long monotonicNanos() {
+      return clock.monotonicNanos();
+    }
+
+    @Override
+    public long wallMillis() {
+      return clock.wallMillis() + clockErrorMs;
+    }
+
+    @Override
+    public long earliestMillis() {
+      return clock.wallMillis();
+    }
+  }
+
   /** A broker that fetches only during {@link #catchUp}. */
   final class Broker implements FetcherSource, LeaderEndpoint {
     final SimulatedStorage disk = new SimulatedStorage("disk");
@@ -362,7 +386,7 @@ final class TieredCluster implements AutoCloseable {
       ReplicaContext context =
           new ReplicaContext(
               id,
-              clock,
+              new DoubtedClock(),
               ReplicationConfig.DEFAULT,
               new TopicSettings(id, () -> seen, Map.of()),
               () -> seen,

@@ -189,6 +189,17 @@ class TieredRecoveryTest {
   }
 
   @Test
+  void doubtedClock_expiresNoUploads() {
+    cluster.configure("retention.ms=3600000");
+    upload(5);
+
+    cluster.clockErrorMs = 86_400_000;
+    upload(2);
+
+    assertThat(cluster.consumeAll()).isEqualTo(names("a", 0, 7));
+  }
+
+  @Test
   void transactionWithoutItsEnd_staysHidden_throughLaterRestoresAndRebuilds() {
     uploadHalfATransaction();
 

@@ -1,6 +1,7 @@
 package io.millrace.server.storage;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.StorageHold;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ReleaseStorageRequest;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 
 /** Tells what the end of a hold would delete, or ends it. Blocks. */
 record HoldRelease(ClusterStore store, LedPartitions led, Clock clock) {
@@ -22,6 +24,9 @@ record HoldRelease(ClusterStore store, LedPartitions led, Clock clock) {
     }
     store.ownership().check(); // fails until a restore has finished
     List<String> notes = request.dryRun() ? expiring() : new ArrayList<>();
+    if (hold == StorageHold.RECOVERY) {
+      notes.addAll(noLongerTiered());
+    }
     List<String> unknown =
         new Sweep(store, clock).unknownTopics().stream().map(Uuid::toString).toList();
     // A restore has asked about each unknown topic already. Recovered metadata may just be too old
@@ -42,6 +47,19 @@ record HoldRelease(ClusterStore store, LedPartitions led, Clock clock) {
       store.hold(StorageHold.NONE);
     }
     return ReleaseStorageResponse.builder().notes(notes).build();
+  }
+
+  private List<String> noLongerTiered() throws IOException {
+    MetadataImage image = store.metadata().image();
+    return Sweep.storedTopics(store.objects()).stream()
+        .flatMap(id -> Stream.ofNullable(image.topics().topic(id)))
+        .filter(topic -> !TieredTopics.isTiered(image, topic))
+        .map(
+            topic ->
+                "Topic "
+                    + topic.name()
+                    + " has objects, but is not tiered in the recovered metadata. To read them, set remote.storage.enable=true and run 'millrace storage repair'.")
+        .toList();
   }
 
   private List<String> expiring() throws IOException {

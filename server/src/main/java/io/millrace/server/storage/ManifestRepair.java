@@ -15,7 +15,9 @@ import io.millrace.replication.tier.AuditDepth;
 import io.millrace.replication.tier.Manifest;
 import io.millrace.replication.tier.PartitionAudit;
 import io.millrace.replication.tier.RemoteObjects;
+import io.millrace.store.StoreException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -58,7 +60,16 @@ final class ManifestRepair {
   void repair(ReplicatedPartition replica, AuditDepth depth) throws IOException {
     store.ownership().check(); // in a wrong store, everything would look lost
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-      if (tryRepair(replica, depth)) {
+      try {
+        if (tryRepair(replica, depth)) {
+          return;
+        }
+      } catch (UncheckedIOException damaged) {
+        problems.add(
+            "Partition "
+                + LedPartitions.nameOf(replica)
+                + ": "
+                + StoreException.of(damaged).getMessage());
         return;
       }
     }

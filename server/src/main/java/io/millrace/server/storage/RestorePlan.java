@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * What the store has of the topics in a backup. Creating a plan reads the store, and changes
@@ -227,8 +228,27 @@ final class RestorePlan {
     List<String> keys =
         BackupObjects.latestOfGroups(BackupObjects.keys(store.objects(), BackupObjects.GROUPS));
     int parts = 0;
+    Set<String> readers = new TreeSet<>();
     for (String key : keys) {
-      parts = BackupObjects.read(store.objects(), key, SavedGroups.class).parts();
+      SavedGroups part = BackupObjects.read(store.objects(), key, SavedGroups.class);
+      parts = part.parts();
+      Stream.concat(part.groups().stream(), part.queues().stream())
+          .filter(group -> group.offsets().stream().anyMatch(one -> ranges.containsKey(one.key())))
+          .forEach(group -> readers.add(group.name()));
+    }
+    List<String> unsaved =
+        topics.stream()
+            .map(Topic::saved)
+            .filter(topic -> !topic.uploads())
+            .map(SavedCluster.Topic::name)
+            .toList();
+    if (!readers.isEmpty() && !unsaved.isEmpty()) {
+      notes.add(
+          "No group is set back for lost records of "
+              + ReportText.some(unsaved)
+              + ". Reset the offsets of any that wrote there: "
+              + ReportText.some(readers)
+              + ".");
     }
     if (keys.size() < parts) {
       notes.add(

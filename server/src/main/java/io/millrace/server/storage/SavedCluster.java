@@ -47,6 +47,11 @@ public record SavedCluster(
       this(name, id, partitions, replicationFactor, configs, List.of());
     }
 
+    boolean uploads() {
+      return isTiered()
+          && !Boolean.parseBoolean(configs.getOrDefault(TieredTopics.COPY_DISABLE, "").trim());
+    }
+
     boolean isTiered() {
       return Boolean.parseBoolean(configs.getOrDefault("remote.storage.enable", "").trim());
     }

@@ -9,6 +9,8 @@ import java.util.stream.StreamSupport;
 
 /** Finds the tiered topics in the metadata. */
 final class TieredTopics {
+  static final String COPY_DISABLE = "remote.log.copy.disable";
+
   private TieredTopics() {}
 
   static List<TopicImage> all(MetadataImage image) {
@@ -23,7 +25,7 @@ final class TieredTopics {
 
   /** Whether a tiered topic uploads its new records. */
   static boolean uploads(MetadataImage image, TopicImage topic) {
-    return !isSet(image, topic, "remote.log.copy.disable");
+    return !isSet(image, topic, COPY_DISABLE);
   }
 
   private static boolean isSet(MetadataImage image, TopicImage topic, String key) {

@@ -4,8 +4,10 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.PersistentMap;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
 import io.millrace.metadata.record.MetadataChange;
@@ -19,6 +21,7 @@ import io.millrace.protocol.Uuid;
 import io.millrace.server.config.RemoteStorageConfig;
 import io.millrace.store.Bucket;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 
 /** Fake cluster metadata, in which the broker's image is stale until its next write. */
@@ -55,6 +58,14 @@ final class FakeCluster implements ClusterMetadata {
                 id,
                 id.toString(),
                 List.of(new PartitionImage(0, List.of(1), List.of(1), 1, 0, 0))));
+  }
+
+  /** Begins the grace period of the only topic. */
+  void deleteTopic(Uuid id) {
+    var deleted = new DeletedTopicImage(requireNonNull(topics.topic(id)), Map.of(), Map.of(), 0, 1);
+    topics =
+        new TopicsImage(
+            PersistentMap.empty(), PersistentMap.empty(), topics.deleted().with(id, deleted));
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.millrace.concurrent.ManualClock;
 import io.millrace.metadata.image.StorageHold;
 import io.millrace.metadata.request.ClaimStorage;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.RestoreClusterRequest;
 import io.millrace.store.Bucket;
 import io.millrace.store.DirectoryBucket;
 import io.millrace.store.ObjectContent;
@@ -164,5 +165,32 @@ class UpkeepTest {
     new TopicBackup(store, Map.of()).run();
 
     assertThat(keys(BackupObjects.TOPICS)).contains(BackupObjects.topicsKey(0, 1));
+  }
+
+  @Test
+  void topicThatCanBeUndeleted_keepsItsObjects() throws IOException {
+    cluster.createTopic(TOPIC);
+    put(SEGMENT);
+    cluster.deleteTopic(TOPIC);
+
+    new Sweep(store, clock).run();
+
+    assertThat(keys("topics/")).containsExactly(SEGMENT);
+  }
+
+  @Test
+  void copyWithOnlyTheSpareBackup_isPlannedWithAllPartitionsThatHaveObjects() throws Exception {
+    cluster.createTopic(TOPIC);
+    cluster.send(new ClaimStorage(""));
+    new TopicBackup(store, Map.of()).run();
+    bucket.delete(List.of(BackupObjects.topicsKey(0, cluster.image().revision())));
+    put("topics/" + TOPIC + "/2/a.log");
+
+    var report =
+        new Restore(new FakeCluster(2).broker(bucket, clock), Map.of(), clock)
+            .run(RestoreClusterRequest.builder().action("topics").dryRun(true).build());
+
+    assertThat(report.partitions()).hasSize(3);
+    assertThat(String.join(" ", report.notes())).contains("was tiered after", "grew after");
   }
 }

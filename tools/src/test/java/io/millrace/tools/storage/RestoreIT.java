@@ -21,6 +21,7 @@ import io.millrace.store.ObjectContent;
 import io.millrace.tools.CommandNode;
 import io.millrace.tools.system.Await;
 import java.io.IOException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -148,7 +149,10 @@ class RestoreIT {
 
     assertThat(report)
         .containsPattern("orders +0 +0 +104 ")
-        .contains("prices comes back empty, because it was compacted", "Group ahead had read");
+        .contains(
+            "prices comes back empty, because it was compacted",
+            "Group ahead had read",
+            "any that wrote there: ahead, billing");
     assertThat(succeed(fresh, "topics describe orders --all-configs"))
         .contains(" retention.ms=-1", "segment.bytes=4096");
     Await.until(
@@ -254,6 +258,26 @@ class RestoreIT {
     assertThat(succeed(node, "storage repair --accept-loss")).contains("storage release");
     assertThat(succeed(node, "storage repair --verify")).contains("Nothing needs");
     assertThat(read(node)).isEqualTo(expected);
+  }
+
+  @Test
+  void storeOfRelease100_isRestored() throws Exception {
+    Path copy = directory.resolve("released");
+    try (var zip =
+            FileSystems.newFileSystem(
+                Path.of("../server/src/test/resources/releases/42c2daba-features.zip"));
+        var files = Files.walk(zip.getPath("store"))) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve(zip.getPath("store").relativize(file).toString()));
+      }
+    }
+    CommandNode node = cluster(Map.of("remote.storage.url", copy.toUri().toString()));
+
+    assertThat(succeed(node, "storage restore --verify")).doesNotContain("no current manifest");
+
+    assertThat(read(node, "history"))
+        .map(line -> line.replaceFirst("\\d+:", ""))
+        .containsExactly("first", "second");
   }
 
   @Test
@@ -392,7 +416,11 @@ class RestoreIT {
   }
 
   private static List<String> read(CommandNode node) {
-    var partition = new org.apache.kafka.common.TopicPartition("orders", 0);
+    return read(node, "orders");
+  }
+
+  private static List<String> read(CommandNode node, String topic) {
+    var partition = new org.apache.kafka.common.TopicPartition(topic, 0);
     Map<String, Object> config =
         Map.of(
             "bootstrap.servers",
