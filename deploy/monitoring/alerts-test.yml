@@ -113,6 +113,15 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'millrace_remote_deletions_held{job="millrace"}', values: 1x1600}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 23h, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 25h
+        exp_samples: [{labels: '{alertname="MillraceStorageNotReleased"}', value: 1}]
+
+  - interval: 1m
+    input_series:
       - {series: 'millrace_disk_size_bytes{job="millrace"}', values: 1000x60 1000x60}
       - {series: 'millrace_disk_free_bytes{job="millrace"}', values: 500x60 500-6x60}
     promql_expr_test:
