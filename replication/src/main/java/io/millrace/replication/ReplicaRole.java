@@ -197,7 +197,7 @@ final class ReplicaRole {
   }
 
   private void enter(PartitionImage state) {
-    if (state.leader() != context.nodeId() || tier.continuesUploaded()) {
+    if (state.leader() != context.nodeId() || tier.canLead()) {
       onRole.accept(become(role, state));
       return;
     }
@@ -208,7 +208,7 @@ final class ReplicaRole {
   }
 
   private void leadAfterUploaded(PartitionImage state) {
-    tier.prepareRestart()
+    tier.prepareLeadership()
         .whenComplete(
             (restart, failure) -> {
               if (!isServing() || !state.equals(waitingToLead)) {

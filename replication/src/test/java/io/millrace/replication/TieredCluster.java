@@ -24,6 +24,7 @@ import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionChange;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.RemoteLog;
+import io.millrace.metadata.image.StorageHold;
 import io.millrace.metadata.record.ImageReplay;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord;
@@ -75,7 +76,7 @@ final class TieredCluster implements AutoCloseable {
   final MemoryStore store = new MemoryStore(clock);
   final Map<Integer, Broker> brokers = new TreeMap<>();
   boolean controllerIsDown;
-  boolean isHeld;
+  StorageHold hold = StorageHold.NONE;
 
   /**
    * What the brokers' wall clocks are ahead by. They doubt them, so the earliest time stays right.
@@ -382,7 +383,7 @@ final class TieredCluster implements AutoCloseable {
               () -> loop,
               loop,
               random.split(),
-              () -> isHeld);
+              () -> hold);
       ReplicaContext context =
           new ReplicaContext(
               id,

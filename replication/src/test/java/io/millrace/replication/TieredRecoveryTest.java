@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.log.TransactionMarker;
 import io.millrace.metadata.image.RemoteLog;
+import io.millrace.metadata.image.StorageHold;
 import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.replication.tier.AuditDepth;
 import io.millrace.replication.tier.ExpiredUploads;
@@ -51,7 +52,7 @@ class TieredRecoveryTest {
 
   @Test
   void rebuild_choosesAmongOverlappingAttempts() {
-    cluster.isHeld = true;
+    cluster.hold = StorageHold.RESTORE;
     cluster.fault(Fault.FAIL, Operation.PUT, ".manifest");
     upload(7);
     cluster.configure("segment.bytes=1500");
@@ -68,7 +69,7 @@ class TieredRecoveryTest {
 
   @Test
   void copyWithAnOldManifest_alsoRestoresTheLaterSegments() {
-    cluster.isHeld = true;
+    cluster.hold = StorageHold.RESTORE;
     upload(3);
     upload(2);
     upload(2);
@@ -159,6 +160,24 @@ class TieredRecoveryTest {
     assertThat(cluster.consumeAll()).isEqualTo(names("a", 0, 9));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void leaderWithRecoveredMetadata_waitsForTheNewerManifest_butNotForEver(boolean getsIt) {
+    upload(5);
+    cluster.hold = StorageHold.RECOVERY;
+    cluster.restartWith(RemoteLog.NONE, 100);
+    cluster.pass(20);
+    assertThat(cluster.leader().role().isLeader()).isFalse();
+
+    if (getsIt) {
+      cluster.repair();
+    } else {
+      cluster.pass(11);
+    }
+
+    assertThat(cluster.produce(idempotent(), "key", "new").baseOffset()).isEqualTo(getsIt ? 4 : 0);
+  }
+
   @Test
   void lostManifestOfDeletedRecords_doesNotStopUploads() {
     upload(5);
@@ -173,7 +192,7 @@ class TieredRecoveryTest {
   @ParameterizedTest
   @ValueSource(strings = {"retention.ms=1", "retention.bytes=1"})
   void hold_stopsExpiryAndSweeps_butNotUploads(String retention) throws IOException {
-    cluster.isHeld = true;
+    cluster.hold = StorageHold.RESTORE;
     cluster.configure(retention);
     upload(5);
     upload(2);
@@ -181,7 +200,7 @@ class TieredRecoveryTest {
     assertThat(cluster.store.count(Operation.DELETE)).isZero();
     long announced = ExpiredUploads.of(cluster.leader().tier()).endOffset();
 
-    cluster.isHeld = false;
+    cluster.hold = StorageHold.NONE;
     cluster.pass(310);
 
     assertThat(cluster.leader().tier().startOffset()).isPositive().isEqualTo(announced);

@@ -35,7 +35,7 @@ final class TierSetup {
         () -> node.loops().startReaders("tier-upload"),
         node.loops().startReaders("tier-read"),
         node.random().split(),
-        () -> StorageHold.of(metadata.image()).isActive());
+        () -> StorageHold.of(metadata.image()));
   }
 
   private static void requireOk(Result result) {

@@ -9,6 +9,7 @@ import io.millrace.metadata.record.MetadataRecord.ConfigRecord;
 import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
 import io.millrace.metadata.record.MetadataRecord.ProducerIdsRecord;
 import io.millrace.metadata.record.MetadataRecord.TopicRecord;
+import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +55,12 @@ public record RestoreTopic(
   public ControlDecision<Result> decide(MetadataImage image, DecisionContext context) {
     if (image.topics().topic(id) != null) {
       return ControlDecision.answer(Result.OK);
+    }
+    if (image.topics().isKept(id)) {
+      return ControlDecision.answer(
+          Result.of(
+              ErrorCode.TOPIC_ALREADY_EXISTS,
+              "it was deleted from this cluster; undelete it, or wait for the end of its grace period"));
     }
     var creation = new CreateTopics(List.of(topic), false).decide(image, context);
     Result result = creation.response().topics().get(0).result();

@@ -7,8 +7,10 @@ import io.millrace.log.LogConfig;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.TierConfig;
 import io.millrace.metadata.image.RemoteLog;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 @SingleWriter
 public final class PartitionTier {
+  private static final long RECOVERY_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
   final PartitionLog log;
   final TierContext context;
   final Clock clock;
@@ -49,6 +53,11 @@ public final class PartitionTier {
   private volatile long advancedMs;
 
   private @Nullable Leadership leadership;
+
+  /**
+   * Ends the wait for a newer manifest after a recovery of the quorum; null until that wait begins.
+   */
+  private @Nullable CompletableFuture<Void> recoveryWait;
 
   /**
    * @param config the topic's settings in the newest metadata
@@ -202,7 +211,7 @@ public final class PartitionTier {
 
   /**
    * Aligns the high watermark and the log start with the remote tier. Call this only if the log
-   * {@link #continuesUploaded}, and before it serves clients.
+   * continues the uploaded records, and before it serves clients.
    */
   public void prepareToLead() {
     if (remote.isActive()) {
@@ -257,8 +266,45 @@ public final class PartitionTier {
             loop);
   }
 
+  /** Whether this replica can lead without {@link #prepareLeadership}. */
+  public boolean canLead() {
+    return !awaitsRecovery() && continuesUploaded();
+  }
+
+  /**
+   * Asks the store for what this replica needs to lead. Completes on the append loop, with the last
+   * step. Repeat it if it fails.
+   */
+  public CompletableFuture<Runnable> prepareLeadership() {
+    CompletableFuture<Void> current =
+        awaitsRecovery() ? awaitNewestManifest() : CompletableFuture.completedFuture(null);
+    return current.thenCompose(
+        done ->
+            continuesUploaded()
+                ? CompletableFuture.<Runnable>completedFuture(() -> {})
+                : prepareRestart().thenApply(restart -> restart::run));
+  }
+
+  private boolean awaitsRecovery() {
+    return context.isRecovered() && isTiered() && (recoveryWait == null || !recoveryWait.isDone());
+  }
+
+  /**
+   * With recovered metadata, a leader could assign offsets that the store already has. So it waits
+   * until the metadata have the newest manifest, which begins a new epoch. The wait is limited, so
+   * that a store that is down does not stop the partition.
+   */
+  private CompletableFuture<Void> awaitNewestManifest() {
+    CompletableFuture<Void> wait =
+        Objects.requireNonNullElseGet(recoveryWait, CompletableFuture::new);
+    recoveryWait = wait;
+    log.appendLoop().schedule(() -> wait.complete(null), RECOVERY_WAIT_NANOS);
+    objects.requireNoCommitAfter(remote.sequence()).thenRunAsync(() -> wait.complete(null), loop);
+    return wait;
+  }
+
   /** Whether the log reaches the end of the uploaded records, and agrees with them. */
-  public boolean continuesUploaded() {
+  private boolean continuesUploaded() {
     RemoteLog now = remote;
     if (!now.isActive()) {
       return true;

@@ -3,13 +3,13 @@ package io.millrace.replication.tier;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.image.RemoteLog;
+import io.millrace.metadata.image.StorageHold;
 import io.millrace.store.RemoteStorage;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** What the tiered partitions of a node share. Any thread. */
@@ -60,7 +60,7 @@ public final class TierContext {
   final IndexCache indexes;
   private final Map<EventLoop, UploadSlots> slots = new WeakHashMap<>();
   private final SplittableRandom random;
-  private final BooleanSupplier held;
+  private final Supplier<StorageHold> hold;
 
   /** For a cluster that never has a hold. */
   public TierContext(
@@ -70,13 +70,13 @@ public final class TierContext {
       Supplier<Executor> uploaders,
       Executor readers,
       SplittableRandom random) {
-    this(storage, settings, committer, uploaders, readers, random, () -> false);
+    this(storage, settings, committer, uploaders, readers, random, () -> StorageHold.NONE);
   }
 
   /**
    * @param uploaders creates the upload threads of one log directory, which may block on its disk
    * @param readers threads that may wait for the store
-   * @param held whether the metadata have an active {@code StorageHold}
+   * @param hold as in the newest metadata
    */
   public TierContext(
       RemoteStorage storage,
@@ -85,7 +85,7 @@ public final class TierContext {
       Supplier<Executor> uploaders,
       Executor readers,
       SplittableRandom random,
-      BooleanSupplier held) {
+      Supplier<StorageHold> hold) {
     this.storage = storage;
     this.settings = settings;
     this.committer = committer;
@@ -93,12 +93,17 @@ public final class TierContext {
     this.readers = readers;
     this.indexes = new IndexCache(settings.indexCacheBytes);
     this.random = random;
-    this.held = held;
+    this.hold = hold;
   }
 
   /** Whether records must not expire, and objects must not be deleted. */
   boolean isHeld() {
-    return held.getAsBoolean();
+    return hold.get().isActive();
+  }
+
+  /** Whether the metadata may be older than the store. */
+  boolean isRecovered() {
+    return hold.get() == StorageHold.RECOVERY;
   }
 
   /**
