@@ -9,6 +9,7 @@ import io.millrace.log.PartitionLog;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.Feature;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.image.MetadataDelta;
 import io.millrace.metadata.image.MetadataImage;
@@ -105,6 +106,9 @@ public final class PartitionRegistry implements ImageListener {
 
   /** Other brokers' leaderships of partitions that are damaged here, or were moved away. */
   private final Map<Key, Leading> leading = new HashMap<>();
+
+  /** The logs of topics that recovered metadata do not know, by directory name. Never deleted. */
+  private final Map<String, TopicPartitionId> unknown = new HashMap<>();
 
   private final DirectoryMoves directoryMoves;
   private volatile LeadershipListener leadership = LeadershipListener.NONE;
@@ -379,10 +383,13 @@ public final class PartitionRegistry implements ImageListener {
   }
 
   private void applyAll(MetadataImage image) {
+    boolean wasRecovered = Feature.QUORUM_RECOVERY.level(image) > 0;
     for (PartitionLog log : logs.logs()) {
       log.followLogStart(true); // before it gets its retention
       if (image.topics().deleted().containsKey(log.id().topicId())) {
         keep(log.id());
+      } else if (wasRecovered && !image.topics().isKept(log.id().topicId())) {
+        unknown.put(log.id().directoryName(), log.id());
       }
     }
     eraseKeptLogs();
@@ -405,6 +412,11 @@ public final class PartitionRegistry implements ImageListener {
           && image.topics().partition(id.topicId(), id.partition()) != null) {
         LOG.info("replica was moved to other brokers while this one was down, partition={}", id);
         moved.put(keyOf(id), new MovedLog(id, CompletableFuture.completedFuture(null)));
+      } else if (!expected.contains(id) && wasRecovered) {
+        LOG.warn(
+            "keeping a log that the recovered metadata do not know; remove its directory while the"
+                + " node is stopped when you no longer need it log={}",
+            id);
       } else if (!expected.contains(id)) {
         // Not deleted yet: the metadata may be wrong, and these may be the only bytes left.
         LOG.warn(
@@ -603,6 +615,7 @@ public final class PartitionRegistry implements ImageListener {
       TopicPartitionId id, Key key, boolean isNew, int endedEpoch) {
     try {
       LogConfig config = context.topicConfigs().logConfig(id.topic());
+      setUnknownLogAside(id);
       PartitionLog log =
           logs.getOrCreate(id, config, isNew || lackDescriptors.getOrDefault(id, false));
       lackDescriptors.remove(id);
@@ -620,6 +633,14 @@ public final class PartitionRegistry implements ImageListener {
       }
       return null;
     }
+  }
+
+  private void setUnknownLogAside(TopicPartitionId inTheWayOf) {
+    TopicPartitionId id = unknown.get(inTheWayOf.directoryName());
+    if (id != null && !id.equals(inTheWayOf)) {
+      logs.setAside(id);
+    }
+    unknown.remove(inTheWayOf.directoryName());
   }
 
   private ReplicatedPartition attached(Key key, PartitionLog log, int endedEpoch) {
