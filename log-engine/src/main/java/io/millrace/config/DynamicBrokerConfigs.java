@@ -109,6 +109,24 @@ public final class DynamicBrokerConfigs {
           "Moves leadership away from a broker that is much slower than its peers, and takes it out of"
               + " the in-sync replicas until it has recovered. If you use a properties file, set it on all brokers.");
 
+  public static final ConfigKey<Long> CLOCK_HOLD =
+      ConfigKey.bigInteger(
+          "clock.jump.hold.ms",
+          86_400_000,
+          0,
+          Long.MAX_VALUE,
+          "How long the broker doubts a clock that has jumped, unless other brokers confirm it."
+              + " Until then, data expires as if the clock had not jumped.");
+
+  public static final ConfigKey<Long> DELETE_GRACE =
+      ConfigKey.bigInteger(
+          "delete.topic.grace.ms",
+          -1,
+          -1,
+          Long.MAX_VALUE,
+          "How long a deleted topic is kept for 'millrace topics undelete'; -1 for the topic's"
+              + " file.delete.delay.ms. If you use a properties file, set it on all brokers.");
+
   /** See {@code MetadataImage.isCordoned}. */
   static final ConfigKey<String> CORDONED =
       new ConfigKey<>(
@@ -151,6 +169,8 @@ public final class DynamicBrokerConfigs {
           AUTO_REBALANCE,
           CLEANER_IO_MAX,
           CLEANER_THREADS,
+          CLOCK_HOLD,
+          DELETE_GRACE,
           HEAL_AFTER,
           MAX_CONNECTIONS,
           PRODUCER_EXPIRATION_MS,
@@ -158,7 +178,7 @@ public final class DynamicBrokerConfigs {
 
   /** The active controller uses these for the whole cluster. */
   private static final Set<ConfigKey<?>> CLUSTER_WIDE =
-      Set.of(AUTO_REBALANCE, HEAL_AFTER, SLOW_DETECTION);
+      Set.of(AUTO_REBALANCE, DELETE_GRACE, HEAL_AFTER, SLOW_DETECTION);
 
   /** Defaults of topic configs that are not read again while the broker runs. */
   private static final Set<ConfigKey<?>> FIXED =

@@ -232,6 +232,10 @@ final class BrokerRuntime {
     return new BrokerRuntime(node, network, budgets, security, metadata, settings, logs);
   }
 
+  LogManager logs() {
+    return logs;
+  }
+
   /** The replicas of this broker. */
   PartitionRegistry registry() {
     return registry;
@@ -358,6 +362,10 @@ final class BrokerRuntime {
   GroupLags newLags(HeapBudgets budgets) {
     return new GroupLags(
         groups.coordinator(), shares.leaders(), budgets.of(HeapShare.QUEUES), brokers, clock);
+  }
+
+  BrokerDialer brokers() {
+    return brokers;
   }
 
   GroupProgress groupProgress(HeapBudgets budgets) {

@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.server.clock.CheckedClock;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.QuorumConfig;
 import io.millrace.server.identity.AuditLog;
@@ -23,7 +24,7 @@ public final class NodeContext {
 
   private final NodeEnvironment environment;
   private final NodeProgress progress;
-  private final Clock clock;
+  private final CheckedClock clock;
   private final long beganNanos;
   private final AuditLog auditLog;
   private final Loops loops;
@@ -40,7 +41,7 @@ public final class NodeContext {
     this.config = config;
     this.environment = environment;
     this.progress = progress;
-    this.clock = clock;
+    this.clock = new CheckedClock(clock);
     this.beganNanos = clock.monotonicNanos();
     this.auditLog = new AuditLog(clock);
     this.loops = new Loops(config.quorum().nodeId(), clock);
@@ -61,6 +62,10 @@ public final class NodeContext {
   }
 
   public Clock clock() {
+    return clock;
+  }
+
+  CheckedClock checkedClock() {
     return clock;
   }
 

@@ -111,6 +111,7 @@ public record ReplicationConfig(
         CONTROLLED_SHUTDOWN,
         DynamicBrokerConfigs.AUTO_REBALANCE,
         DynamicBrokerConfigs.SLOW_DETECTION,
+        DynamicBrokerConfigs.CLOCK_HOLD,
         DynamicBrokerConfigs.HEAL_AFTER);
   }
 

@@ -1,6 +1,7 @@
 package io.millrace.server.config;
 
 import io.millrace.config.ConfigKey;
+import io.millrace.config.DynamicBrokerConfigs;
 import java.util.List;
 
 /**
@@ -45,7 +46,8 @@ public record TopicDefaults(
       ConfigKey.bool("delete.topic.enable", true, "Lets clients delete topics.");
 
   static List<ConfigKey<?>> keys() {
-    return List.of(PARTITIONS, REPLICATION_FACTOR, AUTO_CREATE, DELETE);
+    return List.of(
+        PARTITIONS, REPLICATION_FACTOR, AUTO_CREATE, DELETE, DynamicBrokerConfigs.DELETE_GRACE);
   }
 
   static TopicDefaults from(ConfigValues values) {

@@ -4,6 +4,7 @@ import io.millrace.concurrent.BudgetUser;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.DelegationToken;
+import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
@@ -14,6 +15,7 @@ import io.millrace.metadata.request.CreateAcls;
 import io.millrace.metadata.request.CreatePartitions;
 import io.millrace.metadata.request.CreateToken;
 import io.millrace.metadata.request.CreateTopics;
+import io.millrace.metadata.request.UndeleteTopic;
 import io.millrace.protocol.acl.Acl;
 import io.millrace.replication.TopicSettings;
 import java.util.HashMap;
@@ -84,6 +86,13 @@ final class MetadataSize {
 
   /** What a request would add. Internal topics and the defaults of brokers are always allowed. */
   static long growth(ControllerRequest<?> request, MetadataImage image) {
+    if (request instanceof UndeleteTopic undelete) {
+      DeletedTopicImage deleted = image.topics().deleted().get(undelete.id());
+      List<PartitionImage> states = deleted == null ? List.of() : deleted.topic().partitions();
+      return states.isEmpty()
+          ? 0
+          : partitions(states.size(), states.get(0).replicationFactor(), image);
+    }
     if (request instanceof CreateTopics create) {
       return create.topics().stream().mapToLong(topic -> newTopic(topic, image)).sum();
     }

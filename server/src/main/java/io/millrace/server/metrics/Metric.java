@@ -26,6 +26,7 @@ public enum Metric {
   CLUSTER_BROKERS_DOWN(Type.GAUGE, "Registered brokers that are fenced."),
   CLUSTER_SLOW_BROKER(
       Type.GAUGE, "1 for each broker that is much slower than its peers.", "broker", "cause"),
+  CLUSTER_DELETED_TOPICS(Type.GAUGE, "Deleted topics that can still be undeleted."),
   CLUSTER_PARTITIONS(Type.GAUGE, "Partitions of all topics."),
   CLUSTER_LEADERLESS_PARTITIONS(Type.GAUGE, "Partitions without a leader."),
   CLUSTER_UNDER_REPLICATED_PARTITIONS(
@@ -145,6 +146,7 @@ public enum Metric {
   MEMORY_USED_BYTES(Type.GAUGE, "Use of a memory budget.", "budget"),
   MEMORY_LIMIT_BYTES(Type.GAUGE, "Size of a memory budget.", "budget"),
   MEMORY_REFUSALS(Type.COUNTER, "Times that a memory budget had no room.", "budget"),
+  CLOCK_EXPIRY_HELD(Type.GAUGE, "1 while the broker doubts its clock, and so holds expiry."),
   FAILED_TASKS(Type.COUNTER, "Tasks of event loops that threw an exception, which is a bug."),
   SERIES_DROPPED(Type.GAUGE, "Series left out because of http.metrics.max.series.");
 

@@ -4,6 +4,7 @@ import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.metadata.request.DeleteTopics;
+import io.millrace.metadata.request.GracePeriod;
 import io.millrace.metadata.request.Result;
 import io.millrace.metadata.request.TopicRef;
 import io.millrace.protocol.ErrorCode;
@@ -26,23 +27,30 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Deletes topics, by name or, since version 6, by id. */
 final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsRequest> {
   private static final short FIRST_WITH_IDS = 6;
 
-  /** One controller write has room for three times as many. */
-  private static final int PARTITIONS_AT_ONCE = 10_000;
+  /** One controller write has room for them, and for what is kept to undelete them. */
+  private static final int PARTITIONS_AT_ONCE = 2_000;
 
   private final MetadataClient metadata;
   private final ControllerCalls controller;
   private final TopicDefaults defaults;
+  private final Supplier<GracePeriod> grace;
 
-  DeleteTopicsHandler(MetadataClient metadata, ControllerCalls controller, TopicDefaults defaults) {
+  DeleteTopicsHandler(
+      MetadataClient metadata,
+      ControllerCalls controller,
+      TopicDefaults defaults,
+      Supplier<GracePeriod> grace) {
     this.metadata = metadata;
     this.controller = controller;
     this.defaults = defaults;
+    this.grace = grace;
   }
 
   @Override
@@ -125,7 +133,7 @@ final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsRequest> {
       List<DeletableTopicResult> results) {
     return controller.send(
         context,
-        new DeleteTopics(topics),
+        new DeleteTopics(topics, grace.get()),
         timeoutMs,
         response -> {
           response.topics().forEach(one -> results.add(result(one.id(), one.name(), one.result())));

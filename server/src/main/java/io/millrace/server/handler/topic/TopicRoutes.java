@@ -12,7 +12,10 @@ import io.millrace.protocol.message.DescribeTopicPartitionsRequest;
 import io.millrace.protocol.message.FindCoordinatorRequest;
 import io.millrace.protocol.message.IncrementalAlterConfigsRequest;
 import io.millrace.protocol.message.ListConfigResourcesRequest;
+import io.millrace.protocol.message.ListDeletedTopicsRequest;
 import io.millrace.protocol.message.MetadataRequest;
+import io.millrace.protocol.message.PurgeTopicRequest;
+import io.millrace.protocol.message.UndeleteTopicRequest;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.handler.ControllerCalls;
 import io.millrace.server.handler.Route;
@@ -42,6 +45,7 @@ public final class TopicRoutes {
     BrokerLoggers loggers = new BrokerLoggers(config.quorum().nodeId(), LogLevels.ofProcess());
     ConfigChanges changes =
         new ConfigChanges(controller, metadata::image, config.groups().rules(), loggers);
+    var deleted = new DeletedTopicHandlers(config, metadata, controller, settled, clock);
     return List.of(
         Route.of(ApiKey.METADATA, MetadataRequest.class, new MetadataHandler(metadata, creator)),
         Route.of(
@@ -59,7 +63,13 @@ public final class TopicRoutes {
         Route.of(
             ApiKey.DELETE_TOPICS,
             DeleteTopicsRequest.class,
-            new DeleteTopicsHandler(metadata, controller, config.topics())),
+            new DeleteTopicsHandler(metadata, controller, config.topics(), deleted::gracePeriod)),
+        Route.of(
+            ApiKey.LIST_DELETED_TOPICS,
+            ListDeletedTopicsRequest.class,
+            (context, request) -> deleted.list(context)),
+        Route.of(ApiKey.UNDELETE_TOPIC, UndeleteTopicRequest.class, deleted::undelete),
+        Route.of(ApiKey.PURGE_TOPIC, PurgeTopicRequest.class, deleted::purge),
         Route.of(
             ApiKey.CREATE_PARTITIONS,
             CreatePartitionsRequest.class,

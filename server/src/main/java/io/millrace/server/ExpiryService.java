@@ -1,0 +1,69 @@
+package io.millrace.server;
+
+import io.millrace.concurrent.EventLoop;
+import io.millrace.config.DynamicBrokerConfigs;
+import io.millrace.metadata.publish.MetadataClient;
+import io.millrace.replication.BrokerSettings;
+import io.millrace.server.clock.CheckedClock;
+import io.millrace.server.clock.ClockRoutes;
+import io.millrace.server.clock.ClockWatch;
+import io.millrace.server.metrics.Metric;
+
+/**
+ * Checks the clock by which a broker's data expires, and purges deleted topics when they are due.
+ */
+final class ExpiryService implements NodeService {
+  private final NodeContext context;
+  private final BrokerRuntime broker;
+  private final MetadataClient metadata;
+  private final ClockWatch watch;
+  private final TopicPurger purger;
+
+  ExpiryService(
+      NodeContext context,
+      BrokerService broker,
+      DataDirectories directories,
+      MetadataClient metadata) {
+    this.context = context;
+    this.broker = broker.runtime();
+    this.metadata = metadata;
+    EventLoop loop = context.loops().start("clock");
+    BrokerSettings settings = broker.settings();
+    this.watch =
+        new ClockWatch(
+            context.checkedClock(),
+            broker.runtime().brokers(),
+            directories.paths(),
+            () -> settings.get(DynamicBrokerConfigs.CLOCK_HOLD),
+            loop);
+    this.purger = new TopicPurger(metadata, context.clock(), loop);
+  }
+
+  @Override
+  public void start() {
+    CheckedClock clock = context.checkedClock();
+    watch.recall();
+    broker.dispatcher().add(ClockRoutes.of(clock));
+    context
+        .metrics()
+        .add(Metric.CLOCK_EXPIRY_HELD, "clock-expiry-held", () -> clock.doubt() == null ? 0 : 1);
+    context
+        .metrics()
+        .add(
+            Metric.CLUSTER_DELETED_TOPICS,
+            "deleted-topics",
+            () -> metadata.image().topics().deleted().size());
+  }
+
+  @Override
+  public void ready(Node node) {
+    watch.start();
+    purger.start();
+  }
+
+  @Override
+  public void stop() {
+    watch.stop();
+    purger.stop();
+  }
+}

@@ -1,0 +1,28 @@
+package io.millrace.server.peer;
+
+import io.millrace.protocol.message.DescribeClockRequest;
+import io.millrace.protocol.message.DescribeClockResponse;
+import io.millrace.protocol.message.RequestMessage;
+import io.millrace.protocol.message.ResponseMessage;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** Asks other brokers for the time. Any thread. */
+public final class PeerClocks {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private final BrokerCalls<RequestMessage, ResponseMessage> calls;
+
+  public PeerClocks(BrokerDialer brokers) {
+    calls =
+        new BrokerCalls<>("millrace-clock", brokers, TIMEOUT, 1, new BrokerCalls.WholeRequests());
+  }
+
+  /** The time that a broker attests, or -1. Fails if it is down or runs an earlier release. */
+  public CompletableFuture<Long> ask(int broker) {
+    return calls
+        .askUntilTimeout(broker, DescribeClockRequest.builder().build())
+        .thenApply(DescribeClockResponse.class::cast)
+        .thenApply(answer -> answer.errorCode() == 0 ? answer.attestedMs() : -1);
+  }
+}
