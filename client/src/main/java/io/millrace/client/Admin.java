@@ -54,6 +54,50 @@ public interface Admin extends AutoCloseable {
   /** Deletes topics and all their records. */
   Map<String, CompletableFuture<Void>> deleteTopics(Collection<String> topics);
 
+  /**
+   * Lists the deleted topics that can still be undeleted, in the order of their deletion. Only
+   * Millrace keeps any.
+   */
+  default CompletableFuture<List<DeletedTopic>> listDeletedTopics() {
+    throw new UnsupportedOperationException("listDeletedTopics");
+  }
+
+  /**
+   * Brings back a deleted topic with its records, configs and offsets. Fails if its name is taken,
+   * or if several deleted topics have it.
+   *
+   * @return the partitions that may lack records, because their brokers were lost in the meantime
+   */
+  default CompletableFuture<List<Integer>> undeleteTopic(String topic) {
+    throw new UnsupportedOperationException("undeleteTopic");
+  }
+
+  /**
+   * As {@link #undeleteTopic(String)}, for one of {@link #listDeletedTopics}.
+   *
+   * @param replace whether to delete a topic that has taken the name
+   */
+  default CompletableFuture<List<Integer>> undeleteTopic(DeletedTopic topic, boolean replace) {
+    throw new UnsupportedOperationException("undeleteTopic");
+  }
+
+  /** Ends the grace period of a deleted topic, so that its records are erased. */
+  default CompletableFuture<Void> purgeTopic(DeletedTopic topic) {
+    throw new UnsupportedOperationException("purgeTopic");
+  }
+
+  /** Describes the clocks of Millrace brokers, by broker id. */
+  default Map<Integer, CompletableFuture<BrokerClock>> describeClocks(Collection<Integer> brokers) {
+    throw new UnsupportedOperationException("describeClocks");
+  }
+
+  /**
+   * Tells brokers that their clocks are right. They then delete what has expired by these clocks.
+   */
+  default Map<Integer, CompletableFuture<Void>> acceptClocks(Collection<Integer> brokers) {
+    throw new UnsupportedOperationException("acceptClocks");
+  }
+
   /** Lists all topics, including internal ones. */
   CompletableFuture<List<TopicListing>> listTopics();
 

@@ -1,6 +1,7 @@
 package io.millrace.client.admin;
 
 import io.millrace.client.Admin;
+import io.millrace.client.BrokerClock;
 import io.millrace.client.BrokerInfo;
 import io.millrace.client.ClientConfig;
 import io.millrace.client.ClusterDescription;
@@ -9,6 +10,7 @@ import io.millrace.client.ConfigEntry;
 import io.millrace.client.ConfigResource;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.CreatedTopic;
+import io.millrace.client.DeletedTopic;
 import io.millrace.client.GroupDescription;
 import io.millrace.client.GroupListings;
 import io.millrace.client.GroupState;
@@ -90,6 +92,8 @@ public final class ClusterAdmin implements Admin {
   private final ClusterClient cluster;
   private final AclOperations acls;
   private final TopicOperations topics;
+  private final DeletedTopicOperations deletedTopics;
+  private final ClockOperations clocks;
   private final ReassignmentOperations reassignments;
   private final VoterOperations voters;
   private final ConfigOperations configs;
@@ -111,6 +115,8 @@ public final class ClusterAdmin implements Admin {
     this.timeoutNanos = config.apiTimeout().toNanos();
     this.acls = new AclOperations(cluster, timeoutNanos);
     this.topics = new TopicOperations(cluster, timeoutNanos);
+    this.deletedTopics = new DeletedTopicOperations(new PrivateCalls(cluster, timeoutNanos));
+    this.clocks = new ClockOperations(new PrivateCalls(cluster, timeoutNanos));
     this.reassignments = new ReassignmentOperations(cluster, timeoutNanos);
     this.voters = new VoterOperations(cluster, timeoutNanos);
     this.configs = new ConfigOperations(cluster, timeoutNanos);
@@ -143,6 +149,36 @@ public final class ClusterAdmin implements Admin {
   @Override
   public Map<String, CompletableFuture<Void>> deleteTopics(Collection<String> names) {
     return counted(topics.delete(names));
+  }
+
+  @Override
+  public CompletableFuture<List<DeletedTopic>> listDeletedTopics() {
+    return counted(deletedTopics.list());
+  }
+
+  @Override
+  public CompletableFuture<List<Integer>> undeleteTopic(String topic) {
+    return counted(deletedTopics.undelete(topic));
+  }
+
+  @Override
+  public CompletableFuture<List<Integer>> undeleteTopic(DeletedTopic topic, boolean replace) {
+    return counted(deletedTopics.undelete(topic, replace));
+  }
+
+  @Override
+  public CompletableFuture<Void> purgeTopic(DeletedTopic topic) {
+    return counted(deletedTopics.purge(topic));
+  }
+
+  @Override
+  public Map<Integer, CompletableFuture<BrokerClock>> describeClocks(Collection<Integer> brokers) {
+    return counted(clocks.describe(brokers));
+  }
+
+  @Override
+  public Map<Integer, CompletableFuture<Void>> acceptClocks(Collection<Integer> brokers) {
+    return counted(clocks.accept(brokers));
   }
 
   @Override

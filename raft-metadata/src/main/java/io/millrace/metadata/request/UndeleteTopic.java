@@ -50,7 +50,7 @@ public record UndeleteTopic(Uuid id, @Nullable GracePeriod replace)
           image.topics().topic(id) != null
               ? Result.OK
               : Result.of(
-                  ErrorCode.UNKNOWN_TOPIC_ID, "the grace period of topic " + id + " is over"));
+                  ErrorCode.INVALID_REQUEST, "the grace period of topic " + id + " is over"));
     }
     String name = deleted.topic().name();
     Result allowed = check(name, image, context);

@@ -9,7 +9,11 @@ import picocli.CommandLine.Command;
     description = "Shows the state of the cluster.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {ClusterStatusCommand.class, ClusterFeaturesCommand.class},
+    subcommands = {
+      ClusterStatusCommand.class,
+      ClusterFeaturesCommand.class,
+      ClusterClocksCommand.class
+    },
     footerHeading = "%nExamples:%n",
     footer = {
       "  millrace cluster status",

@@ -76,6 +76,7 @@ public final class DoctorCommand implements Callable<Integer> {
       try (Admin admin = builder.bootstrapServers(working.toArray(String[]::new)).build()) {
         snapshot = ClusterSnapshot.read(admin, report);
         MemoryChecks.read(admin, snapshot.brokers()).forEach(report::add);
+        ClockChecks.of(admin, snapshot.disks().keySet()).forEach(report::add);
         StorageChecks.of(admin, snapshot).forEach(report::add);
       }
       RiskChecks.of(snapshot).forEach(report::add);

@@ -17,6 +17,8 @@ import picocli.CommandLine.Command;
       TopicsAlterCommand.class,
       TopicsTruncateCommand.class,
       TopicsDeleteCommand.class,
+      TopicsUndeleteCommand.class,
+      TopicsPurgeCommand.class,
     },
     footerHeading = "%nExamples:%n",
     footer = {

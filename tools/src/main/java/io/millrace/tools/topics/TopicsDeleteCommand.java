@@ -22,7 +22,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "delete",
     aliases = "rm",
-    description = "Deletes topics and all their records. This cannot be undone.",
+    description =
+        "Deletes topics and all their records. For a short time, 'undelete' brings them back.",
     mixinStandardHelpOptions = true,
     footerHeading = "%nExamples:%n",
     footer = {"  millrace topics delete orders", "  millrace topics delete orders --if-exists"})

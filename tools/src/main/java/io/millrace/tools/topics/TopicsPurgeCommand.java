@@ -1,0 +1,53 @@
+package io.millrace.tools.topics;
+
+import io.millrace.client.Admin;
+import io.millrace.client.DeletedTopic;
+import io.millrace.tools.cli.ClusterOptions;
+import io.millrace.tools.cli.Console;
+import io.millrace.tools.cli.EachResult;
+import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.TopicArguments;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code millrace topics purge}. */
+@Command(
+    name = "purge",
+    description = "Erases deleted topics before their grace period ends. This cannot be undone.",
+    mixinStandardHelpOptions = true,
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  millrace topics delete orders && millrace topics purge orders",
+      "",
+      "It never touches a topic that exists. To empty one, use 'millrace topics truncate'."
+    })
+final class TopicsPurgeCommand implements Callable<Integer> {
+  @Mixin private ClusterOptions cluster;
+  @Mixin private Console console;
+  @Mixin private TopicArguments topicArguments;
+  @Mixin private DeletedTopicChoice choice;
+
+  @Override
+  public Integer call() {
+    List<String> names = topicArguments.required();
+    try (Admin admin = cluster.admin()) {
+      List<DeletedTopic> all = cluster.await(admin.listDeletedTopics());
+      EachResult.report(
+          console, names, name -> choice.among(all, name).forEach(topic -> purge(admin, topic)));
+      return ExitCode.OK;
+    }
+  }
+
+  private void purge(Admin admin, DeletedTopic topic) {
+    cluster.await(admin.purgeTopic(topic));
+    if (console.json()) {
+      console.printJson(new TreeMap<>(Map.of("topic", topic.name(), "topicId", topic.topicId())));
+    } else {
+      console.say("Purged topic " + topic.name() + " (" + topic.topicId() + ").");
+    }
+  }
+}
