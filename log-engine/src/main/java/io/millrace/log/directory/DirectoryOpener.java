@@ -18,10 +18,10 @@ import io.millrace.log.storage.ParallelWork;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -119,7 +119,7 @@ final class DirectoryOpener {
     boolean clean = storage.exists(CLEAN_FILE);
     boolean isNew = !storage.exists(OffsetsCheckpoint.FILE);
     Map<String, OffsetsCheckpoint.Entry> stored = new OffsetsCheckpoint(storage).read();
-    Map<String, OffsetsCheckpoint.Entry> checkpoint = stored == null ? Map.of() : stored;
+    Map<String, OffsetsCheckpoint.Entry> checkpoint = stored == null ? new HashMap<>() : stored;
     checkpointLost = stored == null;
     if (checkpointLost) {
       checkpointCopy = new OffsetsCheckpoint(storage).readCopy();
@@ -139,15 +139,16 @@ final class DirectoryOpener {
 
     AtomicInteger count = new AtomicInteger();
     List<String> names = storage.list("");
+    KeptLogs kept = runtime.catalog().kept();
+    kept.findAmong(names);
+    // The directory that such an entry names may belong to a new topic.
+    checkpoint.values().removeIf(entry -> kept.get(entry.id()) != null);
     ParallelWork parallel = runtime.parallel();
     parallel.forEach(
         names,
         name -> {
           boolean isKnownLog = clean && checkpoint.containsKey(name);
-          KeptLog kept = KeptLog.parse(name);
-          if (kept != null) {
-            runtime.catalog().kept().add(kept, CompletableFuture.completedFuture(null));
-          } else if (isLeftover(name) || (!isKnownLog && isUnfinishedCopy(name))) {
+          if (isLeftover(name) || (!isKnownLog && isUnfinishedCopy(name))) {
             storage.delete(name);
           } else if (looksLikePartition(name) && open(runtime, name, clean, checkpoint)) {
             count.incrementAndGet();
@@ -192,7 +193,6 @@ final class DirectoryOpener {
       if (known.recoveryPoint() > known.logStart()
           && !storage.exists(id.directoryName())
           && !names.contains(deletedName(id))
-          && runtime.catalog().kept().get(id) == null
           && names.stream().noneMatch(name -> name.startsWith(strayPrefix(id)))) {
         boolean isInJournal = unreadable.contains(id.directoryName());
         refuse(runtime, id, known, "the directory is missing", isInJournal ? UNREADABLE : 0);
@@ -217,7 +217,9 @@ final class DirectoryOpener {
   }
 
   private static boolean isLeftover(String name) {
-    return (name.startsWith(DELETED_PREFIX) && name.endsWith(DELETED_SUFFIX))
+    return (name.startsWith(DELETED_PREFIX)
+            && name.endsWith(DELETED_SUFFIX)
+            && KeptLog.parse(name) == null)
         || name.equals(OffsetsCheckpoint.FILE + AtomicFile.TEMPORARY_SUFFIX)
         || name.equals(CLEAN_FILE + AtomicFile.TEMPORARY_SUFFIX);
   }

@@ -5,6 +5,7 @@ import io.millrace.log.partition.PartitionMetadata;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.protocol.Uuid;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,6 +32,16 @@ final class KeptLogs {
     this.storage = storage;
     this.disk = disk;
     this.shrinker = shrinker;
+  }
+
+  /** Adds those that a start finds in the directory. */
+  void findAmong(List<String> names) {
+    for (String name : names) {
+      KeptLog log = KeptLog.parse(name);
+      if (log != null) {
+        add(log, CompletableFuture.completedFuture(null));
+      }
+    }
   }
 
   void add(KeptLog log, CompletableFuture<Void> closed) {

@@ -577,7 +577,6 @@ final class LogCatalog {
     try {
       String aside = DirectoryOpener.strayName(storage, log.id());
       closeAs(log, aside);
-      storage.syncDirectory("");
       LOG.warn(
           "set a log aside; remove it when you no longer need it partition={} path={}",
           log.id(),
@@ -598,6 +597,7 @@ final class LogCatalog {
     log.retire("log " + log.id() + " was deleted", true);
     try {
       storage.rename(log.directory(), aside);
+      storage.syncDirectory(""); // before a checkpoint leaves out the log
     } catch (IOException e) {
       disk.failed(e);
       throw new LogStorageException(
@@ -611,7 +611,6 @@ final class LogCatalog {
         () -> {
           log.closeFiles();
           closed.complete(null);
-          storage.syncDirectory("");
           endDeletion(log.id());
         },
         log.config().fileDeleteDelayMs());

@@ -274,8 +274,7 @@ final class LogTrimmer {
     Segment active = state.segments.active();
     if (active.endPosition() > 0
         && active.nextOffset() <= state.offsets.highWatermarkAcquire()
-        && (isExpired(active, config, nowMs)
-            || (followsLeader && active.nextOffset() <= state.offsets.logStartAcquire()))) {
+        && (isExpired(active, config, nowMs) || (followsLeader && mayGo(active, 0, nowMs)))) {
       state.rollIfPossible();
     }
     removeExpired(nowMs);
