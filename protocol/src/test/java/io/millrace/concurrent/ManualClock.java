@@ -5,6 +5,7 @@ public final class ManualClock implements Clock {
 
   private long nanos = 1_000_000_000;
   private long wallNanos;
+  private long errorMillis;
 
   /**
    * @param wallMillis the first value of {@link #wallMillis}
@@ -20,7 +21,22 @@ public final class ManualClock implements Clock {
 
   @Override
   public long wallMillis() {
-    return wallNanos / 1_000_000;
+    return wallNanos / 1_000_000 + errorMillis;
+  }
+
+  @Override
+  public long earliestMillis() {
+    return wallMillis() - Math.max(0, errorMillis);
+  }
+
+  @Override
+  public long latestMillis() {
+    return wallMillis() - Math.min(0, errorMillis);
+  }
+
+  /** Sets the wall clock wrong, as on a broker that has noticed it. */
+  public void setKnownError(long millis) {
+    errorMillis = millis;
   }
 
   public void advanceNanos(long duration) {

@@ -33,4 +33,14 @@ public final class ShiftedClock implements Clock {
   public long wallMillis() {
     return base.wallMillis() + skippedMillis.get() + errorMillis;
   }
+
+  @Override
+  public long earliestMillis() {
+    return base.earliestMillis() + skippedMillis.get() + errorMillis;
+  }
+
+  @Override
+  public long latestMillis() {
+    return base.latestMillis() + skippedMillis.get() + errorMillis;
+  }
 }

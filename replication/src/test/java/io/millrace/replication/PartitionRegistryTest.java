@@ -20,6 +20,7 @@ import io.millrace.metadata.image.BrokerStorage;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.ConfigsImage;
+import io.millrace.metadata.image.Feature;
 import io.millrace.metadata.image.MetadataDelta;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionChange;
@@ -30,6 +31,7 @@ import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
 import io.millrace.protocol.Uuid;
 import io.millrace.replication.follower.LeaderEndpoint;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
@@ -39,6 +41,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PartitionRegistryTest {
 
@@ -182,6 +186,33 @@ class PartitionRegistryTest {
     clock.advanceMillis(Duration.ofDays(1).toMillis());
     ManualLoop.runAll(loop, append, flush);
     assertThat(logs.log(ID)).isNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void logThatRecoveredMetadataDoNotKnow_isNeverDeleted(boolean nameIsTaken) throws IOException {
+    SimulatedStorage disk = new SimulatedStorage("disk");
+    LogManager logs =
+        DirectoryLogManager.open(
+            LogManagerConfig.DEFAULT, List.of(new LogDirectory(disk, append, flush)), clock);
+    var other =
+        new TopicImage(
+            new Uuid(1, 3),
+            nameIsTaken ? ID.topic() : "other",
+            List.of(new PartitionImage(0, List.of(1), List.of(1), 1, 0, 0)));
+    var recovered =
+        ConfigsImage.EMPTY.with(ConfigResource.BROKER_DEFAULT, Feature.QUORUM_RECOVERY.key(), "1");
+    PartitionRegistry registry =
+        startWithFormerLog(
+            new MetadataImage(1, 1, image().cluster(), TopicsImage.EMPTY.with(other), recovered, 0),
+            logs);
+
+    clock.advanceMillis(Duration.ofDays(30).toMillis());
+    ManualLoop.runAll(loop, append, flush);
+
+    assertThat(registry.partition(other.id(), 0)).isNotNull();
+    assertThat(disk.list(""))
+        .contains(nameIsTaken ? "stray." + ID.topicId() + ".0-stray" : ID.directoryName());
   }
 
   /** Leaders that are never asked, because the fetcher does not run. */

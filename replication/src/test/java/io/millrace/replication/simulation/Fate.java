@@ -376,7 +376,19 @@ final class Fate {
       return;
     }
     cluster.note("delete topic " + topic.id());
-    cluster.askForDeletion(topic.id());
+    if (random.nextInt(3) == 0) {
+      cluster.askForDeletion(topic.id());
+    } else {
+      Runnable undelete = cluster.askForDeletionWithGrace(topic.id());
+      loop.schedule(
+          () -> {
+            if (!calm) {
+              cluster.note("undelete topic " + topic.id());
+              undelete.run();
+            }
+          },
+          random.nextLong(3 * SECOND));
+    }
     if (random.nextBoolean()) {
       cluster.askForTopic(); // perhaps too early, perhaps in the next revision
     }

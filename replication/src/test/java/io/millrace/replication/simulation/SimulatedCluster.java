@@ -9,7 +9,9 @@ import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.request.AlterPartitionReassignments;
 import io.millrace.metadata.request.CreateTopics;
 import io.millrace.metadata.request.DeleteTopics;
+import io.millrace.metadata.request.GracePeriod;
 import io.millrace.metadata.request.TopicRef;
+import io.millrace.metadata.request.UndeleteTopic;
 import io.millrace.metadata.simulation.SimulatedScheduler;
 import io.millrace.protocol.Uuid;
 import io.millrace.replication.ReplicatedPartition;
@@ -431,6 +433,13 @@ final class SimulatedCluster implements AutoCloseable {
   /** Asks once to delete the topic of an id. */
   void askForDeletion(Uuid topicId) {
     quorum.ask(ADMINISTRATOR, new DeleteTopics(List.of(new TopicRef(topicId, null))));
+  }
+
+  /** Asks to delete a topic with a grace period, and returns a task that asks to undelete it. */
+  Runnable askForDeletionWithGrace(Uuid topicId) {
+    GracePeriod grace = new GracePeriod(0, Long.MAX_VALUE, false);
+    quorum.ask(ADMINISTRATOR, new DeleteTopics(List.of(TopicRef.of(topicId)), grace));
+    return () -> quorum.ask(ADMINISTRATOR, new UndeleteTopic(topicId, grace));
   }
 
   /** Asks once to move a partition, or to cancel its move if the target is empty. */

@@ -1,0 +1,118 @@
+package io.millrace.log;
+
+import static io.millrace.log.LogFixture.ID;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.protocol.Uuid;
+import io.millrace.testing.Seeds;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+class KeptLogTest {
+  private static final TopicPartitionId SUCCESSOR =
+      new TopicPartitionId(new Uuid(9, 9), ID.topic(), ID.partition());
+
+  /** A log that starts at "b". Its records are durable only in the journal. */
+  private static LogFixture written() {
+    LogFixture fixture = new LogFixture();
+    List.of("a", "b", "c").forEach(fixture::append);
+    fixture.log.setHighWatermark(3);
+    fixture.log.advanceLogStart(1);
+    fixture.log.storeLogStart(() -> {});
+    fixture.run();
+    return fixture;
+  }
+
+  private static void keep(LogFixture fixture) {
+    fixture.log.takeOutOfService("deleted");
+    fixture.manager.keep(fixture.log.id());
+    fixture.run();
+  }
+
+  private static void open(LogFixture fixture, TopicPartitionId id) {
+    fixture.log = fixture.manager.getOrCreate(id, fixture.config);
+    fixture.run();
+  }
+
+  private static List<String> keptDirectories(LogFixture fixture) throws IOException {
+    return fixture.disk.list("").stream().filter(name -> name.startsWith("deleted.")).toList();
+  }
+
+  @Test
+  void powerCutAtAnyStep_losesNoRecordOfEitherTopic() throws IOException {
+    for (long seed : Seeds.oneIn(4)) {
+      int step = 0;
+      while (cutPowerAt(step, seed)) {
+        step++;
+      }
+      assertThat(step).isGreaterThan(20);
+    }
+  }
+
+  /** Returns false when the steps were over before the cut. */
+  private static boolean cutPowerAt(int step, long seed) throws IOException {
+    LogFixture fixture = written();
+    fixture.disk.dieAfter(step);
+    boolean successorWritten = false;
+    try {
+      keep(fixture);
+      open(fixture, SUCCESSOR);
+      fixture.append("new");
+      successorWritten = fixture.log.durableEndOffset() == 1;
+      keep(fixture);
+      open(fixture, ID);
+    } catch (RuntimeException e) {
+      if (!fixture.disk.hasDied()) {
+        throw e;
+      }
+    }
+    boolean died = fixture.disk.hasDied();
+    if (seed % 2 == 0) {
+      fixture.disk.crash();
+    } else {
+      // The simulated disk would tear a rename in two, which file systems do not.
+      fixture.disk.kill();
+      fixture.disk.syncDirectory("");
+      fixture.disk.crash(new SplittableRandom(seed * 1000 + step));
+    }
+    fixture.reopenDirectory();
+    fixture.manager.logs().forEach(log -> fixture.manager.keep(log.id()));
+    open(fixture, ID);
+    assertThat(fixture.values()).as("seed %d, step %d", seed, step).containsExactly("b", "c");
+    if (successorWritten) {
+      keep(fixture);
+      open(fixture, SUCCESSOR);
+      assertThat(fixture.values()).as("seed %d, step %d", seed, step).containsExactly("new");
+    }
+    assertThat(fixture.manager.damagedLogs()).isEmpty();
+    return died;
+  }
+
+  @Test
+  void keptLog_staysUntilItIsErased() throws IOException {
+    LogFixture fixture = written();
+    keep(fixture);
+    fixture.clock.advanceMillis(Duration.ofDays(30).toMillis());
+    fixture.manager.eraseKept((topic, partition) -> false);
+    fixture.run();
+    assertThat(keptDirectories(fixture)).hasSize(1);
+
+    fixture.manager.eraseKept((topic, partition) -> topic.equals(ID.topicId()));
+    fixture.run();
+    assertThat(keptDirectories(fixture)).isEmpty();
+  }
+
+  @Test
+  void keptLogThatLostItsEnd_isDamagedInsteadOfShorter() throws IOException {
+    LogFixture fixture = written();
+    keep(fixture);
+    fixture.disk.cut(keptDirectories(fixture).get(0) + "/00000000000000000000.log", 10);
+
+    assertThatThrownBy(() -> open(fixture, ID)).isInstanceOf(LogStorageException.class);
+    assertThat(fixture.manager.damagedLogs()).containsOnlyKeys(ID);
+  }
+}

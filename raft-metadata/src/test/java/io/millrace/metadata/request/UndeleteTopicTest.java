@@ -1,0 +1,109 @@
+package io.millrace.metadata.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.metadata.image.Endpoint;
+import io.millrace.metadata.image.Feature;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.protocol.Uuid;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+class UndeleteTopicTest {
+  private static final GracePeriod GRACE = new GracePeriod(1_000, 60_000, true);
+
+  private DecisionContext context =
+      Images.context(7, (resource, key, value) -> Result.OK, id -> false);
+  private MetadataImage image = Images.withBrokers(1, 2, 3);
+
+  private <R extends ControllerResponse> R run(ControllerRequest<R> request) {
+    ControlDecision<R> decision = request.decide(image, context);
+    image = Images.after(image, decision);
+    return decision.response();
+  }
+
+  private Uuid createAndDelete(Map<String, String> configs) {
+    var topic = new CreateTopics.NewTopic("orders", -1, -1, Map.of(0, List.of(1, 2, 3)), configs);
+    Uuid id =
+        Objects.requireNonNull(run(new CreateTopics(List.of(topic), false)).topics().get(0).id());
+    run(new DeleteTopics(List.of(TopicRef.of(id)), GRACE));
+    return id;
+  }
+
+  private void replaceDisk(int broker) {
+    run(
+        new RegisterBroker(
+            broker,
+            new Uuid(2, broker),
+            new Uuid(8, broker),
+            null,
+            List.of(new Endpoint("P", "h", 1, "PLAINTEXT"))));
+    run(new Heartbeat(broker, image.revision(), image.revision(), false));
+  }
+
+  @Test
+  void brokerThatLostItsDiskOrIsDown_doesNotLead() {
+    Uuid id = createAndDelete(Map.of());
+    replaceDisk(1);
+    image = Images.fenced(image, 2);
+
+    assertThat(run(new UndeleteTopic(id, null)).incomplete()).isEmpty();
+    PartitionImage state = Objects.requireNonNull(image.topics().partition(id, 0));
+    assertThat(state.leader()).isEqualTo(3);
+    assertThat(state.isr()).containsExactly(3);
+    assertThat(state.eligible()).containsExactly(2);
+    assertThat(state.wiped()).containsExactly(1);
+  }
+
+  @Test
+  void partitionThatLostAllItsDisks_isReported() {
+    Uuid id = createAndDelete(Map.of());
+    List.of(1, 2, 3).forEach(this::replaceDisk);
+    assertThat(run(new UndeleteTopic(id, null)).incomplete()).containsExactly(0);
+  }
+
+  @Test
+  void latePurge_sparesAnUndeletedTopicAndItsNextDeletion() {
+    Uuid id = createAndDelete(Map.of());
+    PurgeTopics late = new PurgeTopics(Map.of(id, GRACE.startMs()));
+    run(new UndeleteTopic(id, null));
+    run(late);
+    assertThat(run(new UndeleteTopic(id, GRACE)).result()).as("repeated").isEqualTo(Result.OK);
+    run(new DeleteTopics(List.of(TopicRef.of(id)), new GracePeriod(2_000, 60_000, false)));
+    run(late);
+    assertThat(image.topics().isKept(id)).isTrue();
+
+    run(new PurgeTopics(Map.of(id, 2_000L)));
+    assertThat(run(new UndeleteTopic(id, null)).result().message()).contains("is over");
+  }
+
+  @Test
+  void topicWithoutADelay_isDeletedForGood() {
+    Uuid id = createAndDelete(Map.of("file.delete.delay.ms", "0"));
+    assertThat(image.topics().isKept(id)).isFalse();
+  }
+
+  @Test
+  void besideABrokerOfAnEarlierRelease_nothingIsKeptOrUndeleted() {
+    Uuid before = createAndDelete(Map.of());
+    context =
+        new DecisionContext(
+            context.topics(),
+            context.configs(),
+            context.random(),
+            id -> true,
+            id -> true,
+            context.committedRevision(),
+            context.quorum(),
+            context.store(),
+            context.wallMillis(),
+            id -> id == 2 ? Map.of() : Feature.supported());
+    Uuid after = createAndDelete(Map.of());
+
+    assertThat(image.topics().isKept(after)).isFalse();
+    assertThat(run(new UndeleteTopic(before, null)).result().message()).contains("brokers [2]");
+  }
+}

@@ -1,0 +1,59 @@
+package io.millrace.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.concurrent.ManualClock;
+import io.millrace.metadata.image.DeletedTopicImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.image.TopicsImage;
+import io.millrace.protocol.Uuid;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class PurgeRuleTest {
+  private static final long GRACE_MS = 60_000;
+
+  private final ManualClock clock = new ManualClock(1_000_000);
+  private final PurgeRule rule = new PurgeRule(clock);
+
+  private static DeletedTopicImage deleted(long deletedMs, int partitions) {
+    var states =
+        IntStream.range(0, partitions)
+            .mapToObj(index -> new PartitionImage(index, List.of(1), List.of(1), 1, 0, 0))
+            .toList();
+    return new DeletedTopicImage(
+        new TopicImage(new Uuid(1, deletedMs), "orders", states),
+        Map.of(),
+        Map.of(),
+        deletedMs,
+        GRACE_MS);
+  }
+
+  @Test
+  void clockThatIsAhead_neitherShortensNorLengthensTheGracePeriod() {
+    TopicsImage topics = TopicsImage.EMPTY.withDeleted(deleted(clock.latestMillis(), 1));
+    clock.setKnownError(1000 * GRACE_MS);
+    topics = topics.withDeleted(deleted(clock.latestMillis(), 1));
+    assertThat(rule.due(topics)).isEmpty();
+    clock.advanceMillis(GRACE_MS);
+    assertThat(rule.due(topics)).hasSize(2);
+  }
+
+  @Test
+  void restart_doesNotRenewTheGracePeriod() {
+    assertThat(rule.due(TopicsImage.EMPTY.withDeleted(deleted(clock.wallMillis() - GRACE_MS, 1))))
+        .hasSize(1);
+  }
+
+  @Test
+  void overTheLimit_theOldestGoFirst() {
+    long now = clock.wallMillis();
+    int half = PurgeRule.MAX_ENTRIES / 2;
+    TopicsImage topics =
+        TopicsImage.EMPTY.withDeleted(deleted(now - 1, half)).withDeleted(deleted(now, half));
+    assertThat(rule.due(topics)).extracting(DeletedTopicImage::deletedMs).containsExactly(now - 1);
+  }
+}

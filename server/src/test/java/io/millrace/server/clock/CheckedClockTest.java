@@ -1,0 +1,149 @@
+package io.millrace.server.clock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.concurrent.ManualClock;
+import io.millrace.concurrent.ShiftedClock;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class CheckedClockTest {
+  private static final long DAY = Duration.ofDays(1).toMillis();
+
+  private final ManualClock truth = new ManualClock(1_800_000_000_000L);
+  private final ShiftedClock machine = new ShiftedClock(truth);
+  private CheckedClock clock = new CheckedClock(machine);
+
+  private void pass(long millis) {
+    truth.advanceMillis(millis);
+    clock.check(DAY);
+  }
+
+  private void setErrorDays(int days) {
+    machine.setError(Duration.ofDays(days));
+  }
+
+  private void hear(int broker, int errorDays) {
+    clock.heard(broker, truth.wallMillis() + errorDays * DAY, clock.monotonicNanos());
+  }
+
+  private void restart(long downtimeMs) {
+    CheckedClock.Memory memory = Objects.requireNonNull(clock.memory());
+    truth.advanceMillis(downtimeMs);
+    clock = new CheckedClock(machine);
+    clock.recall(memory);
+  }
+
+  private void assertHolds(String reason) {
+    pass(0);
+    assertThat(clock.doubt()).contains(reason);
+    assertThat(truth.wallMillis()).isBetween(clock.earliestMillis(), clock.latestMillis());
+  }
+
+  private void assertTrusts() {
+    pass(0);
+    assertThat(clock.doubt()).isNull();
+    assertThat(machine.wallMillis())
+        .isEqualTo(clock.earliestMillis())
+        .isEqualTo(clock.latestMillis());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-30, 30})
+  void jump_isHeldBeforeTheNextCheck_untilItIsCorrected(int days) {
+    assertTrusts();
+    setErrorDays(days);
+    assertThat(truth.wallMillis()).isBetween(clock.earliestMillis(), clock.latestMillis());
+    assertHolds("by 30 days");
+    setErrorDays(0);
+    assertTrusts();
+  }
+
+  @Test
+  void hold_letsTimePass_andEndsAfterADay() {
+    assertTrusts();
+    setErrorDays(30);
+    assertHolds("jumped forward");
+    pass(DAY - 1);
+    assertThat(clock.earliestMillis()).isEqualTo(truth.wallMillis());
+    pass(1);
+    assertTrusts();
+  }
+
+  @Test
+  void manySmallSteps_areAJump() {
+    for (int step = 1; step <= 100; step++) {
+      machine.setError(Duration.ofSeconds(50L * step));
+      pass(1_000);
+    }
+    assertThat(clock.earliestMillis() - truth.wallMillis()).isLessThan(CheckedClock.TOLERANCE_MS);
+  }
+
+  @Test
+  void jump_confirmsNoOtherBroker_evenAfterARestart() {
+    assertTrusts();
+    setErrorDays(30);
+    assertHolds("jumped");
+    assertThat(clock.attestedMillis()).isEqualTo(truth.wallMillis());
+    restart(1_000);
+    assertHolds("jumped");
+    assertThat(clock.attestedMillis()).isNegative();
+    clock.accept();
+    assertTrusts();
+  }
+
+  @Test
+  void longDowntime_needsAnotherBrokerToConfirmIt() {
+    restart(600_000);
+    assertTrusts();
+    restart(3 * DAY);
+    assertHolds("down for 3 days");
+    hear(2, 0);
+    assertTrusts();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-30, 30})
+  void newBrokerWithAWrongClock_holdsAsLongAsOthersDisagree(int days) {
+    setErrorDays(days);
+    clock = new CheckedClock(machine);
+    assertThat(clock.earliestMillis()).isZero();
+    for (int day = 0; day < 3; day++) {
+      hear(2, 0);
+      hear(3, 0);
+      pass(DAY);
+      assertHolds("the other brokers");
+      assertThat(clock.memory()).isNull();
+    }
+    setErrorDays(0);
+    assertTrusts();
+  }
+
+  @Test
+  void oneWrongPeer_isOutvotedByTwoBrokers_butNotByOne() {
+    hear(2, 30);
+    assertHolds("30 days behind");
+    assertThat(clock.latestMillis()).isEqualTo(truth.wallMillis());
+    hear(3, 0);
+    assertTrusts();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "2026-13", "\0\0", "+1000000000-12-31T23:59:59Z"})
+  void damagedFile_isIgnored(String content, @TempDir Path first, @TempDir Path second)
+      throws IOException {
+    ClockFile file = new ClockFile(List.of(first, second));
+    var memory = new CheckedClock.Memory(truth.wallMillis(), true);
+    file.write(memory);
+    Files.writeString(first.resolve(ClockFile.NAME), content);
+    assertThat(file.read()).contains(memory);
+  }
+}

@@ -1,0 +1,130 @@
+package io.millrace.tools.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.client.Consumer;
+import io.millrace.client.Deserializers;
+import io.millrace.client.OffsetReset;
+import io.millrace.client.TopicPartition;
+import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.ShiftedClock;
+import io.millrace.server.Node;
+import io.millrace.server.NodeEnvironment;
+import io.millrace.server.NodeProgress;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.embedded.EmbeddedCluster;
+import io.millrace.tools.CommandNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Real nodes in this process, each with a clock that the test can move, to run commands against.
+ */
+final class CommandCluster implements AutoCloseable {
+  /** The time that all nodes share. */
+  final ShiftedClock time = new ShiftedClock(Clock.system());
+
+  private final Path directory;
+  private final List<Properties> plan;
+  private final Map<Integer, ShiftedClock> clocks = new HashMap<>();
+  private final Map<Integer, Node> running = new TreeMap<>();
+
+  CommandCluster(Path directory, int nodes, Map<String, String> settings) {
+    this.directory = directory;
+    plan = EmbeddedCluster.plan(directory, nodes);
+    for (Properties node : plan) {
+      node.setProperty("offsets.topic.num.partitions", "1");
+      node.setProperty("transaction.state.log.num.partitions", "1");
+      node.setProperty("share.coordinator.state.topic.num.partitions", "1");
+      node.setProperty("log.retention.check.interval.ms", "100");
+      node.setProperty("slow.broker.detection.enable", "false");
+      node.putAll(settings);
+    }
+  }
+
+  ShiftedClock clock(int id) {
+    return clocks.computeIfAbsent(id, key -> new ShiftedClock(time));
+  }
+
+  void start(int... ids) {
+    Map<Integer, CompletableFuture<Node>> starts = new TreeMap<>();
+    for (int id : ids) {
+      starts.put(
+          id,
+          Node.start(
+              NodeConfig.from(plan.get(id - 1)),
+              NodeProgress.SILENT,
+              NodeEnvironment.embedded().withClock(clock(id))));
+    }
+    starts.forEach((id, start) -> running.put(id, start.orTimeout(2, TimeUnit.MINUTES).join()));
+  }
+
+  void kill(int... ids) {
+    for (int id : ids) {
+      Objects.requireNonNull(running.remove(id)).kill().join();
+    }
+  }
+
+  String bootstrap() {
+    return "localhost:" + running.values().iterator().next().port();
+  }
+
+  CommandNode.Ended run(String command) {
+    return CommandNode.execute(List.of((command + " -b " + bootstrap()).split(" ")));
+  }
+
+  String ok(String command) {
+    CommandNode.Ended ended = run(command);
+    assertThat(ended.code()).as("%s: %s", command, ended).isZero();
+    return ended.out();
+  }
+
+  void produce(String topic, String... values) throws IOException {
+    ok("produce " + topic + " --file " + Files.write(directory.resolve("input"), List.of(values)));
+  }
+
+  List<String> consume(String topic) {
+    TopicPartition only = new TopicPartition(topic, 0);
+    try (var consumer =
+        Consumer.builder(Deserializers.string(), Deserializers.string())
+            .bootstrapServers(bootstrap())
+            .offsetReset(OffsetReset.EARLIEST)
+            .build()) {
+      consumer.assign(List.of(only));
+      long end = Objects.requireNonNull(consumer.endOffsets(List.of(only)).join().get(only));
+      List<String> values = new ArrayList<>();
+      while (consumer.position(only) < end) {
+        consumer
+            .poll(Duration.ofMillis(100))
+            .forEach(record -> values.add(String.valueOf(record.value())));
+      }
+      return values;
+    }
+  }
+
+  static void await(String what, BooleanSupplier condition) {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
+    while (!condition.getAsBoolean()) {
+      assertThat(deadline - System.nanoTime()).as("time left until %s", what).isPositive();
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
+    }
+  }
+
+  @Override
+  public void close() {
+    running.values().forEach(node -> node.kill().join());
+  }
+}

@@ -1,0 +1,147 @@
+package io.millrace.tools.e2e;
+
+import static io.millrace.tools.e2e.CommandCluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.client.Admin;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(300)
+class UndeleteTest {
+  @TempDir Path directory;
+
+  private static String offsets(CommandCluster cluster) {
+    return cluster.ok("groups reset-offsets billing --all-topics --to-current --export").strip();
+  }
+
+  private static void commit(CommandCluster cluster, int offset) {
+    cluster.ok("groups reset-offsets billing --topic orders --execute --to-offset " + offset);
+  }
+
+  /** Unlike a walk of the tree, this does not fail if a file is deleted meanwhile. */
+  private static boolean hasFile(File root, String text) {
+    File[] children = root.listFiles();
+    return children == null
+        ? root.getPath().contains(text)
+        : Stream.of(children).anyMatch(child -> hasFile(child, text));
+  }
+
+  @Test
+  void topicComesBack_afterItsNameWasTaken_aBrokerWasDown_andAllWereKilled() throws IOException {
+    try (var cluster =
+        new CommandCluster(directory, 3, Map.of("delete.topic.grace.ms", "3600000"))) {
+      cluster.start(1, 2, 3);
+      cluster.ok(
+          "topics create orders -p 1 --replication-factor 3 --config retention.ms=777777777");
+      cluster.produce("orders", "a", "b", "c", "d");
+      cluster.ok("topics truncate orders --partition 0 --before-offset 1");
+      commit(cluster, 3);
+      cluster.ok("queue create jobs -p 1");
+      cluster.ok("queue send jobs done waiting");
+      cluster.ok("queue receive jobs --max-messages 1");
+
+      cluster.kill(3);
+      cluster.ok("topics delete orders jobs");
+      assertThat(cluster.ok("groups describe billing")).doesNotContain("orders");
+      assertThat(cluster.ok("queue list")).doesNotContainPattern("jobs +jobs");
+      cluster.ok("topics create orders -p 1 --replication-factor 3 --config segment.ms=888888888");
+      cluster.produce("orders", "new");
+      commit(cluster, 1);
+      cluster.kill(1, 2);
+      cluster.start(1, 2, 3);
+
+      assertThat(cluster.run("topics undelete orders jobs").err()).contains("add --replace");
+      cluster.ok("topics undelete orders --replace");
+      cluster.produce("orders", "e");
+      assertThat(cluster.consume("orders")).containsExactly("b", "c", "d", "e");
+      assertThat(cluster.ok("topics describe orders"))
+          .contains("777777777")
+          .doesNotContain("888888888");
+      assertThat(offsets(cluster)).isEqualTo("orders,0,3");
+      assertThat(cluster.ok("queue peek jobs")).contains("waiting").doesNotContain("done");
+      cluster.ok("cluster status --wait-s 90");
+
+      cluster.ok("topics undelete orders --replace");
+      assertThat(cluster.consume("orders")).containsExactly("new");
+      assertThat(offsets(cluster)).isEqualTo("orders,0,1");
+      cluster.ok("topics delete orders");
+      assertThat(cluster.run("topics undelete orders").err()).contains("2 deleted topics", "--id");
+      cluster.ok("topics purge orders");
+      assertThat(cluster.ok("topics list --deleted --names")).isEmpty();
+    }
+  }
+
+  @Test
+  void tieredTopicComesBack_andIsErasedAfterItsGracePeriod() throws IOException {
+    Path bucket = Files.createDirectory(directory.resolve("bucket"));
+    var settings =
+        Map.of(
+            "delete.topic.grace.ms",
+            "36000000",
+            "remote.storage.url",
+            bucket.toUri().toString(),
+            "remote.storage.max.lag.ms",
+            "1000",
+            "remote.storage.backup.interval.ms",
+            "1000",
+            "remote.log.manager.task.interval.ms",
+            "200");
+    try (var cluster = new CommandCluster(directory, 1, settings)) {
+      cluster.start(1);
+      for (String topic : List.of("orders", "witness")) {
+        cluster.ok(
+            "topics create "
+                + topic
+                + " -p 1 --config remote.storage.enable=true --config local.retention.ms=1");
+        cluster.produce(topic, "a", "b");
+        Path first = directory.resolve("node-1/" + topic + "-0/00000000000000000000.log");
+        await("the records are only in the bucket", () -> !Files.exists(first));
+      }
+      cluster.ok("topics delete orders witness");
+      try (Admin admin = Admin.builder().bootstrapServers(cluster.bootstrap()).build()) {
+        Map<String, String> ids = new HashMap<>();
+        admin
+            .listDeletedTopics()
+            .join()
+            .forEach(topic -> ids.put(topic.name(), topic.topicId().toString()));
+        Predicate<String> isStored =
+            topic -> hasFile(directory.toFile(), Objects.requireNonNull(ids.get(topic)));
+        cluster.ok("topics purge witness");
+        await(
+            "a sweep has run",
+            () -> {
+              cluster.time.skip(Duration.ofMinutes(1));
+              return !isStored.test("witness");
+            });
+
+        assertThat(admin.undeleteTopic("orders").join()).isEmpty();
+        cluster.produce("orders", "c");
+        assertThat(cluster.consume("orders")).containsExactly("a", "b", "c");
+
+        cluster.ok("topics delete orders");
+        cluster.time.skip(Duration.ofHours(10));
+        await(
+            "it is erased",
+            () -> {
+              cluster.time.skip(Duration.ofMinutes(1));
+              return !isStored.test("orders");
+            });
+        assertThat(cluster.run("topics undelete orders").err())
+            .contains("no deleted topic 'orders'");
+      }
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package io.millrace.tools.e2e;
+
+import static io.millrace.tools.e2e.CommandCluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(300)
+class WrongClockTest {
+  private static final Duration MONTH = Duration.ofDays(30);
+
+  @TempDir Path directory;
+
+  /** Returns when retention has run on broker 1, by waiting for a record that is really due. */
+  private static void awaitRetention(CommandCluster cluster) throws IOException {
+    cluster.ok("topics create brief --replica-assignment 1 --config retention.ms=1");
+    cluster.produce("brief", "x");
+    await("retention has run", () -> cluster.consume("brief").isEmpty());
+  }
+
+  @Test
+  void singleNodeThatStartsAMonthAhead_expiresNothingUntilItsClockIsAccepted() throws IOException {
+    var settings =
+        Map.of("delete.topic.grace.ms", "3600000", "offsets.retention.check.interval.ms", "100");
+    try (var cluster = new CommandCluster(directory, 1, settings)) {
+      cluster.start(1);
+      cluster.ok("topics create orders -p 1");
+      cluster.ok("topics create gone -p 1");
+      cluster.produce("orders", "a");
+      cluster.ok("groups reset-offsets billing --topic orders --to-latest --execute");
+      try (var producer =
+          new KafkaProducer<>(
+              Map.<String, Object>of(
+                  "bootstrap.servers", cluster.bootstrap(), "transactional.id", "payments"),
+              new StringSerializer(),
+              new StringSerializer())) {
+        producer.initTransactions();
+      }
+      cluster.ok("topics delete gone");
+      await(
+          "the time is stored", () -> Files.exists(directory.resolve("node-1/last-trusted-time")));
+      cluster.kill(1);
+      cluster.clock(1).setError(MONTH);
+      cluster.start(1);
+      cluster.time.skip(Duration.ofMinutes(10)); // the trusted time lacks the downtime
+
+      awaitRetention(cluster);
+      assertThat(cluster.run("doctor").out()).contains("broker 1 holds expiry", "30 days");
+      assertThat(cluster.consume("orders")).containsExactly("a");
+      assertThat(cluster.ok("groups describe billing")).contains("orders");
+      assertThat(cluster.ok("transactions describe payments")).contains("payments");
+      assertThat(cluster.ok("topics list --deleted")).contains("gone");
+
+      cluster.ok("cluster clocks --accept");
+      await("the records expire", () -> cluster.consume("orders").isEmpty());
+      await("the offsets expire", () -> !cluster.ok("groups list").contains("billing"));
+      await("the topic is purged", () -> cluster.ok("topics list --deleted --names").isEmpty());
+    }
+  }
+
+  @Test
+  void newLeaderWithAWrongClock_goesByTheOtherBrokers() throws IOException {
+    try (var cluster = new CommandCluster(directory, 3, Map.of("clock.jump.hold.ms", "0"))) {
+      cluster.clock(1).setError(MONTH);
+      cluster.start(1, 2, 3);
+      cluster.ok("topics create orders --replica-assignment 1:2:3");
+      cluster.produce("orders", "a");
+
+      awaitRetention(cluster);
+      assertThat(cluster.consume("orders")).containsExactly("a");
+      assertThat(cluster.run("cluster clocks").out())
+          .contains("30 days ahead of the other brokers");
+      assertThat(cluster.run("cluster clocks --accept").err()).contains("cannot all be right");
+
+      cluster.clock(1).setError(Duration.ZERO);
+      await("the hold ends", () -> cluster.run("cluster clocks").code() == 0);
+      cluster.ok("topics alter orders --config retention.ms=1");
+      Path copy = directory.resolve("node-2/orders-0/00000000000000000000.log");
+      await("an idle follower takes the leader's log start", () -> !Files.exists(copy));
+    }
+  }
+}
