@@ -39,9 +39,12 @@ public final class NodeContext {
 
   NodeContext(NodeConfig config, NodeEnvironment environment, NodeProgress progress, Clock clock) {
     this.config = config;
-    this.environment = environment;
+
     this.progress = progress;
     this.clock = new CheckedClock(clock);
+    this.environment =
+        environment.withClock(this.clock); // so that no service gets the unchecked one
+
     this.beganNanos = clock.monotonicNanos();
     this.auditLog = new AuditLog(clock);
     this.loops = new Loops(config.quorum().nodeId(), clock);
