@@ -1,6 +1,7 @@
 package io.millrace.replication.simulation;
 
 import io.millrace.concurrent.EventLoop;
+import io.millrace.metadata.image.TopicImage;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.record.MemoryRecords;
@@ -138,7 +139,7 @@ final class SimulatedProducer {
   /** Asks any broker for the topic and its leader, and ignores what is older than it knows. */
   private void updateMetadata() {
     SimulatedCluster.Route route = cluster.route(partition);
-    if (route == null || formerTopics.contains(route.topicId())) {
+    if (route == null || isOutdated(route.topicId())) {
       return;
     }
     if (!topicId.equals(route.topicId())) {
@@ -153,6 +154,15 @@ final class SimulatedProducer {
       leader = route.leader();
       leaderEpoch = route.leaderEpoch();
     }
+  }
+
+  /** Whether a topic was replaced, and has not been undeleted. */
+  private boolean isOutdated(Uuid id) {
+    if (id.equals(topicId) || !formerTopics.contains(id)) {
+      return false;
+    }
+    TopicImage current = cluster.currentTopic();
+    return current == null || !current.id().equals(id);
   }
 
   private void startOver() {
@@ -279,7 +289,7 @@ final class SimulatedProducer {
               new Invariants.Place(topic, partition), result.baseOffset(), batch.values, !risky),
           cluster.network().nowNanos());
     }
-    if (!topic.equals(topicId)) {
+    if (!unsettled.contains(batch)) {
       return; // the topic was deleted
     }
     batch.connection = null;

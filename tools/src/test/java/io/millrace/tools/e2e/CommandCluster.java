@@ -106,11 +106,14 @@ final class CommandCluster implements AutoCloseable {
       consumer.assign(List.of(only));
       long end = Objects.requireNonNull(consumer.endOffsets(List.of(only)).join().get(only));
       List<String> values = new ArrayList<>();
-      while (consumer.position(only) < end) {
-        consumer
-            .poll(Duration.ofMillis(100))
-            .forEach(record -> values.add(String.valueOf(record.value())));
-      }
+      await(
+          "the topic is read",
+          () -> {
+            consumer
+                .poll(Duration.ofMillis(100))
+                .forEach(record -> values.add(String.valueOf(record.value())));
+            return consumer.position(only) >= end;
+          });
       return values;
     }
   }
