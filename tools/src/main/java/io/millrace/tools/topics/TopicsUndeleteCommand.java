@@ -101,6 +101,10 @@ final class TopicsUndeleteCommand implements Callable<Integer> {
       return;
     }
     console.say("Undeleted topic " + topic.name() + ".");
+    if (replace) {
+      console.say(
+          "Restart the consumers that have read the replaced topic, and check their offsets.");
+    }
     if (!incomplete.isEmpty()) {
       console.say(
           "The partitions "

@@ -52,9 +52,12 @@ class WrongClockTest {
       cluster.clock(1).setError(MONTH);
       cluster.start(1);
       cluster.time.skip(Duration.ofMinutes(10)); // the trusted time lacks the downtime
+      assertThat(cluster.run("doctor").out()).contains("broker 1 holds expiry", "30 days");
+      // Loading a group restarts its retention time, so its offsets need a second jump.
+      cluster.ok("groups describe billing");
+      cluster.clock(1).setError(MONTH.multipliedBy(2));
 
       awaitRetention(cluster);
-      assertThat(cluster.run("doctor").out()).contains("broker 1 holds expiry", "30 days");
       assertThat(cluster.consume("orders")).containsExactly("a");
       assertThat(cluster.ok("groups describe billing")).contains("orders");
       assertThat(cluster.ok("transactions describe payments")).contains("payments");
