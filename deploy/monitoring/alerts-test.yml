@@ -31,6 +31,15 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'millrace_clock_expiry_held{job="millrace",instance="a"}', values: _x61 1x60}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 60m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples: [{labels: '{alertname="MillraceClockInDoubt"}', value: 1}]
+
+  - interval: 1m
+    input_series:
       - {series: 'millrace_quorum_has_leader{job="millrace"}', values: 1x60 0x60}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 60m, exp_samples: []}

@@ -12,6 +12,16 @@ groups:
             Run 'millrace node status' on its machine and read its log. If the node runs, request /metrics with curl. The
             answer says whether it is still starting, or which login, permission or host name is missing.
 
+      - alert: MillraceClockInDoubt
+        expr: millrace_clock_expiry_held > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} doubts its clock and holds expiry"
+          description: >-
+            'millrace cluster clocks' says why. Correct a wrong clock before clock.jump.hold.ms is over, which is one day
+            by default. After that, it can delete records.
+
       - alert: MillraceBrokerSlow
         expr: max by (job, broker, cause) (millrace_cluster_slow_broker) > 0
         for: 5m
