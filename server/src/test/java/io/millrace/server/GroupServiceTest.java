@@ -302,6 +302,7 @@ class GroupServiceTest {
     int groups = 1000;
     int partitions = 100;
     Properties properties = TestNodes.single(directory);
+    properties.setProperty("delete.topic.grace.ms", "1");
     properties.setProperty("offsets.topic.num.partitions", "1");
     Node node = start(properties);
     try (Admin admin = Admin.create(client(node))) {

@@ -65,7 +65,7 @@ class WrongClockTest {
 
       cluster.ok("cluster clocks --accept");
       await("the records expire", () -> cluster.consume("orders").isEmpty());
-      await("the offsets expire", () -> !cluster.ok("groups list").contains("billing"));
+      await("the offsets expire", () -> !cluster.ok("groups list --json").contains("billing"));
       await("the topic is purged", () -> cluster.ok("topics list --deleted --names").isEmpty());
     }
   }
