@@ -3,6 +3,8 @@ package io.millrace.tools.cluster;
 import io.millrace.client.Admin;
 import io.millrace.client.BrokerClock;
 import io.millrace.client.BrokerInfo;
+import io.millrace.client.MillraceException;
+import io.millrace.protocol.ErrorCode;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
@@ -56,8 +58,8 @@ final class ClusterClocksCommand implements Callable<Integer> {
       Map<Integer, BrokerClock> clocks = read(admin, brokers);
       if (accept) {
         requireAgreement(clocks);
-        admin.acceptClocks(brokers).values().forEach(cluster::await);
-        clocks = read(admin, brokers);
+        admin.acceptClocks(clocks.keySet()).values().forEach(cluster::await);
+        clocks = read(admin, List.copyOf(clocks.keySet()));
       }
       print(clocks);
       if (clocks.values().stream().allMatch(clock -> clock.doubt() == null)) {
@@ -73,7 +75,17 @@ final class ClusterClocksCommand implements Callable<Integer> {
     Map<Integer, BrokerClock> clocks = new TreeMap<>();
     admin
         .describeClocks(brokers)
-        .forEach((broker, answer) -> clocks.put(broker, cluster.await(answer)));
+        .forEach(
+            (broker, answer) -> {
+              try {
+                clocks.put(broker, cluster.await(answer));
+              } catch (MillraceException e) {
+                if (e.error() != ErrorCode.UNSUPPORTED_VERSION) {
+                  throw e;
+                }
+                console.say("Broker " + broker + " runs a version that does not check its clock.");
+              }
+            });
     return clocks;
   }
 
