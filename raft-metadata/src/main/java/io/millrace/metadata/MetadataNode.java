@@ -6,27 +6,35 @@ import io.millrace.concurrent.LoopFailureHandler;
 import io.millrace.concurrent.ThreadEventLoop;
 import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.kv.KvView;
+import io.millrace.metadata.kv.proto.KvEntry;
 import io.millrace.metadata.network.ControllerListener;
 import io.millrace.metadata.network.ControllerNetwork;
 import io.millrace.metadata.network.LocalNode;
 import io.millrace.metadata.network.NetworkPortProbe;
 import io.millrace.metadata.network.NetworkVoterDirectory;
+import io.millrace.metadata.network.VoterConnection;
 import io.millrace.metadata.network.VoterService;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.metadata.publish.RemoteMetadataClient;
 import io.millrace.metadata.quorum.KnownVoters;
 import io.millrace.metadata.quorum.QuorumConfig;
+import io.millrace.metadata.quorum.QuorumGeneration;
 import io.millrace.metadata.quorum.RatisQuorum;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.quorum.VoterSurvey;
 import io.millrace.metadata.quorum.proto.VoterStatus;
+import io.millrace.metadata.record.RecordKey;
+import io.millrace.metadata.record.RecoveryNotes;
 import io.millrace.protocol.network.NetworkLoops;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -52,10 +60,12 @@ public final class MetadataNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataNode.class);
   private static final int NETWORK_THREADS = Runtime.getRuntime().availableProcessors() > 2 ? 2 : 1;
   private static final long STOP_SECONDS = 15;
+  private static final Duration GREETING_INTERVAL = Duration.ofSeconds(3);
 
   private final MetadataConfig config;
   private final Clock clock;
   private final RatisQuorum.FatalHandler fatal;
+  private final QuorumGeneration generation;
   private final ControllerNetwork network;
   private final NetworkLoops clientThread;
   private final RemoteMetadataClient client;
@@ -77,13 +87,15 @@ public final class MetadataNode implements AutoCloseable {
     this.clock = clock;
     this.fatal = fatal;
     this.voters = config.voters();
+    this.generation = new QuorumGeneration(config.directory());
+    generation.onNewer(this::onRecovery);
     QuorumConfig quorum = config.voter();
     String storedCluster = quorum == null ? "" : quorum.disk().clusterId();
     this.network =
         new ControllerNetwork(
             new NetworkLoops("metadata-network-" + config.nodeId(), NETWORK_THREADS),
             config.trust(),
-            new LocalNode(config.nodeId(), storedCluster, this::image, clock),
+            new LocalNode(config.nodeId(), storedCluster, this::image, generation, clock),
             config.login());
     // The client's loop serves its own connections, so a message wakes only one thread.
     this.clientThread = new NetworkLoops("metadata-client-" + config.nodeId(), 1);
@@ -103,7 +115,7 @@ public final class MetadataNode implements AutoCloseable {
             new ControllerNetwork(
                 clientThread,
                 config.trust(),
-                new LocalNode(config.nodeId(), "", this::image, clock),
+                new LocalNode(config.nodeId(), "", this::image, generation, clock),
                 config.login()),
             clientThread.nextLoop(),
             clock,
@@ -114,6 +126,9 @@ public final class MetadataNode implements AutoCloseable {
       client.heartbeatEvery(config.heartbeatInterval());
     }
     client.start();
+    if (quorum != null) {
+      greetFormerVoters();
+    }
   }
 
   /**
@@ -122,6 +137,7 @@ public final class MetadataNode implements AutoCloseable {
    */
   public void joined() {
     joined = true;
+    generation.joined(Objects.requireNonNullElse(image().cluster().clusterId(), ""));
     tellCluster();
     rememberVoters();
   }
@@ -131,6 +147,56 @@ public final class MetadataNode implements AutoCloseable {
     Voter own = voter;
     if (own != null) {
       own.quorum.listVoters(nodeIds);
+    }
+  }
+
+  /**
+   * Called before a broker uses its logs. If the quorum is recovered after this, the node stops,
+   * because its logs must be compared with the others first.
+   *
+   * @return the first revision of the current quorum
+   */
+  public long pinGeneration() {
+    return generation.pin();
+  }
+
+  /** Whether a revision was written by a quorum that a recovery has replaced. */
+  public boolean isFromBeforeRecovery(long revision) {
+    return revision < generation.of(generation.cluster());
+  }
+
+  private void onRecovery() {
+    Voter own = voter;
+    if (own != null) {
+      own.quorum.follow(generation);
+    }
+    client.reconnect();
+    if (generation.needsRestart()) {
+      fatal.onFatal(
+          "the metadata quorum was recovered while this broker was running. Start it again", null);
+    }
+  }
+
+  /** The only voter of a recovered quorum calls nobody else, so it would miss a later recovery. */
+  private void greetFormerVoters() {
+    if (closed || generation.cluster().isEmpty()) {
+      return;
+    }
+    List<VoterAddress> current = Objects.requireNonNullElse(learned, List.of());
+    for (VoterAddress other : config.voters()) {
+      if (other.nodeId() != config.nodeId() && !current.contains(other)) {
+        VoterConnection.connect(network, other, GREETING_INTERVAL)
+            .thenAccept(VoterConnection::close);
+      }
+    }
+    clientThread.nextLoop().schedule(this::greetFormerVoters, GREETING_INTERVAL.toNanos());
+  }
+
+  /** In case the file with the generation is lost. */
+  private void readGeneration(KvView store) {
+    KvEntry cluster = store.get(new RecordKey.Cluster().text());
+    if (cluster != null) {
+      generation.heard(cluster.getValue().toStringUtf8(), new RecoveryNotes(store).generation());
     }
   }
 
@@ -173,8 +239,11 @@ public final class MetadataNode implements AutoCloseable {
                 removed.complete(null);
               }
             });
+    next.quorum.follow(generation);
     next.controller.start();
-    return serve(next, quorum).thenCompose(bound -> next.quorum.start());
+    return serve(next, quorum)
+        .thenCompose(bound -> next.quorum.start())
+        .thenRun(() -> readGeneration(next.quorum.view()));
   }
 
   /** Serves this voter on the controller port. Binds the port the first time. */
@@ -266,7 +335,13 @@ public final class MetadataNode implements AutoCloseable {
               .handle((status, failure) -> failure == null ? answers.put(one, status) : null));
     }
     return CompletableFuture.allOf(probes.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> VoterSurvey.of(config.nodeId(), self, others, Map.copyOf(answers)));
+        .thenApply(done -> VoterSurvey.of(config.nodeId(), self, others, Map.copyOf(answers)))
+        // The voters from before a recovery are strangers, but not of another cluster.
+        .thenApply(
+            found ->
+                generation.cluster().isEmpty()
+                    ? found
+                    : new VoterSurvey(found.silent(), List.of(), found.others(), found.advice()));
   }
 
   /**

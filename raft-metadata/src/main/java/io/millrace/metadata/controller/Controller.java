@@ -20,7 +20,9 @@ import io.millrace.metadata.request.ControllerRequest;
 import io.millrace.metadata.request.ControllerResponse;
 import io.millrace.metadata.request.DecisionContext;
 import io.millrace.metadata.request.Heartbeat;
+import io.millrace.metadata.request.ReadBackup;
 import io.millrace.metadata.request.RegisterBroker;
+import io.millrace.metadata.request.ReportLogs;
 import io.millrace.metadata.request.ReportPeers;
 import io.millrace.metadata.request.ReportSizes;
 import io.millrace.protocol.ErrorCode;
@@ -77,12 +79,14 @@ public final class Controller implements AutoCloseable {
   private final ReturnedBrokers returned;
   private final SelfBalancing balancing;
   private final DecisionContext context;
+  private final OpenBackups backups;
   private final Set<Integer> fencing = new HashSet<>();
 
   private MetadataImage image = MetadataImage.EMPTY;
   private boolean active;
   private boolean closed;
   private @Nullable SlowBrokers slowBrokers;
+  private @Nullable LogComparison comparison;
   private long nextSessionCheck;
   private EventLoop.@Nullable Timer sessionTimer;
   private EventLoop.@Nullable Timer rebalanceTimer;
@@ -108,6 +112,7 @@ public final class Controller implements AutoCloseable {
     this.probe = probe;
     this.frozen = new FrozenController(log);
     this.replay = new LogReplay(log, loop, this::replayed, this::activate, this::deactivate);
+    this.backups = new OpenBackups(loop);
     this.random = random.split();
     this.writer =
         new BatchWriter(
@@ -256,11 +261,18 @@ public final class Controller implements AutoCloseable {
     if (request instanceof ReportSizes report) {
       balancing.take(report, image);
     }
+    if (request instanceof ReportLogs report && comparison != null) {
+      comparison.take(report, image);
+    }
+    DecisionContext given =
+        request instanceof ReadBackup page
+            ? context.withStore(backups.storeFor(page, log.view()))
+            : context;
     Operation<R> operation =
         new Operation<>(
             request.getClass().getSimpleName(),
             actor,
-            now -> request.decide(now, context),
+            now -> request.decide(now, given),
             request::committed);
     if (request instanceof RegisterBroker registration) {
       operation
@@ -397,6 +409,7 @@ public final class Controller implements AutoCloseable {
     writer.activate(term);
     slowBrokers = new SlowBrokers(log, clock, this::write, term);
     slowBrokers.takeOver();
+    comparison = new LogComparison(log::view, clock, features::nodes, this::write);
     nameCluster();
     applyUncleanElection();
     replaceFencedLeaders();

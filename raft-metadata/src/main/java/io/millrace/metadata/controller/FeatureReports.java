@@ -3,6 +3,7 @@ package io.millrace.metadata.controller;
 import io.millrace.concurrent.ConfinedTo;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * What the connected nodes support. A report ends with its connection, because the node may return
@@ -24,6 +25,10 @@ final class FeatureReports {
 
   void connectionLost(long connection) {
     byNode.values().removeIf(report -> report.connection == connection);
+  }
+
+  Set<Integer> nodes() {
+    return byNode.keySet();
   }
 
   /** Empty without a report. */

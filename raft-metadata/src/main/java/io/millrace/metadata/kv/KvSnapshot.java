@@ -26,6 +26,15 @@ public final class KvSnapshot {
     this.state = state;
   }
 
+  /** A state that is put together outside the log. */
+  public static KvSnapshot of(long revision, long term, Iterable<KvEntry> entries) {
+    PersistentMap<String, KvEntry> byKey = PersistentMap.empty();
+    for (KvEntry entry : entries) {
+      byKey = byKey.with(entry.getKey(), entry);
+    }
+    return new KvSnapshot(new KvState(revision, term, byKey));
+  }
+
   KvState state() {
     return state;
   }

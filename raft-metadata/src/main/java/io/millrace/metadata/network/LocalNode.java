@@ -5,6 +5,7 @@ import io.millrace.concurrent.RateLimitedLog;
 import io.millrace.metadata.image.Feature;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.network.proto.NodeInfo;
+import io.millrace.metadata.quorum.QuorumGeneration;
 import io.millrace.protocol.tls.NodeRule;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -22,12 +23,24 @@ public final class LocalNode {
   private final int nodeId;
   private final String storedCluster;
   private final Supplier<MetadataImage> image;
+  private final QuorumGeneration generation;
   private final RateLimitedLog refusals;
 
   /**
    * @param storedCluster the cluster of the node's data; empty to use that of the image
    */
   public LocalNode(int nodeId, String storedCluster, Supplier<MetadataImage> image, Clock clock) {
+    this(nodeId, storedCluster, image, new QuorumGeneration(null), clock);
+  }
+
+  /** The same for a node that remembers recoveries of the quorum. */
+  public LocalNode(
+      int nodeId,
+      String storedCluster,
+      Supplier<MetadataImage> image,
+      QuorumGeneration generation,
+      Clock clock) {
+    this.generation = generation;
     this.nodeId = nodeId;
     this.storedCluster = storedCluster;
     this.image = image;
@@ -38,6 +51,7 @@ public final class LocalNode {
     return NodeInfo.newBuilder()
         .setNodeId(nodeId)
         .setClusterId(clusterId())
+        .setGeneration(generation.of(clusterId()))
         .putAllFeatures(Feature.supported())
         .build();
   }
@@ -65,6 +79,30 @@ public final class LocalNode {
             + own;
   }
 
+  /**
+   * Learns the generation of a voter of this cluster that this node has called. Callers are not
+   * believed, so that a recovered copy of the cluster cannot retire the original.
+   *
+   * @param isMember whether the peer belongs to a quorum
+   * @return why the peer must not be used; null if it can be
+   */
+  @Nullable String compareGenerations(NodeInfo peer, boolean isMember) {
+    generation.heard(peer.getClusterId(), peer.getGeneration());
+    if (generation.needsRestart()) {
+      return "the quorum was recovered, so this node must restart";
+    }
+    return isMember && peer.getGeneration() < generation.of(clusterId())
+        ? "it belongs to a quorum that 'millrace quorum recover' has replaced"
+        : null;
+  }
+
+  /** Whether a peer has metadata from before a recovery, and its version would not notice. */
+  boolean wouldMissRecovery(NodeInfo peer, long itsRevision) {
+    return itsRevision > 0
+        && itsRevision < generation.of(clusterId())
+        && Feature.QUORUM_RECOVERY.highestOf(peer.getFeaturesMap()) == 0;
+  }
+
   /** Why a peer can be neither a broker nor a voter; null if it supports all features in use. */
   @Nullable String missingFeature(NodeInfo peer) {
     String missing = Feature.missingFrom(peer.getFeaturesMap(), image.get());
@@ -82,7 +120,7 @@ public final class LocalNode {
 
   private String clusterId() {
     return storedCluster.isEmpty()
-        ? Objects.requireNonNullElse(image.get().cluster().clusterId(), "")
+        ? Objects.requireNonNullElse(image.get().cluster().clusterId(), generation.cluster())
         : storedCluster;
   }
 }

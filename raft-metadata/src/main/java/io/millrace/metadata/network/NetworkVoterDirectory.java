@@ -8,10 +8,16 @@ import io.millrace.metadata.quorum.VoterDirectory;
 import io.millrace.metadata.quorum.proto.JoinAnswer;
 import io.millrace.metadata.quorum.proto.JoinRequest;
 import io.millrace.metadata.quorum.proto.VoterStatus;
+import io.millrace.protocol.network.NetworkLoops;
+import io.millrace.protocol.tls.NodeTrust;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks other voters over their controller ports, with a new connection for each probe and join.
@@ -27,6 +33,17 @@ public final class NetworkVoterDirectory implements VoterDirectory {
 
   public NetworkVoterDirectory(ControllerNetwork network) {
     this.network = network;
+  }
+
+  /** The answers of those voters that respond, for a program that is not a node. Blocks. */
+  public static List<VoterStatus> probeAll(
+      Collection<VoterAddress> voters, @Nullable NodeTrust trust, @Nullable NodeLogin login) {
+    try (NetworkLoops loops = new NetworkLoops("voter-probe", 1)) {
+      var directory = new NetworkVoterDirectory(new ControllerNetwork(loops, trust, null, login));
+      return voters.stream().map(directory::probe).toList().stream()
+          .flatMap(probe -> probe.handle((status, failure) -> Stream.ofNullable(status)).join())
+          .toList();
+    }
   }
 
   @Override

@@ -51,6 +51,15 @@ final class PeerAdmission {
     return self == null ? null : logged(self.missingFeature(info()));
   }
 
+  /** An earlier release would delete the topics that recovered metadata lacks. */
+  boolean mayWatchAfter(long revision) {
+    if (self != null && self.wouldMissRecovery(info(), revision)) {
+      self.logRefusal(address, "the quorum was recovered. Restart that node with this version");
+      return false;
+    }
+    return true;
+  }
+
   /** Reports the features of a node that follows the metadata, as every node does. */
   void watches(Controller controller) {
     if (peer != null) {

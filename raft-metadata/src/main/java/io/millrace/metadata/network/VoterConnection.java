@@ -7,6 +7,7 @@ import io.millrace.metadata.network.proto.Response;
 import io.millrace.metadata.network.proto.WatchCall;
 import io.millrace.metadata.network.proto.WatchEvent;
 import io.millrace.metadata.quorum.VoterAddress;
+import io.millrace.metadata.quorum.proto.VoterStatus.Formation;
 import io.millrace.protocol.network.FrameDecoder;
 import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.protocol.sasl.LoginFailure;
@@ -189,9 +190,13 @@ public final class VoterConnection implements AutoCloseable {
       // Its metadata events would be misread, not rejected.
       return "it runs release 292c6e8, which has another protocol. Stop all nodes for this upgrade";
     }
-    return peer.getNodeId() != voter.nodeId()
-        ? "it is node " + peer.getNodeId() + ", not " + voter.nodeId()
-        : self.wrongIdentity(peer, NodeTrust.provenNode(channel));
+    String wrong =
+        peer.getNodeId() != voter.nodeId()
+            ? "it is node " + peer.getNodeId() + ", not " + voter.nodeId()
+            : self.wrongIdentity(peer, NodeTrust.provenNode(channel));
+    return wrong != null
+        ? wrong
+        : self.compareGenerations(peer, greeting.getProbe().getFormation() == Formation.MEMBER);
   }
 
   /** Release bea99cb has its ids only in the status. */

@@ -17,6 +17,7 @@ import io.millrace.metadata.request.ControllerResponse;
 import io.millrace.metadata.request.Heartbeat;
 import io.millrace.metadata.request.Operations;
 import io.millrace.metadata.request.RegisterBroker;
+import io.millrace.metadata.request.ReportLogs;
 import io.millrace.metadata.request.Result;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.tls.NodeRule;
@@ -101,6 +102,10 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
               request.getId(),
               admit(request.getJoin()).thenApply(one -> Response.newBuilder().setJoin(one)));
       case WATCH -> {
+        if (!peer.mayWatchAfter(request.getWatch().getAfterRevision())) {
+          ctx.close();
+          return;
+        }
         peer.watches(service.controller());
         if (watch != null) {
           watch.close();
@@ -174,6 +179,10 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
     if (request instanceof RegisterBroker broker && !NodeRule.mayActAs(node, broker.brokerId())) {
       return CompletableFuture.completedFuture(
           Response.newBuilder().setRejected(wrongCertificate(broker.brokerId())));
+    }
+    if (request instanceof ReportLogs report && !NodeRule.mayActAs(node, report.brokerId())) {
+      return CompletableFuture.completedFuture(
+          Response.newBuilder().setRejected(wrongCertificate(report.brokerId())));
     }
     if (service.isForeignTo(call.getClusterId())) {
       // The address of one of the sender's voters now belongs to this node. The sender will try its

@@ -94,6 +94,11 @@ public final class RemoteMetadataClient implements MetadataClient {
     return follower.failures();
   }
 
+  /** Closes the connections to the voters, so that each is checked again. */
+  public void reconnect() {
+    loop.execute(connections::disconnectAll);
+  }
+
   /** Starts to follow the metadata. Call once. */
   public void start() {
     loop.execute(() -> follower.start(session::imageAdvanced));

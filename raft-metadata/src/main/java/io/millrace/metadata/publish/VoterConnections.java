@@ -123,6 +123,10 @@ final class VoterConnections implements ControllerCalls.Voters {
     ifConnected(voter, VoterConnection::close);
   }
 
+  void disconnectAll() {
+    List.copyOf(open.keySet()).forEach(this::disconnect);
+  }
+
   /** Reports a revision if there is a connection. Otherwise the next heartbeat reports it. */
   void reportApplied(int voter, long revision) {
     ifConnected(voter, connection -> connection.reportApplied(revision));

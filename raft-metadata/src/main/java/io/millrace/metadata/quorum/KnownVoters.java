@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class KnownVoters {
 
   private static final Logger LOG = LoggerFactory.getLogger(KnownVoters.class);
-  private static final String FILE = "known-voters";
+  static final String FILE = "known-voters";
 
   /** The bootstrap servers through which the voters were found. */
   private static final String SOURCE_FILE = "known-voters-source";

@@ -175,7 +175,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
   }
 
-  private static @Nullable KvCommand commandOf(LogEntryProto entry, byte[] data) {
+  static @Nullable KvCommand commandOf(LogEntryProto entry, byte[] data) {
     try {
       return KvCommand.parseFrom(data);
     } catch (InvalidProtocolBufferException e) {

@@ -86,6 +86,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
   private volatile String clusterId;
 
   private volatile Set<Integer> listedVoters = Set.of();
+  private volatile QuorumGeneration generation = new QuorumGeneration(null);
 
   // Maintenance thread only.
   private @Nullable VoterStorage storage;
@@ -120,7 +121,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
     this.leaderWatch = new LeaderWatch(config.nodeId(), directory, this::onMaintenance);
     this.stallWatch =
         new StallWatch(leadership, task -> daemon(task, "metadata-stall-watch-" + config.nodeId()));
-    this.removalCheck = new RemovalCheck(directory, this::onMaintenance, this::leave);
+    this.removalCheck = new RemovalCheck(directory, this::onMaintenance, () -> leave(true));
   }
 
   /**
@@ -155,7 +156,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
 
   /**
    * Completes if this voter was removed from the quorum. It does nothing more then, and must be
-   * stopped. The value is false if it never was a member, because its addition failed.
+   * stopped. The value is false if its addition failed, or a recovery has replaced its quorum.
    */
   public CompletableFuture<Boolean> removed() {
     return removed.copy();
@@ -174,6 +175,14 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
   /** Names the voters that the operator has listed. A new node among them asks to be added. */
   public void listVoters(Set<Integer> nodeIds) {
     listedVoters = Set.copyOf(nodeIds);
+  }
+
+  /**
+   * This voter leaves its quorum if a recovery has replaced it. Call it again after each change.
+   */
+  public void follow(QuorumGeneration newest) {
+    generation = newest;
+    untilClosed(this::leaveIfReplaced);
   }
 
   private void open() throws IOException {
@@ -251,6 +260,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
     stallWatch.start(running);
     LOG.info("Metadata quorum started, voter={}", Voters.describe(file.self()));
     maintenance.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    leaveIfReplaced();
     leadership.enable();
     started.complete(null);
   }
@@ -542,8 +552,22 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
     return !isClosed;
   }
 
-  /** This voter was removed. Ends Ratis, and forgets the quorum. */
-  private void leave() {
+  private void leaveIfReplaced() {
+    long revision = applied.view().revision();
+    if (node != null && revision < generation.of(clusterId) && (isVoter() || revision > 0)) {
+      LOG.warn(
+          "This node's metadata is from before a recovery of the quorum, movingTo={}",
+          config.directory().resolve("removed"));
+      leave(false);
+    }
+  }
+
+  /**
+   * Ends Ratis, and forgets the quorum.
+   *
+   * @param byLeader whether the leader has removed this voter
+   */
+  private void leave(boolean byLeader) {
     RaftNode running = node;
     Proposals submitting = proposals;
     VoterStorage open = storage;
@@ -565,7 +589,7 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
     try {
       boolean wasMember = open.voter().formation() == Formation.MEMBER;
       open.leaveQuorum(config);
-      removed.complete(wasMember);
+      removed.complete(wasMember && byLeader);
     } catch (IOException e) {
       tellFatal("the metadata directory " + config.directory() + " cannot be written", e);
     }

@@ -46,12 +46,12 @@ final class StorageGuard {
   static final int FLUSH_GROUP = 128;
 
   private static final Logger LOG = LoggerFactory.getLogger(StorageGuard.class);
-  private static final byte[] HEADER = {'R', 'a', 'f', 't', 'L', 'o', 'g', '1'};
+  static final byte[] HEADER = {'R', 'a', 'f', 't', 'L', 'o', 'g', '1'};
   private static final int MAX_RECORD_BYTES = 16 << 20;
-  private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d+)");
-  private static final Pattern CLOSED = Pattern.compile("log_(\\d+)-(\\d+)");
+  static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d+)");
+  static final Pattern CLOSED = Pattern.compile("log_(\\d+)-(\\d+)");
   private static final Pattern REPLACED_SNAPSHOTS = Pattern.compile("sm\\.tmp.*");
-  private static final Pattern SNAPSHOT = Pattern.compile("snapshot\\.(\\d+)_(\\d+)");
+  static final Pattern SNAPSHOT = Pattern.compile("snapshot\\.(\\d+)_(\\d+)");
 
   private final Path groupDirectory;
   private final Path savedDirectory;
@@ -163,7 +163,7 @@ final class StorageGuard {
   /**
    * Without a checksum, the snapshot was not finished or not reported; its content is parsed later.
    */
-  private static boolean isGood(Path snapshot) {
+  static boolean isGood(Path snapshot) {
     try {
       MD5Hash expected = MD5FileUtil.readStoredMd5ForFile(snapshot.toFile());
       return expected == null || expected.equals(MD5FileUtil.computeMd5ForFile(snapshot.toFile()));
@@ -256,7 +256,7 @@ final class StorageGuard {
   }
 
   /** The end of the record at a position; -1 if it is incomplete or its checksum is wrong. */
-  private static int endOfRecord(ByteBuffer bytes, int position) {
+  static int endOfRecord(ByteBuffer bytes, int position) {
     long length = 0;
     int at = position;
     for (int shift = 0; ; shift += 7) {
@@ -315,7 +315,7 @@ final class StorageGuard {
     return true;
   }
 
-  private static List<Path> matching(Path directory, Pattern pattern) throws IOException {
+  static List<Path> matching(Path directory, Pattern pattern) throws IOException {
     if (!Files.isDirectory(directory)) {
       return List.of();
     }
@@ -327,7 +327,7 @@ final class StorageGuard {
     }
   }
 
-  private static long numberIn(Path file, Pattern pattern, int group) {
+  static long numberIn(Path file, Pattern pattern, int group) {
     Matcher matcher = pattern.matcher(file.getFileName().toString());
     if (!matcher.matches()) {
       throw new IllegalArgumentException("not named like " + pattern + ": " + file);

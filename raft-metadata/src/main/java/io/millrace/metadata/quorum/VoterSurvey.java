@@ -4,6 +4,7 @@ import io.millrace.metadata.quorum.proto.VoterIdentity;
 import io.millrace.metadata.quorum.proto.VoterStatus;
 import io.millrace.metadata.quorum.proto.VoterStatus.Formation;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param strangers members of a quorum that has no incarnation in common with the one on this
  *     node's disk
  * @param others how many voters there are besides this node
- * @param advice what is wrong with the configured list of voters; empty if nothing is
+ * @param advice what is wrong with the voters or their configured list; empty if nothing is
  */
 public record VoterSurvey(
     List<VoterAddress> silent, List<VoterAddress> strangers, int others, String advice) {
@@ -61,7 +62,29 @@ public record VoterSurvey(
         strangers.add(one);
       }
     }
-    return new VoterSurvey(silent, strangers, others.size(), advice(nodeId, others, answers));
+    String advice = advice(nodeId, others, answers);
+    if (advice.isEmpty() && self != null && member) {
+      advice = lostMajority(self, answers.values());
+    }
+    return new VoterSurvey(silent, strangers, others.size(), advice);
+  }
+
+  private static String lostMajority(VoterStatus self, Collection<VoterStatus> answers) {
+    List<Integer> members = self.getMembersList().stream().map(VoterIdentity::getNodeId).toList();
+    List<Integer> lost =
+        answers.stream()
+            .filter(
+                answer ->
+                    answer.getFormation() == Formation.JOINING && !knows(self, answer.getSelf()))
+            .map(answer -> answer.getSelf().getNodeId())
+            .filter(members::contains)
+            .sorted()
+            .toList();
+    return lost.isEmpty() || 2 * lost.size() < members.size()
+        ? ""
+        : "the voters "
+            + lost
+            + " have lost their metadata. If their disks are gone for good, see 'millrace quorum recover --help'";
   }
 
   /** A voter that was removed while it was down still knows some of the remaining ones. */

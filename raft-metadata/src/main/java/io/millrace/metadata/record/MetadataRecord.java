@@ -34,6 +34,14 @@ public sealed interface MetadataRecord {
     }
   }
 
+  /** One of the {@link RecoveryNotes}. */
+  record RecoveryRecord(RecordKey.Recovery key, String text) implements MetadataRecord {
+    @Override
+    public ByteString value() {
+      return ByteString.copyFromUtf8(text);
+    }
+  }
+
   /** A broker's registration; the revision that writes it is the broker's epoch. */
   record BrokerRecord(
       int id, Uuid incarnation, Uuid directory, @Nullable String rack, List<Endpoint> endpoints)

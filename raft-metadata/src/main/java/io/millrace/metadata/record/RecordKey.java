@@ -25,6 +25,14 @@ public sealed interface RecordKey {
     }
   }
 
+  /** One of the {@link RecoveryNotes}. It is not parsed, because images do not use it. */
+  record Recovery(String name) implements RecordKey {
+    @Override
+    public String text() {
+      return RecoveryNotes.PREFIX + name;
+    }
+  }
+
   /** A broker's registration. */
   record Broker(int id) implements RecordKey {
     @Override

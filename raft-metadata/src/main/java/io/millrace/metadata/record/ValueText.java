@@ -35,7 +35,7 @@ public final class ValueText {
     Message message = message(key, value);
     if (message == null) {
       return quote(
-          RecordKey.parse(key) instanceof RecordKey.Cluster
+          RecordKey.parse(key) instanceof RecordKey.Cluster || RecoveryNotes.contains(key)
               ? value.toStringUtf8()
               : java.util.Base64.getEncoder().encodeToString(value.toByteArray()));
     }

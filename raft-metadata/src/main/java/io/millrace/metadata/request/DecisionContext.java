@@ -61,6 +61,21 @@ public record DecisionContext(
         node -> Map.of());
   }
 
+  /** The same context with another state of the store. */
+  public DecisionContext withStore(KvView view) {
+    return new DecisionContext(
+        topics,
+        configs,
+        random,
+        sessionAlive,
+        sessionConnected,
+        committedRevision,
+        quorum,
+        () -> view,
+        wallMillis,
+        features);
+  }
+
   /**
    * @param defaultPartitions for topics created without a number of partitions
    * @param defaultReplicationFactor for topics created without a replication factor

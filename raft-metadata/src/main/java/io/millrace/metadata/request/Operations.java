@@ -34,6 +34,8 @@ public final class Operations {
           new Operation<>(20, ReadMetadata.class, ReadMetadata.Response.class),
           new Operation<>(21, UpdateFeatures.class, Result.class),
           new Operation<>(22, ChangeVoters.class, Result.class),
+          new Operation<>(60, ReportLogs.class, ReportLogs.Response.class),
+          new Operation<>(61, ReadBackup.class, ReadBackup.Response.class),
           new Operation<>(26, ReportPeers.class, Result.class),
           new Operation<>(27, ClaimStorage.class, Result.class),
           new Operation<>(28, RestoreTopic.class, Result.class),

@@ -16,6 +16,7 @@ import io.millrace.metadata.image.Slowness;
 import io.millrace.metadata.image.StorageHold;
 import io.millrace.metadata.kv.QuorumStatus;
 import io.millrace.metadata.kv.VoterChange;
+import io.millrace.metadata.record.LogEnd;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.acl.Acl;
@@ -78,6 +79,10 @@ class OperationsTest {
                 Map.of(3, new Slowness(Slowness.Cause.SLOW_DISK, 300, 2, "/data")),
                 List.of(3)),
             ERROR),
+        new Example<>(
+            new ReportLogs(1, ID, true, Map.of(ID, Map.of(0, LogEnd.EMPTY)), Map.of(ID, "t")),
+            new ReportLogs.Response(true, Map.of(ID, List.of(0)))),
+        new Example<>(new ReadBackup(-1, ""), new ReadBackup.Response(ERROR, 1, "/a", "AA==")),
         new Example<>(new CreateAcls(List.of(acl)), ERROR),
         new Example<>(
             new DeleteAcls(List.of(AclFilter.ALL, AclFilter.of(acl))),

@@ -1,0 +1,196 @@
+package io.millrace.metadata.controller;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.metadata.image.BrokerImage;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.kv.KvView;
+import io.millrace.metadata.record.MetadataChange;
+import io.millrace.metadata.record.MetadataRecord.BrokerRecord;
+import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
+import io.millrace.metadata.record.MetadataRecord.TopicRecord;
+import io.millrace.metadata.record.RecoveryNotes;
+import io.millrace.metadata.request.ControlDecision;
+import io.millrace.metadata.request.ReportLogs;
+import io.millrace.metadata.request.Result;
+import io.millrace.protocol.Uuid;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Completes a recovery of the quorum: waits until the brokers have reported their logs, and applies
+ * the {@link NewestLogRule}. No broker registers before that. Each term has a new instance, which
+ * gets the reports again.
+ */
+@ConfinedTo("the controller loop")
+final class LogComparison {
+  private static final Logger LOG = LoggerFactory.getLogger(LogComparison.class);
+  private static final int ENOUGH_CHANGES = 5_000;
+
+  /** Submits an operation of the controller itself. */
+  interface Writer {
+    CompletableFuture<?> write(
+        String name, Function<MetadataImage, ControlDecision<Result>> decide);
+  }
+
+  private final Supplier<KvView> store;
+  private final Clock clock;
+  private final Supplier<Set<Integer>> connected;
+  private final Writer writer;
+  private final Map<Integer, ReportLogs> reports = new TreeMap<>();
+  private Set<Integer> lastMissing = Set.of();
+  private long lastArrival;
+  private boolean writing;
+
+  /**
+   * @param connected the nodes that are running
+   */
+  LogComparison(
+      Supplier<KvView> store, Clock clock, Supplier<Set<Integer>> connected, Writer writer) {
+    this.store = store;
+    this.clock = clock;
+    this.connected = connected;
+    this.writer = writer;
+  }
+
+  /** Brokers repeat their reports, so each call needs to take only one step. */
+  void take(ReportLogs report, MetadataImage image) {
+    RecoveryNotes notes = new RecoveryNotes(store.get());
+    if (!notes.isPending()) {
+      reports.clear();
+      return;
+    }
+    if (reports.put(report.brokerId(), report) == null) {
+      lastArrival = clock.monotonicNanos();
+    }
+    if (!writing && !mustWait(image, notes)) {
+      writing = true;
+      writer
+          .write("compare the logs", now -> new ControlDecision<>(nextChanges(now), Result.OK))
+          .whenComplete((reply, failure) -> writing = false);
+    }
+  }
+
+  private boolean mustWait(MetadataImage image, RecoveryNotes notes) {
+    Set<Integer> missing = new TreeSet<>();
+    image.cluster().brokers().values().forEach(broker -> missing.add(broker.id()));
+    missing.removeAll(reports.keySet());
+    if (!missing.isEmpty() && !missing.equals(lastMissing)) {
+      LOG.info("Waiting for brokers to report their logs after the recovery, brokers={}", missing);
+    }
+    lastMissing = missing;
+    if (!Collections.disjoint(missing, connected.get())) {
+      return true; // opening the logs can take long
+    }
+    // Any other running node, and the holder of a missing log, may be a broker that was added
+    // later.
+    return clock.monotonicNanos() - lastArrival < notes.waitForBrokers().toNanos()
+        && !(missing.isEmpty()
+            && reports.keySet().containsAll(connected.get())
+            && allHaveALog(image, notes));
+  }
+
+  private boolean allHaveALog(MetadataImage image, RecoveryNotes notes) {
+    NewestLogRule rule = new NewestLogRule(image.cluster(), reports, notes.epoch());
+    for (TopicImage topic : image.topics().byName()) {
+      if (topic.partitions().stream()
+          .anyMatch(state -> rule.ends(topic.id(), state.partition()).isEmpty())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private List<MetadataChange> nextChanges(MetadataImage image) {
+    RecoveryNotes notes = new RecoveryNotes(store.get());
+    List<MetadataChange> changes = new ArrayList<>();
+    if (!notes.isPending()) {
+      return changes; // a write whose answer was lost has taken effect
+    }
+    NewestLogRule rule = new NewestLogRule(image.cluster(), reports, notes.epoch());
+    for (TopicImage topic : image.topics().byName()) {
+      if (changes.size() >= ENOUGH_CHANGES) {
+        return changes;
+      }
+      if (notes.chosenEnds(topic.id()).isEmpty()) {
+        changes.addAll(write(topic.id(), rule.choose(topic.id(), topic.partitions())));
+      }
+    }
+    Map<String, Uuid> adopted = notes.adoptsTopics() ? unknownTopics(image, rule) : Map.of();
+    for (Map.Entry<String, Uuid> topic : adopted.entrySet()) {
+      if (changes.size() >= ENOUGH_CHANGES) {
+        return changes;
+      }
+      changes.add(MetadataChange.put(new TopicRecord(topic.getValue(), topic.getKey())));
+      changes.addAll(write(topic.getValue(), rule.choose(topic.getValue(), List.of())));
+      changes.addAll(RecoveryNotes.keepRecords(topic.getKey()));
+    }
+    changes.addAll(currentDirectories(image));
+    changes.add(RecoveryNotes.finish());
+    LOG.info(
+        "Compared the logs after the recovery, brokers={} missing={}",
+        reports.keySet(),
+        lastMissing);
+    return changes;
+  }
+
+  private static List<MetadataChange> write(Uuid topicId, List<NewestLogRule.Choice> choices) {
+    List<MetadataChange> changes = new ArrayList<>();
+    choices.forEach(
+        choice -> changes.add(MetadataChange.put(new PartitionRecord(topicId, choice.state()))));
+    changes.add(
+        RecoveryNotes.choose(topicId, choices.stream().map(NewestLogRule.Choice::end).toList()));
+    return changes;
+  }
+
+  /** Leaves out names with several ids, and internal topics, which need their exact configs. */
+  private Map<String, Uuid> unknownTopics(MetadataImage image, NewestLogRule rule) {
+    Map<String, Set<Uuid>> ids = new HashMap<>();
+    for (ReportLogs report : reports.values()) {
+      report
+          .names()
+          .forEach((id, name) -> ids.computeIfAbsent(name, key -> new HashSet<>()).add(id));
+    }
+    Map<String, Uuid> unknown = new TreeMap<>();
+    ids.forEach(
+        (name, candidates) -> {
+          Uuid id = candidates.iterator().next();
+          if (candidates.size() == 1
+              && !name.startsWith("__")
+              && image.topics().topic(name) == null
+              && !image.topics().isKept(id)
+              && !rule.ends(id, 0).isEmpty()) {
+            unknown.put(name, id);
+          }
+        });
+    return unknown;
+  }
+
+  /** Otherwise a broker whose disk was replaced long ago would count as wiped when it registers. */
+  private List<MetadataChange> currentDirectories(MetadataImage image) {
+    List<MetadataChange> changes = new ArrayList<>();
+    for (ReportLogs report : reports.values()) {
+      BrokerImage old = image.cluster().broker(report.brokerId());
+      if (old != null && !old.directory().equals(report.directory())) {
+        changes.add(
+            MetadataChange.put(
+                new BrokerRecord(
+                    old.id(), old.incarnation(), report.directory(), old.rack(), old.endpoints())));
+      }
+    }
+    return changes;
+  }
+}

@@ -1,0 +1,112 @@
+package io.millrace.metadata.recovery;
+
+import io.millrace.metadata.image.BrokerImage;
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.DeletedTopicImage;
+import io.millrace.metadata.image.Feature;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.kv.AppliedLog;
+import io.millrace.metadata.kv.KvFormat;
+import io.millrace.metadata.kv.KvSnapshot;
+import io.millrace.metadata.kv.KvView;
+import io.millrace.metadata.kv.proto.KvCommand;
+import io.millrace.metadata.kv.proto.KvEntry;
+import io.millrace.metadata.record.History;
+import io.millrace.metadata.record.MetadataChange;
+import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.record.MetadataRecord.BrokerStateRecord;
+import io.millrace.metadata.record.MetadataRecord.ConfigRecord;
+import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
+import io.millrace.metadata.record.MetadataRecord.ProducerIdsRecord;
+import io.millrace.metadata.record.RecoveryNotes;
+import io.millrace.metadata.request.HoldStorage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Creates the first state of a recovered quorum: all brokers are fenced, and no partition has a
+ * leader until the controller has compared the logs.
+ *
+ * @param nodeId the only voter
+ */
+public record RecoveredState(
+    int nodeId, FreshCounters counters, long wallMillis, RecoveryOptions options) {
+
+  /** The lost quorum may have undeleted a topic, so the operator needs time to do that again. */
+  public static final Duration GRACE_OF_DELETED_TOPICS = Duration.ofDays(7);
+
+  /**
+   * @param image that of the store
+   */
+  public KvSnapshot from(KvView store, MetadataImage image) {
+    long revision = counters.revision(nodeId);
+    List<KvEntry> entries = new ArrayList<>();
+    store.forEach(
+        entry -> {
+          if (!History.contains(entry.getKey()) && !RecoveryNotes.contains(entry.getKey())) {
+            entries.add(entry);
+          }
+        });
+    KvCommand.Builder command = KvFormat.command(counters.epoch(), revision - 1);
+    records(image).forEach(record -> MetadataChange.put(record).addTo(command));
+    RecoveryNotes.begin(revision, counters.epoch(), options.waitForBrokers(), options.adoptTopics())
+        .forEach(change -> change.addTo(command));
+    for (String topic : options.keepRecords()) {
+      RecoveryNotes.keepRecords(topic).forEach(change -> change.addTo(command));
+    }
+    HoldStorage.afterRecovery(image).forEach(change -> change.addTo(command));
+
+    AppliedLog log = new AppliedLog(1);
+    log.restore(KvSnapshot.of(revision - 1, store.term(), entries));
+    log.apply(counters.epoch(), command.build());
+    return log.snapshot();
+  }
+
+  private List<MetadataRecord> records(MetadataImage image) {
+    List<MetadataRecord> records = new ArrayList<>();
+    records.add(new ProducerIdsRecord(counters.producerId()));
+    records.add(
+        new ConfigRecord(ConfigResource.BROKER_DEFAULT, Feature.QUORUM_RECOVERY.key(), "1"));
+    for (BrokerImage broker : image.cluster().brokers().values()) {
+      records.add(new BrokerStateRecord(broker.id(), true, false));
+    }
+    for (TopicImage topic : image.topics().byName()) {
+      for (PartitionImage state : topic.partitions()) {
+        // The comparison needs the last known epoch, and raises it.
+        records.add(new PartitionRecord(topic.id(), leaderless(state, state.leaderEpoch())));
+      }
+    }
+    image.topics().deleted().values().forEach(deleted -> records.add(withNewGrace(deleted)));
+    return records;
+  }
+
+  private MetadataRecord withNewGrace(DeletedTopicImage deleted) {
+    TopicImage topic = deleted.topic();
+    List<PartitionImage> partitions =
+        topic.partitions().stream().map(state -> leaderless(state, counters.epoch())).toList();
+    return new MetadataRecord.DeletedTopicRecord(
+        new DeletedTopicImage(
+            new TopicImage(topic.id(), topic.name(), partitions),
+            deleted.configs(),
+            deleted.directories(),
+            wallMillis,
+            Math.max(deleted.graceMs(), GRACE_OF_DELETED_TOPICS.toMillis())));
+  }
+
+  private PartitionImage leaderless(PartitionImage old, int leaderEpoch) {
+    return new PartitionImage(
+        old.partition(),
+        old.replicas(),
+        old.isr(),
+        PartitionImage.NO_LEADER,
+        leaderEpoch,
+        counters.epoch(),
+        old.reassignment(),
+        old.eligible(),
+        old.wiped(),
+        old.remote());
+  }
+}

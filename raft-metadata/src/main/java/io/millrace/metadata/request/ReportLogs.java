@@ -1,0 +1,83 @@
+package io.millrace.metadata.request;
+
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.record.LogEnd;
+import io.millrace.metadata.record.RecoveryNotes;
+import io.millrace.protocol.Uuid;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A broker of a recovered cluster says where its logs end, before it registers. It repeats this
+ * until the controller has compared the logs of all brokers.
+ *
+ * @param directory as in {@link RegisterBroker}
+ * @param complete false if the broker may have further logs that it cannot read
+ * @param logs by topic id and partition
+ * @param names of these topics
+ */
+public record ReportLogs(
+    int brokerId,
+    Uuid directory,
+    boolean complete,
+    Map<Uuid, Map<Integer, LogEnd>> logs,
+    Map<Uuid, String> names)
+    implements ControllerRequest<ReportLogs.Response> {
+
+  /**
+   * @param compared whether the broker may go on
+   * @param setAside the logs with records that the cluster lacks, which replication would delete
+   */
+  public record Response(boolean compared, Map<Uuid, List<Integer>> setAside)
+      implements ControllerResponse {}
+
+  /** Null if the broker has no such log. */
+  public @Nullable LogEnd endOf(Uuid topicId, int partition) {
+    return logs.getOrDefault(topicId, Map.of()).get(partition);
+  }
+
+  @Override
+  public ControlDecision<Response> decide(MetadataImage image, DecisionContext context) {
+    RecoveryNotes notes = new RecoveryNotes(context.store().get());
+    if (notes.isPending()) {
+      return ControlDecision.answer(new Response(false, Map.of()));
+    }
+    int firstEpoch = notes.epoch();
+    Map<Uuid, List<Integer>> setAside = new HashMap<>();
+    logs.forEach(
+        (topicId, ends) -> {
+          TopicImage topic = image.topics().topic(topicId);
+          List<LogEnd> chosen = notes.chosenEnds(topicId);
+          ends.forEach(
+              (index, end) -> {
+                if (topic != null
+                    && !chosen.isEmpty()
+                    && end.epoch() < firstEpoch
+                    && isAhead(end, topic.partition(index), chosen)) {
+                  setAside.computeIfAbsent(topicId, id -> new ArrayList<>()).add(index);
+                }
+              });
+        });
+    return ControlDecision.answer(new Response(true, setAside));
+  }
+
+  private boolean isAhead(LogEnd end, @Nullable PartitionImage state, List<LogEnd> chosen) {
+    if (state == null) {
+      return true;
+    }
+    if (state.isr().contains(brokerId)
+        || state.eligible().contains(brokerId)
+        || state.partition() >= chosen.size()) {
+      return false;
+    }
+    LogEnd winner = chosen.get(state.partition());
+    return winner.equals(LogEnd.UNDECIDED)
+        ? !state.replicas().contains(brokerId)
+        : end.compareTo(winner) > 0;
+  }
+}

@@ -1,0 +1,87 @@
+package io.millrace.metadata.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.metadata.image.BrokerImage;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.PersistentMap;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.record.LogEnd;
+import io.millrace.metadata.request.ReportLogs;
+import io.millrace.protocol.Uuid;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** The metadata has the replicas 1, 2 and 3, of which 1 and 2 are in sync, in leader epoch 5. */
+class NewestLogRuleTest {
+  private static final TopicImage TOPIC =
+      new TopicImage(
+          new Uuid(1, 2),
+          "t",
+          List.of(new PartitionImage(0, List.of(1, 2, 3), List.of(1, 2), -1, 5, 5)));
+
+  private final Map<Integer, ReportLogs> reports = new HashMap<>();
+
+  @Test
+  void laterEpoch_winsOverALongerLog() {
+    report(1, new LogEnd(5, 100));
+    report(2, new LogEnd(6, 90));
+    report(3, new LogEnd(6, 90));
+
+    assertThat(state(0).isr()).containsExactly(2, 3);
+    assertThat(state(0).leaderEpoch()).isEqualTo(1_000);
+  }
+
+  @Test
+  void replicaOutOfSync_isChosenOnlyIfTheOthersAreKnownToBeEmpty() {
+    report(3, new LogEnd(5, 10));
+    assertThat(state(0).isr()).containsExactly(1, 2);
+
+    report(1);
+    reports.put(2, new ReportLogs(2, Uuid.ZERO, false, Map.of(), Map.of()));
+    assertThat(state(0).isr()).containsExactly(2);
+
+    report(2);
+    assertThat(state(0).isr()).containsExactly(3);
+    assertThat(state(0).wiped()).containsExactly(1, 2);
+  }
+
+  @Test
+  void emptyReplicas_waitForOneThatMayHaveRecords() {
+    report(1);
+    report(2);
+
+    assertThat(state(0).isr()).containsExactly(3);
+  }
+
+  @Test
+  void movedAndAddedPartitions_areFoundWhereTheirLogsAre() {
+    report(1);
+    report(4, new LogEnd(7, 10), new LogEnd(0, 3));
+
+    assertThat(state(0).replicas()).containsExactly(4, 2, 3);
+    assertThat(state(0).isr()).containsExactly(4);
+    assertThat(state(1).isr()).containsExactly(4);
+  }
+
+  private void report(int broker, LogEnd... partitions) {
+    Map<Integer, LogEnd> ends = new HashMap<>();
+    List.of(partitions).forEach(end -> ends.put(ends.size(), end));
+    reports.put(
+        broker, new ReportLogs(broker, Uuid.ZERO, true, Map.of(TOPIC.id(), ends), Map.of()));
+  }
+
+  private PartitionImage state(int partition) {
+    PersistentMap<Integer, BrokerImage> brokers = PersistentMap.empty();
+    for (int id = 1; id <= 3; id++) {
+      brokers = brokers.with(id, SimulatedControllers.broker(id, true));
+    }
+    return new NewestLogRule(new ClusterImage("c", brokers), reports, 1_000)
+        .choose(TOPIC.id(), TOPIC.partitions())
+        .get(partition)
+        .state();
+  }
+}
