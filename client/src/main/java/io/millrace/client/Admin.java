@@ -200,6 +200,14 @@ public interface Admin extends AutoCloseable {
   }
 
   /**
+   * Reads all metadata at one revision, as a file for {@code millrace quorum recover --from}. Keep
+   * it secret: it has the hashed passwords of users. Needs Alter on the cluster.
+   */
+  default CompletableFuture<byte[]> backUpMetadata() {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("backUpMetadata"));
+  }
+
+  /**
    * Reads the changes of the metadata store, the oldest first, without the uploads of tiered
    * storage. The cluster keeps the last 10,000 revisions, and older changes of people. If the
    * result is not complete, continue after its revision.

@@ -248,6 +248,11 @@ public final class ClusterAdmin implements Admin {
   }
 
   @Override
+  public CompletableFuture<byte[]> backUpMetadata() {
+    return counted(MetadataBackup.read(new PrivateCalls(cluster, timeoutNanos)));
+  }
+
+  @Override
   public CompletableFuture<MetadataEntries> readMetadata(String prefix, String from) {
     return counted(MetadataReader.read(cluster, prefix, -1, from, timeoutNanos));
   }

@@ -10,6 +10,7 @@ import picocli.CommandLine.Command;
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
+      MetadataBackupCommand.class,
       MetadataGetCommand.class,
       MetadataRangeCommand.class,
       MetadataHistoryCommand.class,
@@ -19,6 +20,7 @@ import picocli.CommandLine.Command;
     footer = {
       "  millrace metadata range                              everything",
       "  millrace metadata get /topics/orders/partitions/000000",
+      "  millrace metadata backup metadata.backup",
       "  millrace metadata history /configs/topics/orders     who changed the configs of a topic",
       "  millrace metadata watch"
     })

@@ -8,6 +8,7 @@ import io.millrace.protocol.message.AddRaftVoterRequest;
 import io.millrace.protocol.message.AlterPartitionReassignmentsRequest;
 import io.millrace.protocol.message.AlterReplicaLogDirsRequest;
 import io.millrace.protocol.message.ApiVersionsRequest;
+import io.millrace.protocol.message.BackUpMetadataRequest;
 import io.millrace.protocol.message.DescribeClusterRequest;
 import io.millrace.protocol.message.DescribeLogDirsRequest;
 import io.millrace.protocol.message.DescribeQuorumRequest;
@@ -67,6 +68,11 @@ public final class ClusterRoutes {
             ApiKey.DESCRIBE_QUORUM,
             DescribeQuorumRequest.class,
             new DescribeQuorumHandler(controller, clock)));
+    routes.add(
+        Route.of(
+            ApiKey.BACK_UP_METADATA,
+            BackUpMetadataRequest.class,
+            new BackUpMetadataHandler(controller)));
     routes.add(
         Route.of(
             ApiKey.ELECT_LEADERS, ElectLeadersRequest.class, new ElectLeadersHandler(controller)));
