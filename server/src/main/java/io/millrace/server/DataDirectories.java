@@ -92,9 +92,10 @@ final class DataDirectories {
    * Checks that the directories are new or belong to this node and to one cluster. Writes nothing,
    * so that foreign data is left untouched.
    *
+   * @return their cluster; null if they are new
    * @throws NodeStartException naming the directory and its owner
    */
-  static void check(Collection<Path> paths, int nodeId) {
+  static @Nullable String check(Collection<Path> paths, int nodeId) {
     Path first = null;
     String cluster = null;
     for (Path path : paths) {
@@ -121,6 +122,7 @@ final class DataDirectories {
         cluster = found;
       }
     }
+    return cluster;
   }
 
   /**

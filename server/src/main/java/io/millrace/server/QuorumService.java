@@ -4,12 +4,15 @@ import io.millrace.metadata.MetadataNode;
 import io.millrace.metadata.image.CredentialsImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.publish.MetadataClient;
+import io.millrace.metadata.quorum.RecoveredStorage;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.request.AddInitialUser;
 import io.millrace.metadata.request.DescribeQuorum;
 import io.millrace.server.config.InitialUser;
 import io.millrace.server.config.NodeConfig;
+import java.io.IOException;
 import java.net.BindException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -52,6 +55,7 @@ final class QuorumService implements NodeService {
 
   @Override
   public void start() throws InterruptedException {
+    finishRecovery();
     isFirstStart = directories.ofLogs().clusterId() == null;
     List<VoterAddress> voters = discovery.currentVoters(security);
     Set<Integer> listed = new HashSet<>();
@@ -79,6 +83,15 @@ final class QuorumService implements NodeService {
       LOG.warn(
           "upgrading the data of release 292c6e8, which cannot open it afterwards, node={}",
           context.nodeId());
+    }
+  }
+
+  private void finishRecovery() {
+    Path directory = MetadataSetup.quorumDirectory(context.config().storage().metadataDir());
+    try {
+      RecoveredStorage.finish(directory);
+    } catch (IOException e) {
+      throw new NodeStartException("cannot complete the recovery in " + directory + ": " + e, e);
     }
   }
 

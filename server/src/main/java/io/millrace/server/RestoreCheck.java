@@ -53,6 +53,7 @@ final class RestoreCheck implements NodeService {
     }
     BrokerImage registered = metadata.image().cluster().broker(nodeId);
     if (registered == null
+        || quorum.metadata().isFromBeforeRecovery(registered.epoch()) // see RecoveryCheck
         || !registered.directory().equals(directories.directoryId())
         || registered.epoch() <= stored.epoch()
         || registered.incarnation().equals(stored.incarnation())) {

@@ -51,7 +51,7 @@ public final class ConfigOption {
    *
    * @throws CommandFailure when two are given
    */
-  @Nullable Path file() {
+  public @Nullable Path file() {
     if (argument != null && option != null) {
       throw new CommandFailure(
           ExitCode.USAGE, "two files given, " + argument + " and " + option, null);

@@ -13,12 +13,14 @@ import picocli.CommandLine.Command;
       QuorumDescribeCommand.class,
       QuorumAddCommand.class,
       QuorumRemoveCommand.class,
-      QuorumReplaceCommand.class
+      QuorumReplaceCommand.class,
+      QuorumRecoverCommand.class
     },
     footerHeading = "%nExamples:%n",
     footer = {
       "  millrace quorum describe",
       "  millrace quorum add 4",
-      "  millrace quorum replace 3 4          node 4 replaces node 3"
+      "  millrace quorum replace 3 4          node 4 replaces node 3",
+      "  millrace quorum recover FILE         after most voters are lost for good"
     })
 public final class QuorumCommand extends CommandGroup {}

@@ -1,0 +1,134 @@
+package io.millrace.server;
+
+import io.millrace.log.EpochEnd;
+import io.millrace.log.LogManager;
+import io.millrace.log.PartitionLog;
+import io.millrace.metadata.record.LogEnd;
+import io.millrace.metadata.request.ControllerRequest;
+import io.millrace.metadata.request.ControllerResponse;
+import io.millrace.metadata.request.DescribeQuorum;
+import io.millrace.metadata.request.ReportLogs;
+import io.millrace.protocol.Uuid;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a broker from registering with a recovered quorum before the controller has compared its
+ * logs with those of the others. See decision 390.
+ */
+final class RecoveryCheck implements NodeService {
+  private static final Logger LOG = LoggerFactory.getLogger(RecoveryCheck.class);
+  private static final long AGAIN_MILLIS = 300;
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final int nodeId;
+  private final DataDirectories directories;
+  private final LogManager logs;
+  private final QuorumService quorum;
+  private volatile boolean waiting = true;
+
+  RecoveryCheck(int nodeId, DataDirectories directories, LogManager logs, QuorumService quorum) {
+    this.nodeId = nodeId;
+    this.directories = directories;
+    this.logs = logs;
+    this.quorum = quorum;
+  }
+
+  @Override
+  public void start() throws InterruptedException {
+    try {
+      // Until a controller has answered, this node may know only the quorum that was lost.
+      await(new DescribeQuorum(), answer -> true, "a majority of the voters");
+      long generation = quorum.metadata().pinGeneration();
+      if (generation > 0) {
+        quorum.await(
+            ImageWait.until(quorum.metadata().client(), image -> image.revision() >= generation),
+            "the recovered metadata");
+        setAside(
+            await(
+                    report(),
+                    ReportLogs.Response::compared,
+                    "the other brokers to start, so that each partition continues with its newest log")
+                .setAside());
+      }
+    } finally {
+      waiting = false;
+    }
+  }
+
+  private ReportLogs report() {
+    Map<Uuid, Map<Integer, LogEnd>> ends = new HashMap<>();
+    Map<Uuid, String> names = new HashMap<>();
+    boolean complete =
+        !directories.anyMissing()
+            && logs.offlineDirectories().isEmpty()
+            && logs.damagedLogs().isEmpty();
+    for (PartitionLog log : logs.logs()) {
+      if (!log.isOffline()) {
+        names.put(log.id().topicId(), log.id().topic());
+        ends.computeIfAbsent(log.id().topicId(), id -> new HashMap<>())
+            .put(log.id().partition(), endOf(log));
+      }
+    }
+    return new ReportLogs(nodeId, directories.directoryId(), complete, ends, names);
+  }
+
+  /** A leader notes its epoch before it has written anything, and that does not count. */
+  private static LogEnd endOf(PartitionLog log) {
+    long end = log.logEndOffset();
+    EpochEnd previous = log.endOffsetForEpoch(log.latestEpoch() - 1);
+    return end == 0
+        ? LogEnd.EMPTY
+        : new LogEnd(
+            previous.endOffset() == end && end > log.logStartOffset()
+                ? previous.epoch()
+                : log.latestEpoch(),
+            end);
+  }
+
+  private void setAside(Map<Uuid, List<Integer>> partitions) {
+    for (PartitionLog log : logs.logs()) {
+      if (partitions.getOrDefault(log.id().topicId(), List.of()).contains(log.id().partition())) {
+        LOG.warn(
+            "keeping a log as a stray directory, because the recovered cluster has continued without its newest records, partition={} end={}",
+            log.id(),
+            log.logEndOffset());
+        logs.setAside(log.id());
+      }
+    }
+  }
+
+  private <R extends ControllerResponse> R await(
+      ControllerRequest<R> request, Predicate<R> isFinal, String forWhat)
+      throws InterruptedException {
+    CompletableFuture<R> result = new CompletableFuture<>();
+    ask(request, isFinal, result);
+    return quorum.await(result, forWhat);
+  }
+
+  private <R extends ControllerResponse> void ask(
+      ControllerRequest<R> request, Predicate<R> isFinal, CompletableFuture<R> result) {
+    quorum
+        .metadata()
+        .client()
+        .send(request, PATIENCE_NANOS)
+        .whenComplete(
+            (answer, failure) -> {
+              if (answer != null && isFinal.test(answer)) {
+                result.complete(answer);
+              } else if (failure != null
+                  && failure.getCause() instanceof UnsupportedOperationException) {
+                result.completeExceptionally(failure);
+              } else if (waiting) {
+                CompletableFuture.delayedExecutor(AGAIN_MILLIS, TimeUnit.MILLISECONDS)
+                    .execute(() -> ask(request, isFinal, result));
+              }
+            });
+  }
+}

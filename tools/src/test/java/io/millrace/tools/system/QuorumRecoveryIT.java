@@ -1,0 +1,177 @@
+package io.millrace.tools.system;
+
+import static io.millrace.tools.system.DisasterSite.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.tools.CommandNode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(300)
+final class QuorumRecoveryIT {
+  @TempDir private Path directory;
+
+  @Test
+  void survivorThatWasBehind_continuesWithTheNewestLogs_andGrowsBackToThreeVoters()
+      throws Exception {
+    try (DisasterSite site = new DisasterSite(directory)) {
+      // given a voter that believes itself in sync, and has missed a record and a topic
+      site.start(1, 2, 3, 4);
+      site.create("orders", 1, 2, 4);
+      site.send(1, "orders", "first");
+      assertThat(site.recover(1, "--yes").err()).contains("in use");
+      site.kill(1);
+      site.send(2, "orders", "second");
+      site.create("later", 4);
+      site.send(4, "later", "unknown to node 1");
+      assertThat(site.recover(1, "--yes").err()).contains("needs no recovery");
+      MetadataImage lost = site.node(4).image();
+      site.kill(2, 3);
+      site.lose(site.data(2));
+      site.lose(site.data(3));
+
+      // when it is recovered while a broker with newer metadata runs
+      assertThat(site.recover(1).out()).contains("orders", "Nothing was changed");
+      assertThat(site.data(1).resolve("__metadata/generation")).doesNotExist();
+      assertSucceeds(site.recover(1, "--yes", "--wait-s", "300"));
+      site.begin(1);
+      Await.until("broker 4 stops", PATIENCE, () -> !site.fatal.isEmpty());
+      site.kill(4);
+      site.start(1, 2, 3, 4);
+
+      // then
+      site.send(1, "orders", "third");
+      site.awaitRecords(1, "orders", "first", "second", "third");
+      assertNothingIsReused(lost, site.node(1).image());
+      Await.until("three voters", PATIENCE, () -> site.voters(1).equals(List.of(1, 2, 3)));
+      site.create("later", 4);
+      site.send(4, "later", "new");
+      assertThat(site.logsWith(4, "unknown to node 1"))
+          .singleElement()
+          .asString()
+          .startsWith("stray.");
+    }
+  }
+
+  @Test
+  void formerVotersThatReturnTogether_getNoBroker_andGiveWayWithoutLosingRecords()
+      throws Exception {
+    try (DisasterSite site = new DisasterSite(directory)) {
+      // given a recovered cluster without the nodes 2 and 3
+      site.start(1, 2, 3, 4);
+      site.create("orders", 1, 2, 3);
+      site.send(1, "orders", "first");
+      site.kill(3); // first, so that the other two stay electable
+      site.kill(2);
+      site.kill(1, 4);
+      assertSucceeds(site.recover(1, "--yes", "--wait-s", "0"));
+      site.start(1, 4);
+      site.kill(1, 4);
+
+      // when they elect a leader while its voter is down, then its broker does not follow them
+      var broker = site.begin(4);
+      site.start(2, 3);
+      assertThatThrownBy(() -> broker.get(2, TimeUnit.SECONDS))
+          .isInstanceOf(TimeoutException.class);
+      site.send(2, "orders", "written to the former quorum");
+
+      // when the voter returns, then they stop, and come back as observers
+      site.start(1, 4);
+      Await.until("both stop", PATIENCE, () -> site.fatal.size() == 2);
+      site.kill(2, 3);
+      site.start(2, 3);
+      site.send(1, "orders", "second");
+      site.awaitRecords(2, "orders", "first", "second");
+      assertThat(site.logsWith(2, "former quorum")).singleElement().asString().startsWith("stray.");
+      assertThat(site.voters(2)).containsExactly(1);
+      assertSucceeds(site.run(1, "quorum", "add", "2"));
+    }
+  }
+
+  @Test
+  void backup_replacesAllMetadata_alsoASecondTime() throws Exception {
+    String backup = directory.resolve("metadata.backup").toString();
+    try (DisasterSite site = new DisasterSite(directory)) {
+      site.start(1, 2, 3);
+      site.create("orders", 2, 3);
+      assertSucceeds(site.run(1, "metadata", "backup", backup));
+      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(Path.of(backup))))
+          .isEqualTo("rw-------");
+      site.send(2, "orders", "after the backup");
+      site.create("later", 3);
+      site.send(3, "later", "not in the backup");
+      site.kill(1, 2, 3);
+      site.lose(site.data(1));
+      site.lose(site.data(2).resolve("__metadata"));
+      site.lose(site.data(3).resolve("__metadata"));
+
+      assertThat(site.recover(1, "--yes").err()).contains("no readable metadata", "--from");
+      assertSucceeds(site.recover(1, "--from", backup, "--yes"));
+      site.start(1, 2, 3);
+      site.send(2, "orders", "after the recovery");
+      MetadataImage first = site.node(2).image();
+      site.kill(1, 2, 3);
+
+      // Of two nodes that are recovered at once, one gives way.
+      site.lose(site.data(3).resolve("__metadata"));
+      assertSucceeds(site.recover(1, "--from", backup, "--wait-s=0", "--yes"));
+      assertSucceeds(
+          site.recover(
+              2,
+              "--from",
+              backup,
+              "--keep-records=orders",
+              "--adopt-topics",
+              "--wait-s=300",
+              "--yes"));
+      site.start(1);
+      site.begin(2);
+      Await.until("node 1 stops", PATIENCE, () -> !site.fatal.isEmpty());
+      site.kill(1);
+      site.start(1, 2, 3);
+
+      site.awaitRecords(3, "later", "not in the backup");
+
+      site.awaitRecords(2, "orders", "after the backup", "after the recovery");
+      MetadataImage second = site.node(2).image();
+      assertNothingIsReused(first, second);
+      assertThat(second.configs().get(ConfigResource.topic("orders"), "retention.ms"))
+          .isEqualTo("-1");
+
+      try (CommandNode other = new CommandNode(directory.resolve("other"), Map.of())) {
+        assertThat(other.run("metadata backup", backup).err()).contains("was not replaced");
+        assertSucceeds(other.run("metadata backup", backup + "2"));
+      }
+      site.kill(1);
+      assertThat(site.recover(1, "--from", backup + "2", "--yes").err())
+          .contains("belongs to cluster");
+    }
+  }
+
+  private static void assertSucceeds(CommandNode.Ended command) {
+    assertThat(command.code()).as("%s", command).isZero();
+  }
+
+  private static void assertNothingIsReused(MetadataImage lost, MetadataImage recovered) {
+    assertThat(recovered.term()).isGreaterThan(lost.term() + 1_000);
+    assertThat(recovered.revision()).isGreaterThan(lost.revision() + 1_000);
+    assertThat(recovered.nextProducerId()).isGreaterThan(lost.nextProducerId() + 1_000_000);
+    assertThat(leaderEpoch(recovered)).isGreaterThan(leaderEpoch(lost) + 1_000);
+  }
+
+  private static int leaderEpoch(MetadataImage image) {
+    return Objects.requireNonNull(image.topics().topic("orders")).partitions().get(0).leaderEpoch();
+  }
+}
