@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.quorum.proto.VoterStatus;
 import io.millrace.metadata.quorum.proto.VoterStatus.Formation;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,28 @@ class VoterSurveyTest {
 
   private static final VoterAddress ONE = new VoterAddress(1, "a", 9093);
   private static final VoterAddress TWO = new VoterAddress(2, "b", 9093);
+
+  @Test
+  void majorityWithNewDisks_leadsToTheRecovery() {
+    VoterStatus.Builder self = VoterStatus.newBuilder().setFormation(VoterStatus.Formation.MEMBER);
+    self.addMembers(Voters.identity(new VoterAddress(1, "h", 1), "old"));
+    List<VoterAddress> others = List.of(new VoterAddress(2, "h", 2), new VoterAddress(3, "h", 3));
+    others.forEach(other -> self.addMembers(Voters.identity(other, "old")));
+    Map<VoterAddress, VoterStatus> answers = new HashMap<>();
+
+    for (VoterAddress other : others) {
+      assertThat(VoterSurvey.of(1, self.build(), others, answers).advice()).isEmpty();
+      answers.put(
+          other,
+          VoterStatus.newBuilder()
+              .setSelf(Voters.identity(other, "new"))
+              .setFormation(VoterStatus.Formation.JOINING)
+              .build());
+    }
+
+    assertThat(VoterSurvey.of(1, self.build(), others, answers).advice())
+        .contains("[2, 3]", "quorum recover");
+  }
 
   @Test
   void correctList_needsNoAdvice() {

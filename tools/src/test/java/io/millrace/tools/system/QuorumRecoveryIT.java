@@ -124,9 +124,10 @@ final class QuorumRecoveryIT {
       MetadataImage first = site.node(2).image();
       site.kill(1, 2, 3);
 
-      // Of two nodes that are recovered at once, one gives way.
+      // Of two recovered nodes, the older gives way. Node 2 is the newer, being recovered twice.
       site.lose(site.data(3).resolve("__metadata"));
       assertSucceeds(site.recover(1, "--from", backup, "--wait-s=0", "--yes"));
+      assertSucceeds(site.recover(2, "--from", backup, "--yes"));
       assertSucceeds(
           site.recover(
               2,
