@@ -21,8 +21,11 @@ public final class CheckedClock implements Clock {
   /** A longer time between a stop and a start may come from a wrong clock. */
   private static final long USUAL_DOWNTIME_MS = 3_600_000;
 
-  /** How long the time of a broker counts after its last answer. */
-  private static final long READING_LIFE_MS = 86_400_000;
+  /**
+   * How long the time of a broker counts after its last answer: a day's checks. While this node is
+   * paused it asks nobody, so that is no silence of the others.
+   */
+  private static final long READING_LIFE_CHECKS = 86_400;
 
   /** Small steps are believed at a tenth of the pace of time, so that many of them make a jump. */
   private static final int DRIFT_DIVISOR = 10;
@@ -32,7 +35,7 @@ public final class CheckedClock implements Clock {
   /** What a node remembers for its next start. */
   record Memory(long trustedMs, boolean jumped) {}
 
-  private record Reading(long offset, long takenAt) {}
+  private record Reading(long offset, long takenAtCheck) {}
 
   private final Clock source;
   private volatile long earliestOffset = UNKNOWN;
@@ -45,6 +48,7 @@ public final class CheckedClock implements Clock {
   private long trustedOffset;
   private long steadySince;
   private long checkedAt;
+  private long checks;
   private boolean jumped;
 
   /** Whether the trusted time is from before the start, and so lacks the downtime. */
@@ -118,7 +122,7 @@ public final class CheckedClock implements Clock {
     if (attestedMs < 0) {
       peers.remove(broker);
     } else if (now - askedNanos / 1_000_000 < TOLERANCE_MS / 4) {
-      peers.put(broker, new Reading(attestedMs - now, now));
+      peers.put(broker, new Reading(attestedMs - now, checks));
     }
   }
 
@@ -143,7 +147,8 @@ public final class CheckedClock implements Clock {
   synchronized void check(long holdMs) {
     long now = monotonicMillis();
     followWallClock(now);
-    peers.values().removeIf(reading -> now - reading.takenAt > READING_LIFE_MS);
+    checks++;
+    peers.values().removeIf(reading -> checks - reading.takenAtCheck > READING_LIFE_CHECKS);
     long gap = wallOffset - trustedOffset;
     long usualGap = recalled ? USUAL_DOWNTIME_MS : TOLERANCE_MS;
     int support = support(wallOffset);

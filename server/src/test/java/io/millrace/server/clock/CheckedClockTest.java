@@ -128,6 +128,19 @@ class CheckedClockTest {
   }
 
   @Test
+  void otherBrokers_stillCountAfterAPause_butNotAfterADayOfSilence() {
+    hear(2, 0);
+    setErrorDays(30);
+    assertHolds("the other brokers");
+    pass(2 * DAY);
+    assertHolds("the other brokers");
+    for (long passed = 0; passed < DAY; passed += 1_000) {
+      pass(1_000);
+    }
+    assertTrusts();
+  }
+
+  @Test
   void oneWrongPeer_isOutvotedByTwoBrokers_butNotByOne() {
     hear(2, 30);
     assertHolds("30 days behind");
