@@ -119,9 +119,11 @@ final class LogAppender {
       long last = state.nextOffset - 1;
       return new AppendResult.Duplicate(last, last, -1, state.offsets.logStartAcquire());
     }
+    // A marker from the future would keep its segment, and all later ones, beyond their retention.
+    long earliest = state.clock.earliestMillis();
     MemoryRecords records =
         ControlRecords.endTransactionMarker(
-            state.clock.wallMillis(),
+            earliest > 0 ? earliest : state.clock.wallMillis(),
             marker.producerId(),
             marker.producerEpoch(),
             marker.commit(),

@@ -272,6 +272,7 @@ final class LogTrimmer {
   void retain(long nowMs) throws IOException {
     LogConfig config = state.config;
     Segment active = state.segments.active();
+    active.limitFirstAppendTo(state.clock.wallMillis());
     if (active.endPosition() > 0
         && active.nextOffset() <= state.offsets.highWatermarkAcquire()
         && (isExpired(active, config, nowMs) || (followsLeader && mayGo(active, 0, nowMs)))) {

@@ -540,6 +540,11 @@ public final class Segment {
     return firstAppendMs;
   }
 
+  /** Corrects a time in the future, with which the segment would not roll when it is due. */
+  public void limitFirstAppendTo(long nowMs) {
+    firstAppendMs = Math.min(firstAppendMs, nowMs);
+  }
+
   /**
    * Accounts for a batch that {@link #write} will append, and adds an index entry if one is due.
    */
