@@ -101,8 +101,11 @@ final class ProducerExpiryTest {
           copy.log.appendAsFollower(records);
           records.release();
           copy.log.followProducerHorizon(fixture.log.producerHorizon());
+          copy.run();
         });
 
+    assertThat(ids(copy.log.producers())).isEqualTo(ids(live));
+    copy.crashAndReopen();
     assertThat(ids(copy.log.producers())).isEqualTo(ids(live));
   }
 

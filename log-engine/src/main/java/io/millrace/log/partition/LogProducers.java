@@ -43,11 +43,18 @@ public final class LogProducers {
    * Adds a snapshot at the log end to the next flush, unless one is already waiting for the disk.
    */
   public void storeSnapshot() {
+    if (!state.unit.hasSnapshot()) {
+      addSnapshot();
+    }
+  }
+
+  /** Adds one even then, because the one that waits may have producers that have expired since. */
+  void addSnapshot() {
     long end = state.nextOffset;
     // A truncation deletes a snapshot that is being written, and this one could not be rebuilt.
     boolean isIrreplaceable =
         state.config.tier().enabled() && end == state.segments.first().baseOffset();
-    if (state.unit.hasSnapshot() || isIrreplaceable) {
+    if (isIrreplaceable) {
       return;
     }
     log.whileServing(

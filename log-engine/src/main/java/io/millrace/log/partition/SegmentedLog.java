@@ -610,6 +610,10 @@ public final class SegmentedLog implements PartitionLog {
     assert appendLoop.owns("followProducerHorizon");
     state.producers.forgetBefore(Math.min(horizon, state.nextOffset));
     state.producers.shedIfOverrun();
+    // A replica that copies old batches would find their producers again after a crash.
+    if (horizon > durableEndOffset() && state.producers.needsSnapshot()) {
+      producerUpkeep().addSnapshot();
+    }
   }
 
   public void retain(long nowMs) throws IOException {
