@@ -68,7 +68,7 @@ public final class CommandNode implements AutoCloseable {
 
   /** Runs any command in this process. */
   public static Ended execute(List<String> words) {
-    CommandLine commandLine = Main.commandLine();
+    CommandLine commandLine = Main.commandLineFor(words.toArray(String[]::new));
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     commandLine.setOut(new PrintWriter(out));
