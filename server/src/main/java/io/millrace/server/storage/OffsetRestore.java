@@ -124,7 +124,20 @@ final class OffsetRestore {
               + namesOfLostOutputs(group)
               + ", set it back with 'millrace groups reset-offsets'.");
     }
+    if (reached >= 0 && hasExpiredInput(group.name(), latest, saved.checkpoints().get(reached))) {
+      notes.add(
+          "Group "
+              + group.name()
+              + " may be ahead of its output, because input that it would have to read again has expired.");
+    }
     return keepsLatest ? latest : earlier;
+  }
+
+  private boolean hasExpiredInput(
+      String group, List<SavedGroups.Offset> latest, GroupCheckpoint checkpoint) {
+    var then = SavedGroups.offsetsOf(group, checkpoint.groups());
+    return latest.stream()
+        .anyMatch(one -> then.getOrDefault(one.key(), one.at(0)).offset() < rangeOf(one).start());
   }
 
   /**

@@ -69,6 +69,23 @@ class OffsetRestoreTest {
     assertThat(restored.offsets().get(0).offset()).isEqualTo(7);
   }
 
+  @Test
+  void groupWhoseInputHasExpired_isNamed() {
+    var saved =
+        new SavedGroups(billing(9), List.of(), List.of(), List.of(checkpoint(5), checkpoint(9)), 1);
+    var ranges =
+        Map.of(
+            ORDERS,
+            new RestoredRange("orders", 9, 9, 9),
+            INVOICES,
+            new RestoredRange("invoices", 0, 5, 5));
+
+    assertThat(new OffsetRestore(saved, ranges, false).run().notes())
+        .singleElement()
+        .asString()
+        .contains("billing may be ahead", "expired");
+  }
+
   private static RestoreClusterResponse restore(
       long done, List<GroupCheckpoint> checkpoints, long invoices, boolean keepsLatest) {
     var ranges =
