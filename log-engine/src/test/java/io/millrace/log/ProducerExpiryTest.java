@@ -185,6 +185,19 @@ final class ProducerExpiryTest {
     assertThat(budget.used()).isZero();
   }
 
+  @Test
+  void clockThatWasBehind_doesNotExpireProducersEarly() {
+    fixture.clock.advanceMillis(100 * HOUR);
+    fixture.clock.setKnownError(-48 * HOUR);
+    shortLived(1, 1);
+    pass(11 * MINUTE);
+    fixture.clock.setKnownError(0);
+
+    pass(HOUR);
+
+    assertThat(fixture.log.producers()).hasSize(1);
+  }
+
   private PartitionLog otherTopic() {
     return fixture.manager.getOrCreate(
         new TopicPartitionId(new Uuid(3, 4), "payments", 0), fixture.config);

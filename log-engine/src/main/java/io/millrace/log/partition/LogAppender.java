@@ -273,7 +273,8 @@ final class LogAppender {
     state.nextOffset = batch.lastOffset() + 1;
     chunk.stage(size, state.nextOffset);
     if (batch.hasProducerId()) {
-      AbortedTransaction aborted = state.producers.update(ProducerBatch.of(batch), now);
+      AbortedTransaction aborted =
+          state.producers.update(ProducerBatch.of(batch), state.clock.latestMillis());
       if (aborted != null) {
         state.segments.active().aborted().add(aborted);
       }

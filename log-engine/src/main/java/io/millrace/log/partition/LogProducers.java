@@ -30,7 +30,7 @@ public final class LogProducers {
   /** Does nothing before the metadata are known, because they can set a longer time. */
   public void expire(long nowMs, long expirationMs) {
     if (state.isConfigured) {
-      state.producers.limitTimesTo(state.clock.wallMillis());
+      state.producers.limitTimesTo(state.clock.latestMillis());
       state.producers.expire(nowMs, expirationMs);
     }
   }

@@ -114,7 +114,7 @@ final class LogTrimmer {
           kept,
           state.producers,
           state.cleaning.cleanedTo,
-          state.clock.wallMillis());
+          state.clock.latestMillis());
     }
     restartUnit(kept);
     state.publishLastStable();
@@ -175,7 +175,7 @@ final class LogTrimmer {
           List.of(active),
           state.producers,
           0,
-          state.clock.wallMillis());
+          state.clock.latestMillis());
     }
     lowerOffsets(offset, offset);
     forgetDamage(0, offset);

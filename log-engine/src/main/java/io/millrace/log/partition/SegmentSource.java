@@ -94,7 +94,7 @@ record SegmentSource(SegmentedLog log, LogState state, Segment segment, long end
         upToHere,
         producers,
         Math.min(state.cleaning.cleanedTo, endOffset),
-        state.clock.wallMillis());
+        state.clock.latestMillis());
     requirePresent();
     return producers.encode();
   }
