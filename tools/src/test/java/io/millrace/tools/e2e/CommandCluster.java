@@ -59,6 +59,12 @@ final class CommandCluster implements AutoCloseable {
     return clocks.computeIfAbsent(id, key -> new ShiftedClock(time));
   }
 
+  void writeConfig(int id, Path file) throws IOException {
+    try (var out = Files.newBufferedWriter(file)) {
+      plan.get(id - 1).store(out, null);
+    }
+  }
+
   void start(int... ids) {
     Map<Integer, CompletableFuture<Node>> starts = new TreeMap<>();
     for (int id : ids) {
