@@ -81,6 +81,20 @@ class UndeleteTopicTest {
   }
 
   @Test
+  void restore_refusesATopicUntilItsGracePeriodIsOver() {
+    Uuid id = createAndDelete(Map.of());
+    var topic = new CreateTopics.NewTopic("orders", 1, 1, Map.of(), Map.of());
+    RestoreTopic restore = new RestoreTopic(id, topic, Map.of(), 0);
+
+    assertThat(run(restore).message()).contains("undelete it");
+    assertThat(image.topics().topic(id)).isNull();
+
+    run(new PurgeTopics(Map.of(id, GRACE.startMs())));
+    assertThat(run(restore)).isEqualTo(Result.OK);
+    assertThat(image.topics().topic(id)).isNotNull();
+  }
+
+  @Test
   void topicWithoutADelay_isDeletedForGood() {
     Uuid id = createAndDelete(Map.of("file.delete.delay.ms", "0"));
     assertThat(image.topics().isKept(id)).isFalse();
