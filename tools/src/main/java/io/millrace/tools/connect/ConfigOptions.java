@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -54,6 +55,21 @@ final class ConfigOptions {
 
   boolean isEmpty() {
     return settings.isEmpty() && passwordFile == null && deadLetterTopic == null;
+  }
+
+  /**
+   * The part of a stored config that still applies. A sink may empty only the table that it has
+   * filled, so the review must decide again if these changes give it another table or topic.
+   */
+  Map<String, String> keptFrom(Map<String, String> stored) {
+    Map<String, String> kept = new TreeMap<>(stored);
+    if (Presets.POSTGRES_SINK.equals(stored.get(ConfigCheck.CLASS))
+        && Stream.of("connection.url", "collection.name.format", "topics")
+            .anyMatch(
+                key -> settings.containsKey(key) && !settings.get(key).equals(stored.get(key)))) {
+      kept.remove("truncate.enabled", "true");
+    }
+    return kept;
   }
 
   /** Applies the changes, and returns the validated config. A dry run prints it. */

@@ -62,7 +62,8 @@ final class ConnectorsUpdateCommand extends OneConnectorCommand {
         throw CommandFailure.usage(name + " has no setting " + key);
       }
     }
-    Map<String, String> config = changes.prepare(api, name, base, console);
+    Map<String, String> config =
+        changes.prepare(api, name, file == null ? changes.keptFrom(base) : base, console);
     if (changes.isDryRun()) {
       return ExitCode.OK;
     }

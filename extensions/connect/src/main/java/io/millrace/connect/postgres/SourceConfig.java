@@ -94,7 +94,12 @@ public final class SourceConfig {
   public List<String> cleanUp() {
     List<String> statements = new ArrayList<>(List.of(dropSlot()));
     if (!publicationMode().equals("disabled")) {
-      statements.add("DROP PUBLICATION IF EXISTS " + publication() + ";");
+      String drop = "DROP PUBLICATION IF EXISTS " + publication() + ";";
+      // Connectors that do not name a publication all share Debezium's default one.
+      statements.add(
+          publication().equals(Presets.slotName(name()))
+              ? drop
+              : "-- Only if no other connector or subscription uses it: " + drop);
     }
     return statements;
   }
