@@ -1,9 +1,11 @@
 package io.millrace.client.consumer;
 
 import io.millrace.client.OffsetAndMetadata;
+import io.millrace.client.TopicPartition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,10 +14,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class LastPoll {
   private final Map<PartitionCursor, Long> firstOffsets = new HashMap<>();
+  private final Map<TopicPartition, OffsetAndMetadata> commits = new ConcurrentHashMap<>();
   private volatile @Nullable Thread poller;
 
   void begin() {
     firstOffsets.clear();
+    commits.clear();
     poller = Thread.currentThread();
   }
 
@@ -23,13 +27,19 @@ final class LastPoll {
     firstOffsets.put(cursor, firstOffset);
   }
 
-  /** The application has committed, or reads in another way. Any thread. */
+  /** The application commits these offsets, so it has finished what is before them. Any thread. */
+  void finishedUpTo(Map<TopicPartition, OffsetAndMetadata> offsets) {
+    commits.putAll(offsets);
+  }
+
+  /** The application reads in another way. */
   void forget() {
     poller = null;
   }
 
   /**
-   * Moves back before the records if their thread was interrupted, or is not the one that closes.
+   * Moves back before the uncommitted records if their thread was interrupted, or is not the one
+   * that closes.
    */
   void rewindIfUnfinished(Assignment assignment) {
     Thread thread = poller;
@@ -37,8 +47,14 @@ final class LastPoll {
         && (thread.isInterrupted() || (thread != Thread.currentThread() && thread.isAlive()))) {
       for (PartitionCursor cursor : List.copyOf(assignment.cursors())) {
         Long first = firstOffsets.get(cursor);
-        if (first != null) {
+        if (first == null) {
+          continue;
+        }
+        OffsetAndMetadata commit = commits.get(cursor.partition);
+        if (commit == null || commit.offset() < first) {
           assignment.rewind(cursor, new OffsetAndMetadata(first));
+        } else if (commit.offset() < cursor.position) {
+          assignment.rewind(cursor, commit);
         }
       }
     }

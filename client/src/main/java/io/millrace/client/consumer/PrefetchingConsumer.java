@@ -5,6 +5,7 @@ import io.millrace.client.Consumer;
 import io.millrace.client.ConsumerConfig;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.ConsumerRecords;
+import io.millrace.client.Deserializer;
 import io.millrace.client.GroupConfig;
 import io.millrace.client.MemberIdentity;
 import io.millrace.client.MillraceException;
@@ -76,6 +77,12 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
 
   private String memberId() {
     return new Uuid(runtime.random().nextLong(), runtime.random().nextLong()).toString();
+  }
+
+  /** Starts a consumer without interceptors. */
+  public static <K, V> Consumer<K, V> start(
+      ConsumerConfig config, Deserializer<K> keys, Deserializer<V> values) {
+    return start(config, new RecordDecoder<>(keys, values));
   }
 
   /** Starts the loop; connects when partitions are assigned, or a group is joined. */
@@ -341,7 +348,7 @@ public final class PrefetchingConsumer<K, V> implements Consumer<K, V>, Transact
 
   @Override
   public CompletableFuture<Void> commitAsync(Map<TopicPartition, OffsetAndMetadata> offsets) {
-    readers.lastPoll().forget();
+    readers.lastPoll().finishedUpTo(offsets);
     return requireGroup("commit").commit(Map.copyOf(offsets), apiNanos());
   }
 

@@ -40,6 +40,14 @@ public final class RecordDecoder<K, V> {
         keys instanceof Deserializer.WithHeaders || values instanceof Deserializer.WithHeaders;
   }
 
+  public Deserializer<K> keys() {
+    return keys;
+  }
+
+  public Deserializer<V> values() {
+    return values;
+  }
+
   /**
    * Copies and deserializes a record of this batch.
    *

@@ -75,6 +75,12 @@ public final class BatchingProducer<K, V> implements Producer<K, V> {
             this::refuseLate);
   }
 
+  /** Starts a producer without interceptors. */
+  public static <K, V> BatchingProducer<K, V> start(
+      ProducerConfig config, Serializer<K> keys, Serializer<V> values) {
+    return start(config, new RecordEncoder<>(keys, values, List.of()));
+  }
+
   /** Starts the loop; connects when the first record comes. */
   public static <K, V> BatchingProducer<K, V> start(
       ProducerConfig config, RecordEncoder<K, V> encoder) {
