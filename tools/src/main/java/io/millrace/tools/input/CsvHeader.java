@@ -41,7 +41,7 @@ public final class CsvHeader {
         throw title.invalid(
             "this could be a title or a part of the table; use --header-line N, and --delimiter for a single column");
       }
-      check(header, rows.previewBelow(header));
+      check(header, rows, notes);
     }
     if (title != null) {
       notes.accept("The header is in line " + header.line() + "; the title above it is not sent.");
@@ -60,14 +60,23 @@ public final class CsvHeader {
             && below.stream().allMatch(row -> row.fits(header)));
   }
 
-  private static void check(Row header, List<Row> below) throws InvalidTextException {
+  private static void check(Row header, CsvRows rows, Consumer<String> notes)
+      throws InvalidTextException {
+    List<Row> below = rows.previewBelow(header);
     if (header.width() == 1 && header.cells().get(0).matches("(?s).*[;\t|].*")) {
       throw header.invalid(
           "this could be a title or the name of a single column; choose the header with --header-line N");
     }
     for (int i = 0; i < below.size(); i++) {
       Row row = below.get(i);
-      if (hasOnlyNames(row) && !row.cells().equals(header.cells()) && isRival(header, below, i)) {
+      if (!hasOnlyNames(row) || row.cells().equals(header.cells())) {
+        continue;
+      }
+      // Words above numbers are often units or missing values, so they alone stop nothing.
+      boolean isAboveNumbers =
+          i == 0 && below.size() > 1 && headsNumbers(row, below.subList(1, below.size()));
+      if (isRival(header, below, i)
+          || (isAboveNumbers && rows.readsAsProse(header) && !rows.readsAsProse(row))) {
         throw header.invalid(
             "this could be the header, or a title above a header in line "
                 + row.line()
@@ -76,6 +85,14 @@ public final class CsvHeader {
                 + header.line()
                 + " or --header-line "
                 + row.line());
+      }
+      if (isAboveNumbers) {
+        notes.accept(
+            "Line "
+                + row.line()
+                + " has words above numbers, and is read as data. If it is the header, use --header-line "
+                + row.line()
+                + ".");
       }
     }
     if (header.cells().stream().anyMatch(NUMBER.asMatchPredicate())) {
@@ -104,7 +121,7 @@ public final class CsvHeader {
     if (isLabel(header)) {
       return !isLabel(row);
     }
-    return (index == 0 || beginsBlock) && headsNumbers(row, rest);
+    return beginsBlock && headsNumbers(row, rest);
   }
 
   /** Such as {@code Account:,Main}, or a lone cell in the middle of a row. */

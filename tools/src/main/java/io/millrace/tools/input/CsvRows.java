@@ -60,7 +60,7 @@ public final class CsvRows {
   private final String remedy;
   private final Deque<String> sample = new ArrayDeque<>();
   private final CsvDialect dialect;
-  private final boolean readsAsProse;
+  private final String sampleText;
   private final Iterator<CSVRecord> records;
   private final CSVParser parser;
   private final List<Row> preview = new ArrayList<>();
@@ -98,7 +98,7 @@ public final class CsvRows {
     parser = CsvDialect.format(dialect.delimiter()).parse(new Feed());
     records = parser.iterator();
     parsePreview(text);
-    readsAsProse = text.replace(dialect.delimiter() + " ", "").indexOf(dialect.delimiter()) < 0;
+    sampleText = text;
   }
 
   private void takeSample(@Nullable String first) throws IOException {
@@ -138,7 +138,16 @@ public final class CsvRows {
 
   /** Whether the sample has a space after each delimiter, as sentences have. */
   boolean readsAsProse() {
-    return readsAsProse;
+    return isProse(sampleText);
+  }
+
+  /** Whether a row of the sample has a space after each delimiter in its first line. */
+  boolean readsAsProse(Row row) {
+    return sampleText.lines().skip(row.line() - skipped - 1).limit(1).anyMatch(this::isProse);
+  }
+
+  private boolean isProse(String text) {
+    return text.replace(dialect.delimiter() + " ", "").indexOf(dialect.delimiter()) < 0;
   }
 
   /** The usual number of cells in the first rows. */

@@ -74,6 +74,27 @@ class CsvRecordsTest {
         .hasMessageContaining("--header-line");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "name,score\nAda,absent\nBob,5\n",
+        "name, score\nAda, absent\nBob, 5\n",
+        "sep=;\nname;score\nAda;absent\nBob;5\n"
+      })
+  void wordsAboveNumbers_areDataWithANotice(String text) throws IOException {
+    TextLines lines = TextLines.of(new StringReader(text), 200);
+    var records = new CsvRecords("t", lines, new CsvOptions(), null, notes::add);
+    List<String> values = new ArrayList<>();
+    for (var one = records.next(); one != null; one = records.next()) {
+      values.add(RecordText.text(one.value()));
+    }
+
+    assertThat(values)
+        .containsExactly(
+            "{\"name\":\"Ada\",\"score\":\"absent\"}", "{\"name\":\"Bob\",\"score\":\"5\"}");
+    assertThat(notes).asString().contains("words above numbers");
+  }
+
   @Test
   void columnWithoutAName_getsAFreeOneIfItHasAValue() throws IOException {
     assertThat(read(",,id,column1\n0,,7,a\n"))
