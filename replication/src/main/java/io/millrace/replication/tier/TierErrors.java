@@ -72,7 +72,7 @@ final class TierErrors {
     String reason =
         describe(failure)
             + (StoreException.isLost(failure)
-                ? "; if this continues, run 'millrace storage repair'"
+                ? "; if this continues, run 'millrace storage repair --verify'"
                 : "");
     lastNanos = clock.monotonicNanos();
     if (last == null || lastNanos - loggedNanos >= MINUTE_NANOS) {

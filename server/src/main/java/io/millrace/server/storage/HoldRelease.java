@@ -33,7 +33,9 @@ record HoldRelease(ClusterStore store, LedPartitions led, Clock clock) {
     // to know one.
     if (hold == StorageHold.RECOVERY && !request.discard().containsAll(unknown)) {
       String problem =
-          "The store has topics that the recovered metadata do not know. They were deleted, or created later. Copy what you need from under topics/, and confirm their deletion with "
+          "The store has topics that the recovered metadata do not know. They were deleted, or created later."
+              + " To bring back those whose logs the brokers still have, stop all nodes and run 'millrace quorum recover FILE --adopt-topics --yes' on one voter."
+              + " Otherwise, copy what you need from under topics/, and confirm their deletion with "
               + ReportText.discardOptions(unknown);
       return ReleaseStorageResponse.builder().notes(notes).problems(List.of(problem)).build();
     }

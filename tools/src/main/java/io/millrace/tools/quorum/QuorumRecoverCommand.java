@@ -92,7 +92,7 @@ final class QuorumRecoverCommand implements Callable<Integer> {
         }
       }
       RecoveryReport report = new RecoveryReport(console, node.quorum().nodeId(), recovery.plan());
-      report.printPlan();
+      report.printPlan(adoptTopics);
       if (yes) {
         var options =
             new RecoveryOptions(Duration.ofSeconds(waitSeconds), keepRecords, adoptTopics);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 record RecoveryReport(Console console, int nodeId, RecoveryPlan plan) {
   private static final int MAX_NAMES = 10;
 
-  void printPlan() {
+  void printPlan(boolean adoptTopics) {
     MetadataImage image = plan.image();
     console.say("Cluster   " + image.cluster().clusterId());
     console.say("Source    " + plan.source());
@@ -41,20 +41,24 @@ record RecoveryReport(Console console, int nodeId, RecoveryPlan plan) {
     console.say(
         "- Old records of topics whose retention was raised since, unless you name them in --keep-records.");
     console.say(
-        "- Topics that were created since. Their logs are kept, and --adopt-topics brings them back.");
+        adoptTopics
+            ? "- The configs of topics that were created since. These topics will be adopted from the brokers' logs, with default configs and unlimited retention."
+            : "- Topics that were created since. Their logs are kept, and --adopt-topics brings them back.");
     console.say(
         "- Records that only lost brokers have. Each partition continues with the newest log of the brokers that start.");
     list(
         "- This node has no in-sync replica of these partitions, so they depend on other brokers: ",
         plan.elsewhere());
     list(
-        "- The metadata does not know these logs of this node. Their files are kept: ",
+        adoptTopics
+            ? "- The metadata does not know these logs of this node. Their topics will be adopted, unless they are internal or share a name with another topic: "
+            : "- The metadata does not know these logs of this node. Their files are kept: ",
         plan.unknownLogs());
     list(
         "- These topics are deleted, and can be undeleted for "
             + RecoveredState.GRACE_OF_DELETED_TOPICS.toDays()
             + " days: ",
-        deletedTopics());
+        deletedTopics().stream().map(this::describeDeleted).toList());
     console.say("");
   }
 
@@ -105,6 +109,12 @@ record RecoveryReport(Console console, int nodeId, RecoveryPlan plan) {
 
   private List<String> deletedTopics() {
     return each(plan.image().topics().deleted().values(), deleted -> deleted.topic().name());
+  }
+
+  private String describeDeleted(String name) {
+    return plan.image().topics().topic(name) == null
+        ? name
+        : name + " (not the live topic of that name)";
   }
 
   private static <T, R> List<R> each(Iterable<T> all, Function<T, R> property) {

@@ -24,6 +24,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  millrace storage repair --dry-run",
       "  millrace storage repair orders",
+      "  millrace storage repair orders --verify",
       "  millrace storage repair orders --accept-loss",
       "",
       "Clients can keep running. Exits with 1 if a partition cannot be repaired."
@@ -67,6 +68,10 @@ final class StorageRepairCommand implements Callable<Integer> {
       } else {
         report.notes().forEach(console::say);
         report.problems().forEach(console::say);
+      }
+      if (!verify) {
+        console.say(
+            "The contents of the segments were not checked. To find damaged records, add --verify.");
       }
       return report.problems().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }

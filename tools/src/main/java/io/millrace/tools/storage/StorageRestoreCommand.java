@@ -114,7 +114,9 @@ final class StorageRestoreCommand implements Callable<Integer> {
         throw new CommandFailure(
             ExitCode.FAILED,
             "the backup is incomplete",
-            "Put the objects back. If the cluster still runs, 'millrace storage repair' uploads what its leaders have.");
+            "Put the objects back. If the cluster still runs, 'millrace storage repair"
+                + (verify ? " --verify" : "")
+                + "' uploads what its leaders have.");
       }
       return ExitCode.OK;
     }
@@ -140,6 +142,11 @@ final class StorageRestoreCommand implements Callable<Integer> {
             + " from cluster "
             + report.clusterId()
             + ".");
+    if (!verify) {
+      console.say(
+          "The contents of the segments were not checked. To find damaged records, "
+              + (dryRun ? "add --verify." : "run 'millrace storage repair --dry-run --verify'."));
+    }
   }
 
   private static String count(int number, String noun) {

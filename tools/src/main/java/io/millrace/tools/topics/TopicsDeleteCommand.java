@@ -26,7 +26,12 @@ import picocli.CommandLine.Option;
         "Deletes topics and all their records. For a short time, 'undelete' brings them back.",
     mixinStandardHelpOptions = true,
     footerHeading = "%nExamples:%n",
-    footer = {"  millrace topics delete orders", "  millrace topics delete orders --if-exists"})
+    footer = {
+      "  millrace topics delete orders",
+      "  millrace topics delete orders --if-exists",
+      "",
+      "During the grace period, 'millrace topics undelete orders' brings the topic back. It lasts one minute by default; the broker config delete.topic.grace.ms changes that."
+    })
 final class TopicsDeleteCommand implements Callable<Integer> {
 
   @Mixin private ClusterOptions cluster;

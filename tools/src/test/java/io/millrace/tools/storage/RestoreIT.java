@@ -252,11 +252,13 @@ class RestoreIT {
     for (String command : List.of("storage restore --dry-run", "storage repair")) {
       CommandNode.Ended ended = node.run(command);
       assertThat(ended.code()).isOne();
-      assertThat(ended.out()).contains("orders-0 has lost the offsets 0 to 4");
+      assertThat(ended.out()).contains("orders-0 has lost the offsets 0 to 4", "were not checked");
     }
     assertThat(cluster(Map.of()).run("storage restore --force").err()).contains("--accept-loss");
     assertThat(succeed(node, "storage repair --accept-loss")).contains("storage release");
-    assertThat(succeed(node, "storage repair --verify")).contains("Nothing needs");
+    assertThat(succeed(node, "storage repair --verify"))
+        .contains("Nothing needs")
+        .doesNotContain("were not checked");
     assertThat(read(node)).isEqualTo(expected);
   }
 
