@@ -107,8 +107,16 @@ public interface LogManager {
   default void eraseKept(BiPredicate<Uuid, Integer> obsolete) {}
 
   /**
-   * Closes a log that is unused since the start, and durably gives its directory a name that is
-   * never deleted. Does nothing if there is no such log. Blocks on the disk; any thread.
+   * Where the kept logs end, or {@link EpochEnd#UNKNOWN} for those that cannot be read. Their
+   * topics are all named "deleted". Call before any log is kept or erased. Blocks on the disk.
+   */
+  default Map<TopicPartitionId, EpochEnd> keptEnds() {
+    return Map.of();
+  }
+
+  /**
+   * Closes a log that is unused or kept since the start, and durably gives its directory a name
+   * that is never deleted. Does nothing if there is no such log. Blocks on the disk; any thread.
    *
    * @throws LogStorageException if the disk fails
    */

@@ -107,11 +107,28 @@ class KeptLogTest {
   }
 
   @Test
+  void keptLog_tellsItsEnd_andCanBeSetAside() throws IOException {
+    LogFixture fixture = written();
+    int epoch = fixture.log.latestEpoch();
+    keep(fixture);
+    fixture.disk.crash();
+    fixture.reopenDirectory();
+
+    assertThat(fixture.manager.keptEnds().values()).containsExactly(new EpochEnd(epoch, 3));
+
+    fixture.manager.keptEnds().keySet().forEach(fixture.manager::setAside);
+    assertThat(fixture.manager.keptEnds()).isEmpty();
+    assertThat(fixture.disk.list(""))
+        .contains("stray." + ID.topicId() + "." + ID.partition() + "-stray");
+  }
+
+  @Test
   void keptLogThatLostItsEnd_isDamagedInsteadOfShorter() throws IOException {
     LogFixture fixture = written();
     keep(fixture);
     fixture.disk.cut(keptDirectories(fixture).get(0) + "/00000000000000000000.log", 10);
 
+    assertThat(fixture.manager.keptEnds().values()).containsExactly(EpochEnd.UNKNOWN);
     assertThatThrownBy(() -> open(fixture, ID)).isInstanceOf(LogStorageException.class);
     assertThat(fixture.manager.damagedLogs()).containsOnlyKeys(ID);
   }

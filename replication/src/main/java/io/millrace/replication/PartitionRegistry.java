@@ -110,6 +110,9 @@ public final class PartitionRegistry implements ImageListener {
   /** The logs of topics that recovered metadata do not know, by directory name. Never deleted. */
   private final Map<String, TopicPartitionId> unknown = new HashMap<>();
 
+  /** Deleted topics that recovered metadata do not know, so that each is logged once. */
+  private final Set<Uuid> unknownDeleted = new HashSet<>();
+
   private final DirectoryMoves directoryMoves;
   private volatile LeadershipListener leadership = LeadershipListener.NONE;
   private volatile @Nullable Long electedNanos;
@@ -214,7 +217,7 @@ public final class PartitionRegistry implements ImageListener {
     loop.execute(
         () -> {
           if (!closed && started) {
-            eraseKeptLogs();
+            eraseKeptLogs(applied);
             for (TopicImage topic : applied.topics().byName()) {
               for (PartitionImage state : topic.partitions()) {
                 if (state.replicas().contains(context.nodeId())) {
@@ -349,7 +352,7 @@ public final class PartitionRegistry implements ImageListener {
     change(delta);
     reconfigure(delta);
     if (!delta.before().topics().deleted().equals(image.topics().deleted())) {
-      eraseKeptLogs();
+      eraseKeptLogs(delta.before());
     }
     if (delta.brokers().stream().anyMatch(image::isSlow)) {
       partitions.values().forEach(ReplicatedPartition::dropSlowFollowers);
@@ -392,7 +395,7 @@ public final class PartitionRegistry implements ImageListener {
         unknown.put(log.id().directoryName(), log.id());
       }
     }
-    eraseKeptLogs();
+    eraseKeptLogs(image);
 
     Set<TopicPartitionId> expected = new HashSet<>();
     for (TopicImage topic : image.topics().byName()) {
@@ -699,10 +702,26 @@ public final class PartitionRegistry implements ImageListener {
     }
   }
 
-  /** Erases the logs of purged topics, and those that an undeleted topic does not need here. */
-  private void eraseKeptLogs() {
+  /**
+   * Erases the logs of purged topics, and those that an undeleted topic does not need here.
+   * Recovered metadata may be older than a topic, so there it counts as purged only if {@code
+   * before} has it.
+   */
+  private void eraseKeptLogs(MetadataImage before) {
+    boolean wasRecovered = Feature.QUORUM_RECOVERY.level(applied) > 0;
     logs.eraseKept(
         (topicId, partition) -> {
+          if (wasRecovered
+              && !before.topics().isKept(topicId)
+              && !applied.topics().isKept(topicId)) {
+            if (unknownDeleted.add(topicId)) {
+              LOG.warn(
+                  "keeping the logs of a deleted topic that the recovered metadata do not know; remove"
+                      + " them while the node is stopped when you no longer need them directories=deleted.{}.*",
+                  topicId);
+            }
+            return false;
+          }
           PartitionImage state = applied.topics().partition(topicId, partition);
           return state == null
               ? !applied.topics().isKept(topicId)

@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.LogManager;
 import io.millrace.log.PartitionLog;
+import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.record.LogEnd;
 import io.millrace.metadata.request.ControllerRequest;
 import io.millrace.metadata.request.ControllerResponse;
@@ -12,6 +13,7 @@ import io.millrace.protocol.Uuid;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -50,9 +52,11 @@ final class RecoveryCheck implements NodeService {
         quorum.await(
             ImageWait.until(quorum.metadata().client(), image -> image.revision() >= generation),
             "the recovered metadata");
+        Map<TopicPartitionId, EpochEnd> kept = logs.keptEnds();
         setAside(
+            kept.keySet(),
             await(
-                    report(),
+                    report(kept),
                     ReportLogs.Response::compared,
                     "the other brokers to start, so that each partition continues with its newest log")
                 .setAside());
@@ -62,13 +66,22 @@ final class RecoveryCheck implements NodeService {
     }
   }
 
-  private ReportLogs report() {
+  private ReportLogs report(Map<TopicPartitionId, EpochEnd> kept) {
     Map<Uuid, Map<Integer, LogEnd>> ends = new HashMap<>();
     Map<Uuid, String> names = new HashMap<>();
     boolean complete =
         !directories.anyMissing()
             && logs.offlineDirectories().isEmpty()
-            && logs.damagedLogs().isEmpty();
+            && logs.damagedLogs().isEmpty()
+            && !kept.containsValue(EpochEnd.UNKNOWN);
+    // Without their names, so that deleted topics are not adopted.
+    kept.forEach(
+        (id, end) -> {
+          if (!end.equals(EpochEnd.UNKNOWN)) {
+            ends.computeIfAbsent(id.topicId(), topic -> new HashMap<>())
+                .put(id.partition(), new LogEnd(end.epoch(), end.endOffset()));
+          }
+        });
     for (PartitionLog log : logs.logs()) {
       if (!log.isOffline()) {
         names.put(log.id().topicId(), log.id().topic());
@@ -92,7 +105,16 @@ final class RecoveryCheck implements NodeService {
             end);
   }
 
-  private void setAside(Map<Uuid, List<Integer>> partitions) {
+  private void setAside(Set<TopicPartitionId> kept, Map<Uuid, List<Integer>> partitions) {
+    for (TopicPartitionId id : kept) {
+      if (partitions.getOrDefault(id.topicId(), List.of()).contains(id.partition())) {
+        LOG.warn(
+            "keeping the log of a deleted topic as a stray directory, because the recovered cluster lacks its newest records, topicId={} partition={}",
+            id.topicId(),
+            id.partition());
+        logs.setAside(id);
+      }
+    }
     for (PartitionLog log : logs.logs()) {
       if (partitions.getOrDefault(log.id().topicId(), List.of()).contains(log.id().partition())) {
         LOG.warn(

@@ -4,6 +4,7 @@ import io.millrace.concurrent.Clock;
 import io.millrace.log.CleanerStats;
 import io.millrace.log.DirectoryStatus;
 import io.millrace.log.DiskDelay;
+import io.millrace.log.EpochEnd;
 import io.millrace.log.LogConfig;
 import io.millrace.log.LogDirectory;
 import io.millrace.log.LogManager;
@@ -445,7 +446,16 @@ public final class DirectoryLogManager implements LogManager {
     SegmentedLog log = log(id);
     if (log != null) {
       holderOf(log).catalog().keepAsStray(log);
+    } else {
+      directories.forEach(served -> served.runtime().catalog().kept().setAside(id));
     }
+  }
+
+  @Override
+  public synchronized Map<TopicPartitionId, EpochEnd> keptEnds() {
+    Map<TopicPartitionId, EpochEnd> ends = new HashMap<>();
+    directories.forEach(served -> served.runtime().catalog().keptEnds().forEach(ends::putIfAbsent));
+    return ends;
   }
 
   @Override

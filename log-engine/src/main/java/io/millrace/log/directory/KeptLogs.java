@@ -1,10 +1,16 @@
 package io.millrace.log.directory;
 
+import io.millrace.concurrent.HeapBudget;
+import io.millrace.log.EpochEnd;
+import io.millrace.log.LogConfig;
+import io.millrace.log.LogStorageException;
 import io.millrace.log.TopicPartitionId;
+import io.millrace.log.partition.LogRecovery;
 import io.millrace.log.partition.PartitionMetadata;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.protocol.Uuid;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +67,46 @@ final class KeptLogs {
       PartitionMetadata.restore(storage, id); // the power failed before the log's first flush
     }
     storage.syncDirectory("");
+  }
+
+  /** See {@link io.millrace.log.LogManager#keptEnds}. */
+  Map<TopicPartitionId, EpochEnd> ends(HeapBudget producers, long nowMs) {
+    Map<TopicPartitionId, EpochEnd> ends = new HashMap<>();
+    for (Entry entry : entries.values()) {
+      KeptLog log = entry.log;
+      var id = new TopicPartitionId(log.key().topicId(), "deleted", log.key().partition());
+      try {
+        var recovery =
+            new LogRecovery(
+                storage, log.directory(), id, LogConfig.DEFAULT, false, log.entry(id), 0, nowMs);
+        ends.put(id, recovery.findEnd(producers));
+      } catch (IOException e) {
+        LOG.warn(
+            "cannot read the log of a deleted topic path={}/{}",
+            storage.describe(),
+            log.directory(),
+            e);
+        ends.put(id, EpochEnd.UNKNOWN);
+      }
+    }
+    return ends;
+  }
+
+  /** Durably gives the directory a name that is never deleted, if this log is kept here. */
+  void setAside(TopicPartitionId id) {
+    KeptLog log = get(id);
+    if (log == null) {
+      return;
+    }
+    try {
+      storage.rename(log.directory(), DirectoryOpener.strayName(storage, id));
+      entries.remove(log.key());
+      storage.syncDirectory("");
+    } catch (IOException e) {
+      disk.failed(e);
+      throw new LogStorageException(
+          "cannot set log " + log.directory() + " aside: " + e.getMessage(), e);
+    }
   }
 
   /** Removes the files of these partitions in the background. */

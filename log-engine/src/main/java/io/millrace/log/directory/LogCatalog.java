@@ -3,6 +3,7 @@ package io.millrace.log.directory;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.HeapBudget;
+import io.millrace.log.EpochEnd;
 import io.millrace.log.LogConfig;
 import io.millrace.log.LogStorageException;
 import io.millrace.log.TopicPartitionId;
@@ -27,6 +28,7 @@ import io.millrace.log.tail.TailCache;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -91,6 +93,10 @@ final class LogCatalog {
     this.tails = tails;
     this.checkpointer = checkpointer;
     this.kept = new KeptLogs(storage, disk, shrinker);
+  }
+
+  Map<TopicPartitionId, EpochEnd> keptEnds() {
+    return kept.ends(producerBudget, clock.wallMillis());
   }
 
   KeptLogs kept() {

@@ -1,6 +1,7 @@
 package io.millrace.log.partition;
 
 import io.millrace.concurrent.HeapBudget;
+import io.millrace.log.EpochEnd;
 import io.millrace.log.LogConfig;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.directory.LogScrubber;
@@ -116,8 +117,21 @@ public final class LogRecovery {
       OffsetsCheckpoint.@Nullable Entry checkpoint,
       long durableEnd,
       long nowMs) {
+    this(storage, id.directoryName(), id, config, clean, checkpoint, durableEnd, nowMs);
+  }
+
+  /** For a log whose directory is not named after its partition. */
+  public LogRecovery(
+      LogStorage storage,
+      String directory,
+      TopicPartitionId id,
+      LogConfig config,
+      boolean clean,
+      OffsetsCheckpoint.@Nullable Entry checkpoint,
+      long durableEnd,
+      long nowMs) {
     this.storage = storage;
-    this.directory = id.directoryName();
+    this.directory = directory;
     this.config = config;
     this.clean = clean && checkpoint != null;
     OffsetsCheckpoint.Entry known =
@@ -151,6 +165,13 @@ public final class LogRecovery {
   public RecoveredLog recover(HeapBudget producers) throws IOException {
     producerBudget = producers;
     return recover();
+  }
+
+  /** Recovers the log and closes it again. Returns its end, with the epoch of its last record. */
+  public EpochEnd findEnd(HeapBudget producers) throws IOException {
+    RecoveredLog log = recover(producers);
+    closeSegments();
+    return new EpochEnd(log.epochs().latest(), log.logEnd());
   }
 
   private void closeSegments() {

@@ -3,11 +3,13 @@ package io.millrace.metadata.controller;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.metadata.image.BrokerImage;
+import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.kv.KvView;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.BrokerRecord;
+import io.millrace.metadata.record.MetadataRecord.DeletedTopicRecord;
 import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
 import io.millrace.metadata.record.MetadataRecord.TopicRecord;
 import io.millrace.metadata.record.RecoveryNotes;
@@ -129,6 +131,16 @@ final class LogComparison {
         changes.addAll(write(topic.id(), rule.choose(topic.id(), topic.partitions())));
       }
     }
+    int deletedPartitions = 0; // a deleted topic is one change, whatever its size
+    for (DeletedTopicImage deleted : image.topics().deleted().values()) {
+      if (changes.size() + deletedPartitions >= ENOUGH_CHANGES) {
+        return changes;
+      }
+      if (notes.chosenEnds(deleted.topic().id()).isEmpty()) {
+        changes.addAll(compareDeleted(deleted, rule));
+        deletedPartitions += deleted.topic().partitions().size();
+      }
+    }
     Map<String, Uuid> adopted = notes.adoptsTopics() ? unknownTopics(image, rule) : Map.of();
     for (Map.Entry<String, Uuid> topic : adopted.entrySet()) {
       if (changes.size() >= ENOUGH_CHANGES) {
@@ -154,6 +166,27 @@ final class LogComparison {
     changes.add(
         RecoveryNotes.choose(topicId, choices.stream().map(NewestLogRule.Choice::end).toList()));
     return changes;
+  }
+
+  /** The lost quorum may have undeleted the topic, and changed its replicas after that. */
+  private List<MetadataChange> compareDeleted(DeletedTopicImage deleted, NewestLogRule rule) {
+    TopicImage old = deleted.topic();
+    List<NewestLogRule.Choice> choices = rule.choose(old.id(), old.partitions());
+    Map<Integer, Uuid> directories = new HashMap<>(deleted.directories());
+    for (ReportLogs report : reports.values()) {
+      if (report.logs().containsKey(old.id())) {
+        directories.put(report.brokerId(), report.directory());
+      }
+    }
+    var topic =
+        new TopicImage(
+            old.id(), old.name(), choices.stream().map(NewestLogRule.Choice::state).toList());
+    var compared =
+        new DeletedTopicImage(
+            topic, deleted.configs(), directories, deleted.deletedMs(), deleted.graceMs());
+    return List.of(
+        MetadataChange.put(new DeletedTopicRecord(compared)),
+        RecoveryNotes.choose(old.id(), choices.stream().map(NewestLogRule.Choice::end).toList()));
   }
 
   /** Leaves out names with several ids, and internal topics, which need their exact configs. */

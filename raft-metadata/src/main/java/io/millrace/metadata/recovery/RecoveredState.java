@@ -75,8 +75,7 @@ public record RecoveredState(
     }
     for (TopicImage topic : image.topics().byName()) {
       for (PartitionImage state : topic.partitions()) {
-        // The comparison needs the last known epoch, and raises it.
-        records.add(new PartitionRecord(topic.id(), leaderless(state, state.leaderEpoch())));
+        records.add(new PartitionRecord(topic.id(), leaderless(state)));
       }
     }
     image.topics().deleted().values().forEach(deleted -> records.add(withNewGrace(deleted)));
@@ -85,8 +84,7 @@ public record RecoveredState(
 
   private MetadataRecord withNewGrace(DeletedTopicImage deleted) {
     TopicImage topic = deleted.topic();
-    List<PartitionImage> partitions =
-        topic.partitions().stream().map(state -> leaderless(state, counters.epoch())).toList();
+    List<PartitionImage> partitions = topic.partitions().stream().map(this::leaderless).toList();
     return new MetadataRecord.DeletedTopicRecord(
         new DeletedTopicImage(
             new TopicImage(topic.id(), topic.name(), partitions),
@@ -96,13 +94,13 @@ public record RecoveredState(
             Math.max(deleted.graceMs(), GRACE_OF_DELETED_TOPICS.toMillis())));
   }
 
-  private PartitionImage leaderless(PartitionImage old, int leaderEpoch) {
+  private PartitionImage leaderless(PartitionImage old) {
     return new PartitionImage(
         old.partition(),
         old.replicas(),
         old.isr(),
         PartitionImage.NO_LEADER,
-        leaderEpoch,
+        old.leaderEpoch(), // the comparison needs the last known epoch, and raises it
         counters.epoch(),
         old.reassignment(),
         old.eligible(),

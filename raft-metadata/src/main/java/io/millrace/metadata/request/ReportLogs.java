@@ -1,5 +1,6 @@
 package io.millrace.metadata.request;
 
+import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param directory as in {@link RegisterBroker}
  * @param complete false if the broker may have further logs that it cannot read
  * @param logs by topic id and partition
- * @param names of these topics
+ * @param names of these topics, except those that the broker has deleted
  */
 public record ReportLogs(
     int brokerId,
@@ -51,7 +52,8 @@ public record ReportLogs(
     Map<Uuid, List<Integer>> setAside = new HashMap<>();
     logs.forEach(
         (topicId, ends) -> {
-          TopicImage topic = image.topics().topic(topicId);
+          DeletedTopicImage deleted = image.topics().deleted().get(topicId);
+          TopicImage topic = deleted == null ? image.topics().topic(topicId) : deleted.topic();
           List<LogEnd> chosen = notes.chosenEnds(topicId);
           ends.forEach(
               (index, end) -> {

@@ -126,6 +126,12 @@ final class DisasterSite implements AutoCloseable {
     }
   }
 
+  void delete(int via, String... topics) throws Exception {
+    try (Admin admin = Admin.create(client(via))) {
+      admin.deleteTopics(List.of(topics)).all().get();
+    }
+  }
+
   void send(int via, String topic, String value) throws Exception {
     try (var producer =
         new KafkaProducer<>(client(via), new StringSerializer(), new StringSerializer())) {

@@ -161,6 +161,54 @@ final class QuorumRecoveryIT {
     }
   }
 
+  @Test
+  void topicsDeletedOrUndeletedAfterTheBackup_keepAllTheirRecords() throws Exception {
+    String backup = directory.resolve("metadata.backup").toString();
+    try (DisasterSite site = new DisasterSite(directory)) {
+      // given a backup in which broker 1 is in sync, and records that it has missed
+      site.start(1, 2, 3);
+      assertSucceeds(
+          site.run(2, "configs", "alter", "--broker-defaults", "delete.topic.grace.ms=3600000"));
+      for (String topic : List.of("orders", "undeleted", "purged")) {
+        site.create(topic, 1, 2, 3);
+        site.send(1, topic, "first of " + topic);
+      }
+      site.delete(1, "undeleted", "purged");
+      assertSucceeds(site.run(1, "metadata", "backup", backup));
+      site.kill(1);
+      site.send(2, "orders", "second");
+      assertSucceeds(site.run(2, "topics", "undelete", "undeleted"));
+      site.send(2, "undeleted", "second");
+      site.create("later", 2);
+      site.send(2, "later", "not in the backup");
+      site.delete(2, "orders", "later");
+      for (Path log :
+          List.of(
+              site.data(2).resolve("orders-0"),
+              site.data(3).resolve("orders-0"),
+              site.data(2).resolve("later-0"))) {
+        Await.until(log + " is put aside", PATIENCE, () -> !Files.exists(log));
+      }
+      site.kill(2, 3);
+      for (int node = 1; node <= 3; node++) {
+        site.lose(site.data(node).resolve("__metadata"));
+      }
+      Path purged = site.data(2).resolve(site.logsWith(2, "first of purged").get(0));
+
+      // when
+      assertSucceeds(site.recover(1, "--from", backup, "--wait-s=300", "--yes"));
+      site.start(1, 2, 3);
+      assertSucceeds(site.run(1, "topics", "undelete", "undeleted"));
+      assertSucceeds(site.run(1, "topics", "purge", "purged"));
+
+      // then
+      site.awaitRecords(1, "orders", "first of orders", "second");
+      site.awaitRecords(1, "undeleted", "first of undeleted", "second");
+      Await.until("the purged log is erased", PATIENCE, () -> !Files.exists(purged));
+      assertThat(site.logsWith(2, "not in the backup")).hasSize(1);
+    }
+  }
+
   private static void assertSucceeds(CommandNode.Ended command) {
     assertThat(command.code()).as("%s", command).isZero();
   }
