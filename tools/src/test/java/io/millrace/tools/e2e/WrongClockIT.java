@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
-class WrongClockTest {
+class WrongClockIT {
   private static final Duration MONTH = Duration.ofDays(30);
 
   @TempDir Path directory;
@@ -52,7 +52,13 @@ class WrongClockTest {
       cluster.clock(1).setError(MONTH);
       cluster.start(1);
       cluster.time.skip(Duration.ofMinutes(10)); // the trusted time lacks the downtime
-      assertThat(cluster.run("doctor").out()).contains("broker 1 holds expiry", "30 days");
+      // The skip can end the broker's session, and doctor does not ask a fenced broker.
+      await(
+          "doctor reports the hold",
+          () -> {
+            String report = cluster.run("doctor").out();
+            return report.contains("broker 1 holds expiry") && report.contains("30 days");
+          });
       // Loading a group restarts its retention time, so its offsets need a second jump.
       cluster.ok("groups describe billing");
       cluster.clock(1).setError(MONTH.multipliedBy(2));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
-class UndeleteTest {
+class UndeleteIT {
   @TempDir Path directory;
 
   private static String offsets(CommandCluster cluster) {
