@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.metadata.image.MetadataImage;
 import io.millrace.server.clock.CheckedClock;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.QuorumConfig;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +35,7 @@ public final class NodeContext {
   private final CompletableFuture<Node> started = new CompletableFuture<>();
   private final NodeReports reports = new NodeReports();
   private volatile NodeConfig config;
+  private volatile Supplier<MetadataImage> image = () -> MetadataImage.EMPTY;
   private volatile @Nullable BrokerAccess broker;
   private volatile @Nullable RemoteStorage remoteStorage;
   private volatile @Nullable String consoleUrl;
@@ -86,6 +89,15 @@ public final class NodeContext {
     return started.isDone() && !started.isCompletedExceptionally()
         ? Optional.of(started.join()).filter(node -> !node.isStopping())
         : Optional.empty();
+  }
+
+  /** False until the node has received its cluster's metadata. Until then it serves nobody. */
+  public boolean hasReachedQuorum() {
+    return image.get().cluster().clusterId() != null;
+  }
+
+  void follow(Supplier<MetadataImage> latest) {
+    image = latest;
   }
 
   /** Empty until the logs are open, and on a node that is only a controller. */

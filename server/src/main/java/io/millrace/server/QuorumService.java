@@ -78,6 +78,7 @@ final class QuorumService implements NodeService {
     context.loops().countFailuresOf(metadata::failedTasks);
     metadata.listVoters(listed);
     security.follow(metadata.client());
+    context.follow(metadata.client()::image);
     if (directories.ofLogs().areOfFirstRelease()) {
       awaitUpgradedController();
       LOG.warn(
