@@ -16,13 +16,8 @@ import io.millrace.log.TopicPartitionId;
 import io.millrace.log.TransactionMarker;
 import io.millrace.log.compact.Compaction;
 import io.millrace.log.epoch.LeaderEpochs;
-import io.millrace.log.journal.Journal;
-import io.millrace.log.journal.JournalEntry;
 import io.millrace.log.producer.ProducerBatch;
-import io.millrace.log.segment.DamagedSegmentException;
-import io.millrace.log.segment.FormerSegments;
 import io.millrace.log.segment.Segment;
-import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.DiskWork;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.log.storage.TooManyOpenFilesException;
@@ -37,8 +32,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -46,16 +39,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A log in segment files: the façade over appender, reader and trimmer, and the place where a disk
- * error becomes an offline directory. Owner: the append loop; see {@link PartitionLog} for what
- * other threads may call.
+ * A log in segment files: the façade over the parts that append, flush, read, trim, clean and
+ * repair it, and the place where a disk error becomes an offline directory. Owner: the append loop;
+ * see {@link PartitionLog} for what other threads may call.
  */
 @SingleWriter
 public final class SegmentedLog implements PartitionLog {
 
   private static final Logger LOG = LoggerFactory.getLogger(SegmentedLog.class);
-
-  private static final int FORMER_READ_BYTES = 1 << 20;
 
   private final LogState state;
   private final EventLoop appendLoop;
@@ -63,12 +54,11 @@ public final class SegmentedLog implements PartitionLog {
   private final LogAppender appender;
   private final LogTrimmer trimmer;
   private final LogReader reader;
+  private final LogFlusher flusher;
+  private final LogCleaning cleaning;
+  private final LogRepair repair;
   private final long recoveredStart;
-  private final List<LongConsumer> durableListeners = new ArrayList<>();
   private final List<Consumer<String>> offlineListeners = new ArrayList<>();
-
-  /** Whether a reader checks a suspect offset. One at a time: each may wait long for the disk. */
-  private final AtomicBoolean checking = new AtomicBoolean();
 
   private boolean waitsForWrite;
 
@@ -79,7 +69,10 @@ public final class SegmentedLog implements PartitionLog {
     this.recoveredStart = state.offsets.logStartAcquire();
     this.appender = new LogAppender(state);
     this.trimmer = new LogTrimmer(this, state, host);
-    this.reader = new LogReader(state, host.readers(), this::suspect);
+    this.flusher = new LogFlusher(this, state, host, trimmer);
+    this.cleaning = new LogCleaning(this, state, host);
+    this.repair = new LogRepair(this, state, host);
+    this.reader = new LogReader(state, host.readers(), repair::suspect);
   }
 
   void onDisk(String operation, DiskWork work) {
@@ -108,7 +101,7 @@ public final class SegmentedLog implements PartitionLog {
   }
 
   /** The files of a deleted log may be missing. That is not a disk failure. */
-  private void failed(IOException cause) {
+  void failed(IOException cause) {
     if (!state.deleted) {
       host.failed(cause);
     }
@@ -223,7 +216,7 @@ public final class SegmentedLog implements PartitionLog {
     appender.write();
     if (!state.config.flushBeforeAck()) {
       writeOut(); // so that acknowledged records survive the death of the process
-      publishDurable(state.offsets.logEndAcquire());
+      flusher.publishDurable(state.offsets.logEndAcquire());
     }
   }
 
@@ -243,21 +236,7 @@ public final class SegmentedLog implements PartitionLog {
 
   /** Adds everything that waits for a flush to the journal, if possible. */
   public boolean tryJournal() {
-    int size = state.unit.plainAppendBytes();
-    if (size == 0 || size > Journal.MAX_ENTRY_BYTES || !state.config.flushBeforeAck()) {
-      return false;
-    }
-    if (state.unit.makesRootEntry()) {
-      LogCreation creation = new LogCreation(state);
-      if (!host.journal().tryAdd(creation)) {
-        return false;
-      }
-      state.unit.beganInJournal(creation);
-    }
-    Segment active = state.segments.active();
-    JournalEntry entry =
-        new JournalEntry(state.directory(), active.baseOffset(), active.endPosition() - size, size);
-    return host.journal().tryAdd(new SegmentWrite(state, active, entry));
+    return flusher.tryJournal();
   }
 
   /** Must be called before a segment is cut or replaced. Any thread; may wait for the disk. */
@@ -274,22 +253,7 @@ public final class SegmentedLog implements PartitionLog {
    * next one covers the remaining records.
    */
   public void flushed(FlushUnit unit) {
-    unit.cameBack();
-    try {
-      if (!unit.isOvertaken()) {
-        unit.completed();
-        state.flushedEnd = Math.max(state.flushedEnd, unit.end());
-        if (isServing()) {
-          trimmer.flushed(unit);
-        }
-        publishDurable(unit.end());
-      } else if (!state.deleted) {
-        unit.takeBack(state.storage);
-        state.unit.namesChanged();
-      }
-    } catch (IOException e) {
-      failed(e);
-    }
+    flusher.flushed(unit);
   }
 
   /** Runs work on the flush loop, unless the log is deleted: another may have its name then. */
@@ -306,15 +270,6 @@ public final class SegmentedLog implements PartitionLog {
             }
           }
         });
-  }
-
-  private void publishDurable(long end) {
-    if (end > state.offsets.durableEndAcquire()) {
-      state.offsets.releaseDurableEnd(end);
-      for (int i = 0; i < durableListeners.size(); i++) {
-        durableListeners.get(i).accept(end);
-      }
-    }
   }
 
   @Override
@@ -364,35 +319,12 @@ public final class SegmentedLog implements PartitionLog {
   @Override
   public @Nullable MemoryRecords readFormer(long offset) {
     assert appendLoop.owns("readFormer");
-    try {
-      return state.hasFormerSegments && isServing()
-          ? new FormerSegments(state.storage, state.directory())
-              .read(offset, FORMER_READ_BYTES, state.config.compaction().enabled())
-          : null;
-    } catch (IOException e) { // treated like damage: there is no good copy
-      LOG.warn("cannot read former segments partition={} offset={}", state.id, offset, e);
-      return null;
-    }
+    return repair.readFormer(offset);
   }
 
   @Override
   public void removeFormer() {
-    onDisk(
-        "removing former segments",
-        () -> {
-          if (state.hasFormerSegments) {
-            state.hasFormerSegments = false;
-            List<String> former =
-                new FormerSegments(state.storage, state.directory()).directories();
-            onFlushLoop(
-                () -> {
-                  for (String path : former) {
-                    state.storage.delete(path);
-                  }
-                });
-            LOG.info("removing the former segments of a rebuilt log partition={}", state.id);
-          }
-        });
+    repair.removeFormer();
   }
 
   @Override
@@ -430,61 +362,7 @@ public final class SegmentedLog implements PartitionLog {
 
   /** What could be cleaned; null when nothing, or not now. */
   public @Nullable CleaningInput cleaningInput(long nowMs) {
-    if (!state.isConfigured) {
-      return null;
-    }
-    LogConfig config = state.config;
-    if (!config.compaction().enabled() || !isServing() || !state.cleaning.mayTry(nowMs)) {
-      return null;
-    }
-    rollOverdue(nowMs);
-    long limit =
-        Math.min(
-            state.flushedEnd,
-            Math.min(state.offsets.highWatermarkAcquire(), state.offsets.lastStableAcquire()));
-    if (state.config.hold().againstCompaction()) {
-      limit = Math.min(limit, state.unfinishedFrom);
-    }
-    LogDamage damage = state.damage;
-    if (damage != null) { // after a cleaning, missing records would look like a normal gap
-      limit = Math.min(limit, damage.offset());
-    }
-    Segment active = state.segments.active();
-    List<Segment> settled = new ArrayList<>();
-    for (Segment segment : state.segments.snapshot()) {
-      if (segment.equals(active) || segment.nextOffset() > limit || !state.isSettled(segment)) {
-        break;
-      }
-      settled.add(segment);
-    }
-    if (settled.isEmpty()) {
-      return null;
-    }
-    long firstDirty = Math.max(state.cleaning.cleanedTo, settled.get(0).baseOffset());
-    return new CleaningInput(
-        this,
-        settled,
-        firstDirty,
-        state.cleaning.nextHorizonMs,
-        state.cleaning.allReplicasInSync ? state.cleaning.slowestMs : Long.MAX_VALUE,
-        state.generation,
-        config);
-  }
-
-  /** Ends an active segment that is too old to wait for the next append. */
-  private void rollOverdue(long nowMs) {
-    Segment active = state.segments.active();
-    if (active.endPosition() > 0
-        && active.firstAppendMs() >= 0
-        && nowMs - active.firstAppendMs() > state.config.effectiveSegmentMs()) {
-      try {
-        writeStaged();
-        state.rollIfPossible();
-        host.flushSoon(this);
-      } catch (IOException e) {
-        failed(e);
-      }
-    }
+    return cleaning.input(nowMs);
   }
 
   /**
@@ -492,40 +370,21 @@ public final class SegmentedLog implements PartitionLog {
    * producers may send again.
    */
   public @Nullable Set<Long> beginCleaning(CleaningInput.Choice choice) {
-    if (state.cleaning.busy || !isServing() || !isUnchanged(choice.input())) {
-      return null;
-    }
-    state.cleaning.busy = true;
-    List<Segment> segments = choice.segments();
-    return state.producers.rememberedBelow(segments.get(segments.size() - 1).nextOffset());
+    return cleaning.begin(choice);
   }
 
   /** Whether nothing was truncated or removed since. */
   public boolean isUnchanged(CleaningInput input) {
-    return state.generation == input.generation()
-        && SegmentSwap.areCurrent(state, input.segments());
+    return cleaning.isUnchanged(input);
   }
 
   /** Starts replacing segments with a cleaned one; null if they or the policy have changed. */
   public @Nullable SegmentSwap beginSwap(int generation, Compaction.Rewritten rewritten) {
-    boolean current =
-        isServing()
-            && state.config.compaction().enabled()
-            && state.generation == generation
-            && SegmentSwap.areCurrent(state, rewritten.sources());
-    return current
-        ? SegmentSwap.begin(state, host, this, rewritten.sources(), rewritten.cleaned())
-        : null;
+    return cleaning.beginSwap(generation, rewritten);
   }
 
   public void endCleaning(int generation, Compaction done, long tookMs) {
-    state.cleaning.busy = false;
-    state.cleaning.slowestMs = Math.max(state.cleaning.slowestMs, tookMs + 1);
-    if (state.generation == generation) {
-      state.cleaning.cleanedTo = Math.max(state.cleaning.cleanedTo, done.mappedEnd());
-      state.cleaning.nextHorizonMs = done.nextHorizonMs();
-      state.cleaning.uncleanableReason = "";
-    }
+    cleaning.end(generation, done, tookMs);
   }
 
   public void abortCleaning() {
@@ -535,11 +394,7 @@ public final class SegmentedLog implements PartitionLog {
   @Override
   public boolean pauseCleaning() {
     assert appendLoop.owns("pauseCleaning");
-    if (state.cleaning.busy) {
-      return false;
-    }
-    state.cleaning.busy = true;
-    return true;
+    return cleaning.pause();
   }
 
   @Override
@@ -550,10 +405,7 @@ public final class SegmentedLog implements PartitionLog {
 
   /** Records why the log cannot be cleaned; true if the reason is new. */
   public boolean markUncleanable(String reason, long untilMs) {
-    boolean news = !reason.equals(state.cleaning.uncleanableReason);
-    state.cleaning.uncleanableReason = reason;
-    state.cleaning.uncleanableUntilMs = untilMs;
-    return news;
+    return cleaning.markUncleanable(reason, untilMs);
   }
 
   /** Any thread; for metrics. */
@@ -642,7 +494,7 @@ public final class SegmentedLog implements PartitionLog {
   @Override
   public void onDurable(LongConsumer listener) {
     assert appendLoop.owns("onDurable");
-    durableListeners.add(listener);
+    flusher.onDurable(listener);
   }
 
   @Override
@@ -663,7 +515,7 @@ public final class SegmentedLog implements PartitionLog {
   @Override
   public void markOutdated(String reason) {
     if (isServing()) {
-      damageFound(new LogDamage(logStartOffset(), reason));
+      repair.damageFound(new LogDamage(logStartOffset(), reason));
       takeOutOfService(reason);
     }
   }
@@ -673,67 +525,7 @@ public final class SegmentedLog implements PartitionLog {
    * thread.
    */
   public void suspect(long offset) {
-    if (state.damage != null || !isServing() || !checking.compareAndSet(false, true)) {
-      return; // the next failed read reports it again
-    }
-    try {
-      host.readers()
-          .execute(
-              () -> {
-                try {
-                  check(offset);
-                } finally {
-                  checking.set(false);
-                }
-              });
-    } catch (RejectedExecutionException tooManyReads) {
-      checking.set(false);
-    }
-  }
-
-  /** On a reader of the directory, because a damaged disk can take seconds to answer. */
-  private void check(long offset) {
-    if (!holds(offset)) {
-      return;
-    }
-    Segment segment = state.segments.floor(offset);
-    try {
-      segment.verifyAt(offset, state.epochs::epochAt);
-    } catch (DamagedSegmentException e) {
-      LogDamage damage = new LogDamage(offset, String.valueOf(e.getMessage()));
-      boolean unused = appendLoop.tryExecute(() -> confirm(segment, damage));
-    } catch (IOException e) { // such as too many open files, which says nothing about the data
-      LOG.warn("cannot look for damage partition={} offset={}", state.id, offset, e);
-    }
-  }
-
-  /** Notes damage, unless the segment was truncated, replaced or removed during the check. */
-  private void confirm(Segment segment, LogDamage damage) {
-    if (state.damage == null
-        && isServing()
-        && holds(damage.offset())
-        && state.segments.floor(damage.offset()).equals(segment)) {
-      damageFound(damage);
-    }
-  }
-
-  private boolean holds(long offset) {
-    return offset < state.offsets.logEndAcquire() && offset >= state.offsets.logStartAcquire();
-  }
-
-  private void damageFound(LogDamage damage) {
-    LOG.error("flushed data is damaged partition={} reason={}", state.id, damage.what());
-    state.damage = damage;
-    onFlushLoop(
-        () -> {
-          // A new log may never have been flushed. With the mark but no id, it could not be opened
-          // again.
-          if (state.storage.exists(AtomicFile.join(state.directory(), PartitionMetadata.FILE))) {
-            PartitionMetadata.force(state.storage, state.directory());
-            state.storage.syncDirectory(state.directory());
-          }
-          damage.remember(state.storage, state.directory());
-        });
+    repair.suspect(offset);
   }
 
   /**
@@ -819,7 +611,7 @@ public final class SegmentedLog implements PartitionLog {
     long gap = state.gapBeforeEnd;
     state.gapBeforeEnd = -1;
     if (gap >= 0 && !config.compaction().enabled()) {
-      damageFound(
+      repair.damageFound(
           new LogDamage(gap, state.path() + " has no offset " + gap + " before its last batch"));
     }
   }
@@ -853,15 +645,7 @@ public final class SegmentedLog implements PartitionLog {
    * producer snapshot.
    */
   public void prepareClose() throws IOException {
-    state.settleSwap();
-    writeStaged();
-    Segment active = state.segments.active();
-    Segment.IndexBytes index = active.seal();
-    if (index != null) {
-      state.unit.segmentSealed(active, index);
-    }
-    state.unit.producers(state.nextOffset, state.producers.encode());
-    state.unit.epochs(state.epochs.encode());
+    flusher.prepareClose();
   }
 
   @Override

@@ -1,0 +1,135 @@
+package io.millrace.log.partition;
+
+import io.millrace.log.LogConfig;
+import io.millrace.log.compact.Compaction;
+import io.millrace.log.segment.Segment;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a log in its compaction: offers settled segments to the cleaner, and accepts the
+ * result only if they have not changed since. Owner: the append loop.
+ */
+final class LogCleaning {
+
+  private final SegmentedLog log;
+  private final LogState state;
+  private final LogHost host;
+
+  LogCleaning(SegmentedLog log, LogState state, LogHost host) {
+    this.log = log;
+    this.state = state;
+    this.host = host;
+  }
+
+  @Nullable CleaningInput input(long nowMs) {
+    if (!state.isConfigured) {
+      return null;
+    }
+    LogConfig config = state.config;
+    if (!config.compaction().enabled() || !log.isServing() || !state.cleaning.mayTry(nowMs)) {
+      return null;
+    }
+    rollOverdue(nowMs);
+    long limit =
+        Math.min(
+            state.flushedEnd,
+            Math.min(state.offsets.highWatermarkAcquire(), state.offsets.lastStableAcquire()));
+    if (state.config.hold().againstCompaction()) {
+      limit = Math.min(limit, state.unfinishedFrom);
+    }
+    LogDamage damage = state.damage;
+    if (damage != null) { // after a cleaning, missing records would look like a normal gap
+      limit = Math.min(limit, damage.offset());
+    }
+    Segment active = state.segments.active();
+    List<Segment> settled = new ArrayList<>();
+    for (Segment segment : state.segments.snapshot()) {
+      if (segment.equals(active) || segment.nextOffset() > limit || !state.isSettled(segment)) {
+        break;
+      }
+      settled.add(segment);
+    }
+    if (settled.isEmpty()) {
+      return null;
+    }
+    long firstDirty = Math.max(state.cleaning.cleanedTo, settled.get(0).baseOffset());
+    return new CleaningInput(
+        log,
+        settled,
+        firstDirty,
+        state.cleaning.nextHorizonMs,
+        state.cleaning.allReplicasInSync ? state.cleaning.slowestMs : Long.MAX_VALUE,
+        state.generation,
+        config);
+  }
+
+  /** Ends an active segment that is too old to wait for the next append. */
+  private void rollOverdue(long nowMs) {
+    Segment active = state.segments.active();
+    if (active.endPosition() > 0
+        && active.firstAppendMs() >= 0
+        && nowMs - active.firstAppendMs() > state.config.effectiveSegmentMs()) {
+      try {
+        log.writeStaged();
+        state.rollIfPossible();
+        host.flushSoon(log);
+      } catch (IOException e) {
+        log.failed(e);
+      }
+    }
+  }
+
+  @Nullable Set<Long> begin(CleaningInput.Choice choice) {
+    if (state.cleaning.busy || !log.isServing() || !isUnchanged(choice.input())) {
+      return null;
+    }
+    state.cleaning.busy = true;
+    List<Segment> segments = choice.segments();
+    return state.producers.rememberedBelow(segments.get(segments.size() - 1).nextOffset());
+  }
+
+  boolean isUnchanged(CleaningInput input) {
+    return state.generation == input.generation()
+        && SegmentSwap.areCurrent(state, input.segments());
+  }
+
+  @Nullable SegmentSwap beginSwap(int generation, Compaction.Rewritten rewritten) {
+    boolean current =
+        log.isServing()
+            && state.config.compaction().enabled()
+            && state.generation == generation
+            && SegmentSwap.areCurrent(state, rewritten.sources());
+    return current
+        ? SegmentSwap.begin(state, host, log, rewritten.sources(), rewritten.cleaned())
+        : null;
+  }
+
+  void end(int generation, Compaction done, long tookMs) {
+    state.cleaning.busy = false;
+    state.cleaning.slowestMs = Math.max(state.cleaning.slowestMs, tookMs + 1);
+    if (state.generation == generation) {
+      state.cleaning.cleanedTo = Math.max(state.cleaning.cleanedTo, done.mappedEnd());
+      state.cleaning.nextHorizonMs = done.nextHorizonMs();
+      state.cleaning.uncleanableReason = "";
+    }
+  }
+
+  boolean pause() {
+    if (state.cleaning.busy) {
+      return false;
+    }
+    state.cleaning.busy = true;
+    return true;
+  }
+
+  boolean markUncleanable(String reason, long untilMs) {
+    boolean news = !reason.equals(state.cleaning.uncleanableReason);
+    state.cleaning.uncleanableReason = reason;
+    state.cleaning.uncleanableUntilMs = untilMs;
+    return news;
+  }
+}

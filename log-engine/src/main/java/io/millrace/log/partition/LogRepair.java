@@ -1,0 +1,133 @@
+package io.millrace.log.partition;
+
+import io.millrace.log.segment.DamagedSegmentException;
+import io.millrace.log.segment.FormerSegments;
+import io.millrace.log.segment.Segment;
+import io.millrace.log.storage.AtomicFile;
+import io.millrace.protocol.record.MemoryRecords;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Confirms and records damage to a log, and keeps its former segments readable while it is rebuilt.
+ * Owner: the append loop, but any thread may call {@link #suspect}.
+ */
+final class LogRepair {
+
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentedLog.class);
+
+  private static final int FORMER_READ_BYTES = 1 << 20;
+
+  private final SegmentedLog log;
+  private final LogState state;
+  private final LogHost host;
+
+  /** Whether a reader checks a suspect offset. One at a time: each may wait long for the disk. */
+  private final AtomicBoolean checking = new AtomicBoolean();
+
+  LogRepair(SegmentedLog log, LogState state, LogHost host) {
+    this.log = log;
+    this.state = state;
+    this.host = host;
+  }
+
+  void suspect(long offset) {
+    if (state.damage != null || !log.isServing() || !checking.compareAndSet(false, true)) {
+      return; // the next failed read reports it again
+    }
+    try {
+      host.readers()
+          .execute(
+              () -> {
+                try {
+                  check(offset);
+                } finally {
+                  checking.set(false);
+                }
+              });
+    } catch (RejectedExecutionException tooManyReads) {
+      checking.set(false);
+    }
+  }
+
+  /** On a reader of the directory, because a damaged disk can take seconds to answer. */
+  private void check(long offset) {
+    if (!holds(offset)) {
+      return;
+    }
+    Segment segment = state.segments.floor(offset);
+    try {
+      segment.verifyAt(offset, state.epochs::epochAt);
+    } catch (DamagedSegmentException e) {
+      LogDamage damage = new LogDamage(offset, String.valueOf(e.getMessage()));
+      boolean unused = log.appendLoop().tryExecute(() -> confirm(segment, damage));
+    } catch (IOException e) { // such as too many open files, which says nothing about the data
+      LOG.warn("cannot look for damage partition={} offset={}", state.id, offset, e);
+    }
+  }
+
+  /** Notes damage, unless the segment was truncated, replaced or removed during the check. */
+  private void confirm(Segment segment, LogDamage damage) {
+    if (state.damage == null
+        && log.isServing()
+        && holds(damage.offset())
+        && state.segments.floor(damage.offset()).equals(segment)) {
+      damageFound(damage);
+    }
+  }
+
+  private boolean holds(long offset) {
+    return offset < state.offsets.logEndAcquire() && offset >= state.offsets.logStartAcquire();
+  }
+
+  void damageFound(LogDamage damage) {
+    LOG.error("flushed data is damaged partition={} reason={}", state.id, damage.what());
+    state.damage = damage;
+    log.onFlushLoop(
+        () -> {
+          // A new log may never have been flushed. With the mark but no id, it could not be opened
+          // again.
+          if (state.storage.exists(AtomicFile.join(state.directory(), PartitionMetadata.FILE))) {
+            PartitionMetadata.force(state.storage, state.directory());
+            state.storage.syncDirectory(state.directory());
+          }
+          damage.remember(state.storage, state.directory());
+        });
+  }
+
+  @Nullable MemoryRecords readFormer(long offset) {
+    try {
+      return state.hasFormerSegments && log.isServing()
+          ? new FormerSegments(state.storage, state.directory())
+              .read(offset, FORMER_READ_BYTES, state.config.compaction().enabled())
+          : null;
+    } catch (IOException e) { // treated like damage: there is no good copy
+      LOG.warn("cannot read former segments partition={} offset={}", state.id, offset, e);
+      return null;
+    }
+  }
+
+  void removeFormer() {
+    log.onDisk(
+        "removing former segments",
+        () -> {
+          if (state.hasFormerSegments) {
+            state.hasFormerSegments = false;
+            List<String> former =
+                new FormerSegments(state.storage, state.directory()).directories();
+            log.onFlushLoop(
+                () -> {
+                  for (String path : former) {
+                    state.storage.delete(path);
+                  }
+                });
+            LOG.info("removing the former segments of a rebuilt log partition={}", state.id);
+          }
+        });
+  }
+}
