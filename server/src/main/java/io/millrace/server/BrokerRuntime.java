@@ -1,34 +1,15 @@
 package io.millrace.server;
 
 import io.millrace.concurrent.Clock;
-import io.millrace.concurrent.DeferredWakeUps;
 import io.millrace.concurrent.EventLoop;
-import io.millrace.concurrent.HeapBudget;
-import io.millrace.concurrent.ThreadEventLoop;
-import io.millrace.config.DynamicBrokerConfigs;
-import io.millrace.log.LogDirectory;
 import io.millrace.log.LogManager;
-import io.millrace.log.LogManagerConfig;
-import io.millrace.log.LogStorageException;
-import io.millrace.log.PartitionLog;
-import io.millrace.log.ProducerExpiration;
-import io.millrace.log.directory.DirectoryLogManager;
-import io.millrace.log.storage.FileLogStorage;
-import io.millrace.log.storage.FlushTimer;
-import io.millrace.metadata.image.MetadataImage;
-import io.millrace.metadata.image.PartitionImage;
-import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.replication.BrokerSettings;
-import io.millrace.replication.BrokerStanding;
 import io.millrace.replication.DiskRelief;
 import io.millrace.replication.LeadershipListener;
 import io.millrace.replication.PartitionRegistry;
 import io.millrace.replication.ReplicaContext;
-import io.millrace.replication.ReplicatedPartition;
-import io.millrace.replication.ReplicationConfig;
-import io.millrace.replication.RoleSnapshot;
 import io.millrace.replication.StorageKeeper;
 import io.millrace.replication.TopicSettings;
 import io.millrace.replication.health.PeerWatch;
@@ -56,15 +37,10 @@ import io.millrace.server.peer.Probes;
 import io.millrace.server.peer.QueueRegistrations;
 import io.millrace.server.peer.TransactionQuestions;
 import io.millrace.server.storage.GroupProgress;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 
 /**
  * The logs, replicas and request handlers of a broker. Created on the start thread; each part then
@@ -115,17 +91,7 @@ final class BrokerRuntime {
             nodeId, config.listeners().interBroker(), metadata::image, network, security);
     BrokerFetchers fetchers =
         new BrokerFetchers(brokers, config.replication().fetch().requestTimeout());
-    ReplicaContext context =
-        new ReplicaContext(
-                nodeId,
-                clock,
-                replicationConfig(config),
-                settings,
-                metadata::image,
-                metadata::brokerEpoch,
-                () -> standing(metadata),
-                new ControllerIsrProposer(metadata::alterPartition))
-            .withTier(TierSetup.context(node, metadata));
+    ReplicaContext context = ReplicationSetup.context(node, metadata, settings);
     this.registry = new PartitionRegistry(context, logs, loops.start("registry"), fetchers);
     EventLoop timers = loops.start("timers");
     PartitionEnds ends = new PartitionEnds(brokers, config.replication().fetch().requestTimeout());
@@ -220,15 +186,7 @@ final class BrokerRuntime {
     TopicSettings settings =
         new TopicSettings(config.quorum().nodeId(), metadata::image, config.topicConfigDefaults());
     LogManager logs =
-        openLogs(
-            node.metrics(),
-            config,
-            directories,
-            settings,
-            changeable,
-            budgets.of(HeapShare.PRODUCERS),
-            node.loops(),
-            node.environment());
+        LogSetup.open(node, directories, settings, changeable, budgets.of(HeapShare.PRODUCERS));
     return new BrokerRuntime(node, network, budgets, security, metadata, settings, logs);
   }
 
@@ -244,114 +202,6 @@ final class BrokerRuntime {
   /** Fails if this broker's file lacks important settings that the others have. */
   CompletableFuture<Void> checkFileSettings() {
     return new FileSettingsCheck(brokers, config).run();
-  }
-
-  private static LogManager openLogs(
-      ServerMetrics metrics,
-      NodeConfig config,
-      DataDirectories dataDirectories,
-      TopicSettings settings,
-      BrokerSettings changeable,
-      HeapBudget producers,
-      Loops loops,
-      NodeEnvironment environment) {
-    Clock clock = environment.clock();
-    List<Path> directories = dataDirectories.paths();
-    LogManagerConfig defaults = LogManagerConfig.DEFAULT;
-    long scrubBytesPerSecond = config.storage().scrubBytesPerSecond();
-    LogManagerConfig logConfig =
-        new LogManagerConfig(
-            settings.nodeLogConfig(),
-            defaults.tailCacheBytes(),
-            new ProducerExpiration(
-                () -> changeable.get(DynamicBrokerConfigs.PRODUCER_EXPIRATION_MS),
-                config.storage().producers().checkIntervalMs(),
-                producers),
-            config.storage().retentionCheckIntervalMs(),
-            defaults.checkpointIntervalMs(),
-            config
-                .storage()
-                .cleaner()
-                .withThreads(() -> changeable.get(DynamicBrokerConfigs.CLEANER_THREADS))
-                .withIoMax(() -> changeable.get(DynamicBrokerConfigs.CLEANER_IO_MAX)),
-            scrubBytesPerSecond,
-            config.storage().journal());
-    EventLoop scrubber = scrubBytesPerSecond > 0 ? loops.start("scrubber") : null;
-    List<EventLoop> cleaners = new ArrayList<>();
-    int cleanerThreads =
-        config.storage().cleanerEnabled() ? DynamicBrokerConfigs.MAX_CLEANER_THREADS : 0;
-    for (int i = 0; i < cleanerThreads; i++) {
-      cleaners.add(new LazyEventLoop(loops, "cleaner-" + i));
-    }
-    CompletableFuture<LogManager> opened = new CompletableFuture<>();
-    List<LogDirectory> served = new ArrayList<>();
-    for (int i = 0; i < directories.size(); i++) {
-      ThreadEventLoop append =
-          loops.start(
-              "append-" + i, failure -> opened.thenAccept(logs -> logs.appendTaskFailed(failure)));
-      DeferredWakeUps.enableOn(append);
-      if (config.storage().journal().inlineFlushNanos() > 0) {
-        append.allowBorrowing();
-      }
-      List<EventLoop> flush = new ArrayList<>();
-      for (int j = 0; j < LogDirectory.RECOMMENDED_FLUSH_LOOPS; j++) {
-        flush.add(loops.start("flush-" + i + "-" + j));
-      }
-      FileLogStorage files = storage(directories.get(i), directories.size(), metrics, clock);
-      loops.afterStop(files::closeFiles);
-      String label = directories.get(i).toString();
-      metrics.add(
-          out -> {
-            out.accept(Metric.DISK_OPEN_SEGMENTS.with(label).at(files.cachedFiles()));
-            out.accept(Metric.DISK_SEGMENT_REOPENS.with(label).at(files.cacheMisses()));
-          });
-      var disk = environment.disks().apply(files);
-      served.add(
-          new LogDirectory(
-              disk, append, flush, cleaners, scrubber, loops.startReaders("read-" + i)));
-    }
-    try {
-      LogManager logs =
-          DirectoryLogManager.open(
-              logConfig, served, dataDirectories.unusable(), dataDirectories.anyMissing(), clock);
-      opened.complete(logs);
-      return logs;
-    } catch (LogStorageException e) {
-      throw new NodeStartException(String.valueOf(e.getMessage()), e);
-    }
-  }
-
-  private static FileLogStorage storage(
-      Path directory, int directories, ServerMetrics metrics, Clock clock) {
-    var flushes =
-        metrics.newHistogram(Metric.DISK_FLUSH_DURATION_SECONDS.with(directory.toString()));
-    try {
-      return FileLogStorage.at(
-          directory,
-          new FlushTimer(clock, flushes::record),
-          FileLogStorage.maxCachedFiles(directories));
-    } catch (IOException e) {
-      throw new NodeStartException(
-          "cannot use data directory " + directory + ": " + e.getMessage(), e);
-    }
-  }
-
-  private static BrokerStanding standing(MetadataClient metadata) {
-    if (metadata.leaseValid()) {
-      return BrokerStanding.CONFIRMED;
-    }
-    return metadata.isFenced() ? BrokerStanding.FENCED : BrokerStanding.UNCONFIRMED;
-  }
-
-  private static ReplicationConfig replicationConfig(NodeConfig config) {
-    var fetch = config.replication().fetch();
-    return new ReplicationConfig(
-        config.replication().lagTimeMaxMs(),
-        fetch.waitMaxMs(),
-        fetch.sizes().minBytes(),
-        fetch.sizes().partitionMaxBytes(),
-        fetch.sizes().responseMaxBytes(),
-        fetch.backoffMs());
   }
 
   /** Services that start before the registration can add their routes to it. */
@@ -401,115 +251,16 @@ final class BrokerRuntime {
 
   /** Adds the metrics of replicas, logs and groups. */
   void publishMetrics(ServerMetrics metrics) {
-    metrics.add(Metric.REPLICAS, "partitions", () -> registry.partitions().size());
-    metrics.add(
-        Metric.LED_PARTITIONS,
-        "partitions-led",
-        () -> count(ReplicatedPartition::role, RoleSnapshot::isLeader));
-    metrics.add(
-        Metric.REPLICAS_OFFLINE,
-        "partitions-offline-here",
-        () -> count(ReplicatedPartition::role, role -> role.role() == RoleSnapshot.Role.OFFLINE));
-    metrics.add(
-        Metric.LOG_DIRECTORIES.with("offline"),
-        "log-directories-offline",
-        () -> logs.offlineDirectories().size());
-    metrics.add(
-        Metric.LOG_DIRECTORIES.with("online"),
-        "log-directories-online",
-        () -> logs.onlineDirectories().size());
+    new ReplicaMetrics(config.quorum().nodeId(), metadata, registry, logs, clock).publish(metrics);
     metrics.add(Metric.DISK_READS_WAITING, "disk-reads-waiting", waitingReads);
-    metrics.add(
-        Metric.LOG_SIZE_BYTES,
-        "log-bytes",
-        () -> logs.logs().stream().mapToLong(PartitionLog::sizeInBytes).sum());
-    metrics.add(
-        Metric.LED_UNDER_REPLICATED_PARTITIONS,
-        "under-replicated-partitions",
-        () -> countLed(partition -> partition.isr().size() < partition.replicationFactor()));
-    metrics.add(
-        Metric.LED_REASSIGNING_PARTITIONS,
-        "reassigning-partitions",
-        () -> countLed(partition -> partition.reassignment() != null));
-    metrics.add(
-        Metric.CLEANER_BYTES_PER_SECOND,
-        "log-cleaner-bytes-per-second",
-        () -> logs.cleanerStats().lastBytesPerSecond());
-    metrics.add(
-        Metric.CLEANER_MAX_DIRTY_RATIO,
-        "log-cleaner-max-dirty-percent",
-        () -> Math.round(100 * logs.cleanerStats().maxDirtyRatio()));
-    metrics.add(
-        Metric.CLEANER_UNCLEANABLE_PARTITIONS,
-        "log-cleaner-uncleanable-partitions",
-        () -> logs.cleanerStats().uncleanablePartitions());
-    metrics.add(
-        Metric.CLEANER_READ_BYTES, "log-cleaner-bytes-read", () -> logs.cleanerStats().bytesRead());
-    metrics.add(
-        Metric.CLEANER_WRITTEN_BYTES,
-        "log-cleaner-bytes-written",
-        () -> logs.cleanerStats().bytesWritten());
-    metrics.add(
-        Metric.CLEANER_LAST_RUN_AGE_SECONDS,
-        "log-cleaner-ms-since-last-run",
-        () -> msSince(logs.cleanerStats().lastRunMs()));
-    metrics.add(
-        Metric.SCRUB_READ_BYTES, "log-scrub-bytes-read", () -> logs.scrubStats().bytesRead());
-    metrics.add(
-        Metric.SCRUB_PROGRESS_RATIO, "log-scrub-percent", () -> logs.scrubStats().percent());
-    metrics.add(
-        Metric.SCRUB_LAST_ROUND_AGE_SECONDS,
-        "log-scrub-ms-since-last-round",
-        () -> msSince(logs.scrubStats().lastRoundMs()));
-    metrics.add(
-        Metric.REPLICAS_DAMAGED,
-        "partitions-damaged-here",
-        () -> count(partition -> partition.log().damage() != null, damaged -> damaged));
-
     metrics.add(Metric.ACLS, "acls", () -> metadata.image().acls().size());
     metrics.add(Metric.AUTHORIZATION_FAILURES, "failed-authorization-total", access::refusals);
     metrics.add(Metric.METADATA_REVISION, "metadata-revision", () -> metadata.image().revision());
-    metrics.add(
-        Metric.TRANSACTION_MAX_HELD_RECORDS,
-        "last-stable-offset-lag-max",
-        () ->
-            registry.partitions().stream()
-                .filter(partition -> partition.role().isLeader())
-                .map(ReplicatedPartition::log)
-                .mapToLong(log -> log.highWatermark() - log.lastStableOffset())
-                .max()
-                .orElse(0));
     metrics.add(
         Metric.TRANSACTIONS_ORPHANED, "transactions-without-coordinator-aborted", hanging::aborted);
     transactions.publishMetrics(metrics);
     shares.publishMetrics(metrics);
     GroupCensus.publish(groups, clock, metrics);
-  }
-
-  private long msSince(long wallMs) {
-    return wallMs < 0 ? -1 : Math.max(0, clock.wallMillis() - wallMs);
-  }
-
-  private <T> long count(Function<ReplicatedPartition, T> view, Predicate<T> condition) {
-    return registry.partitions().stream().map(view).filter(condition).count();
-  }
-
-  private long countLed(Predicate<PartitionImage> condition) {
-    MetadataImage image = metadata.image();
-    long count = 0;
-    for (TopicImage topic : image.topics().byName()) {
-      for (PartitionImage partition : topic.partitions()) {
-        if (partition.leader() == config.quorum().nodeId() && condition.test(partition)) {
-          count++;
-        }
-      }
-    }
-    return count;
-  }
-
-  /** Partitions that this broker leads in the newest image. */
-  long leaderships() {
-    return countLed(partition -> true);
   }
 
   /** Stops all replicas from leading or following. The logs stay open until {@link #closeLogs}. */

@@ -1,0 +1,133 @@
+package io.millrace.server;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.DeferredWakeUps;
+import io.millrace.concurrent.EventLoop;
+import io.millrace.concurrent.HeapBudget;
+import io.millrace.concurrent.ThreadEventLoop;
+import io.millrace.config.DynamicBrokerConfigs;
+import io.millrace.log.LogDirectory;
+import io.millrace.log.LogManager;
+import io.millrace.log.LogManagerConfig;
+import io.millrace.log.LogStorageException;
+import io.millrace.log.ProducerExpiration;
+import io.millrace.log.directory.DirectoryLogManager;
+import io.millrace.log.storage.FileLogStorage;
+import io.millrace.log.storage.FlushTimer;
+import io.millrace.replication.BrokerSettings;
+import io.millrace.replication.TopicSettings;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.metrics.Metric;
+import io.millrace.server.metrics.ServerMetrics;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Opens the log directories of a broker, and starts the threads that serve them. */
+final class LogSetup {
+
+  private LogSetup() {}
+
+  /**
+   * Waits for the disk, and for the recovery after an unclean stop.
+   *
+   * @throws NodeStartException if no directory can be used
+   */
+  static LogManager open(
+      NodeContext node,
+      DataDirectories dataDirectories,
+      TopicSettings settings,
+      BrokerSettings changeable,
+      HeapBudget producers) {
+    NodeConfig config = node.config();
+    Loops loops = node.loops();
+    Clock clock = node.environment().clock();
+    List<Path> directories = dataDirectories.paths();
+    LogManagerConfig logConfig = logConfig(config, settings, changeable, producers);
+    EventLoop scrubber =
+        config.storage().scrubBytesPerSecond() > 0 ? loops.start("scrubber") : null;
+    List<EventLoop> cleaners = new ArrayList<>();
+    int cleanerThreads =
+        config.storage().cleanerEnabled() ? DynamicBrokerConfigs.MAX_CLEANER_THREADS : 0;
+    for (int i = 0; i < cleanerThreads; i++) {
+      cleaners.add(new LazyEventLoop(loops, "cleaner-" + i));
+    }
+    CompletableFuture<LogManager> opened = new CompletableFuture<>();
+    List<LogDirectory> served = new ArrayList<>();
+    for (int i = 0; i < directories.size(); i++) {
+      ThreadEventLoop append =
+          loops.start(
+              "append-" + i, failure -> opened.thenAccept(logs -> logs.appendTaskFailed(failure)));
+      DeferredWakeUps.enableOn(append);
+      if (config.storage().journal().inlineFlushNanos() > 0) {
+        append.allowBorrowing();
+      }
+      List<EventLoop> flush = new ArrayList<>();
+      for (int j = 0; j < LogDirectory.RECOMMENDED_FLUSH_LOOPS; j++) {
+        flush.add(loops.start("flush-" + i + "-" + j));
+      }
+      FileLogStorage files = storage(directories.get(i), directories.size(), node.metrics(), clock);
+      loops.afterStop(files::closeFiles);
+      publishMetrics(files, directories.get(i).toString(), node.metrics());
+      var disk = node.environment().disks().apply(files);
+      served.add(
+          new LogDirectory(
+              disk, append, flush, cleaners, scrubber, loops.startReaders("read-" + i)));
+    }
+    try {
+      LogManager logs =
+          DirectoryLogManager.open(
+              logConfig, served, dataDirectories.unusable(), dataDirectories.anyMissing(), clock);
+      opened.complete(logs);
+      return logs;
+    } catch (LogStorageException e) {
+      throw new NodeStartException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static LogManagerConfig logConfig(
+      NodeConfig config, TopicSettings settings, BrokerSettings changeable, HeapBudget producers) {
+    LogManagerConfig defaults = LogManagerConfig.DEFAULT;
+    return new LogManagerConfig(
+        settings.nodeLogConfig(),
+        defaults.tailCacheBytes(),
+        new ProducerExpiration(
+            () -> changeable.get(DynamicBrokerConfigs.PRODUCER_EXPIRATION_MS),
+            config.storage().producers().checkIntervalMs(),
+            producers),
+        config.storage().retentionCheckIntervalMs(),
+        defaults.checkpointIntervalMs(),
+        config
+            .storage()
+            .cleaner()
+            .withThreads(() -> changeable.get(DynamicBrokerConfigs.CLEANER_THREADS))
+            .withIoMax(() -> changeable.get(DynamicBrokerConfigs.CLEANER_IO_MAX)),
+        config.storage().scrubBytesPerSecond(),
+        config.storage().journal());
+  }
+
+  private static FileLogStorage storage(
+      Path directory, int directories, ServerMetrics metrics, Clock clock) {
+    var flushes =
+        metrics.newHistogram(Metric.DISK_FLUSH_DURATION_SECONDS.with(directory.toString()));
+    try {
+      return FileLogStorage.at(
+          directory,
+          new FlushTimer(clock, flushes::record),
+          FileLogStorage.maxCachedFiles(directories));
+    } catch (IOException e) {
+      throw new NodeStartException(
+          "cannot use data directory " + directory + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static void publishMetrics(FileLogStorage files, String label, ServerMetrics metrics) {
+    metrics.add(
+        out -> {
+          out.accept(Metric.DISK_OPEN_SEGMENTS.with(label).at(files.cachedFiles()));
+          out.accept(Metric.DISK_SEGMENT_REOPENS.with(label).at(files.cacheMisses()));
+        });
+  }
+}

@@ -1,0 +1,46 @@
+package io.millrace.server;
+
+import io.millrace.metadata.publish.MetadataClient;
+import io.millrace.replication.BrokerStanding;
+import io.millrace.replication.ReplicaContext;
+import io.millrace.replication.ReplicationConfig;
+import io.millrace.replication.TopicSettings;
+import io.millrace.server.config.NodeConfig;
+
+/** Connects the replication module to the settings and the metadata of a node. */
+final class ReplicationSetup {
+
+  private ReplicationSetup() {}
+
+  static ReplicaContext context(NodeContext node, MetadataClient metadata, TopicSettings settings) {
+    NodeConfig config = node.config();
+    return new ReplicaContext(
+            config.quorum().nodeId(),
+            node.clock(),
+            replicationConfig(config),
+            settings,
+            metadata::image,
+            metadata::brokerEpoch,
+            () -> standing(metadata),
+            new ControllerIsrProposer(metadata::alterPartition))
+        .withTier(TierSetup.context(node, metadata));
+  }
+
+  private static BrokerStanding standing(MetadataClient metadata) {
+    if (metadata.leaseValid()) {
+      return BrokerStanding.CONFIRMED;
+    }
+    return metadata.isFenced() ? BrokerStanding.FENCED : BrokerStanding.UNCONFIRMED;
+  }
+
+  private static ReplicationConfig replicationConfig(NodeConfig config) {
+    var fetch = config.replication().fetch();
+    return new ReplicationConfig(
+        config.replication().lagTimeMaxMs(),
+        fetch.waitMaxMs(),
+        fetch.sizes().minBytes(),
+        fetch.sizes().partitionMaxBytes(),
+        fetch.sizes().responseMaxBytes(),
+        fetch.backoffMs());
+  }
+}
