@@ -102,10 +102,6 @@ final class ReadGate {
     lock.unlock();
   }
 
-  boolean holdsLock() {
-    return lock.isHeldByCurrentThread();
-  }
-
   /** Whether a call is in progress. Under the lock. */
   boolean isBusy() {
     return caller != null;
