@@ -31,6 +31,7 @@
     <module>bench</module>
     <module>client/shaded</module>
     <module>extensions/testkit</module>
+    <module>system-tests</module>
     <module>bom</module>
   </modules>
 

@@ -42,13 +42,6 @@
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-s3</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.millrace</groupId>
       <artifactId>millrace-connect</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -84,19 +77,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-streams</artifactId>
-      <version>${kafka.version}</version>
-      <scope>test</scope>
-      <!-- The tests keep their state in memory, and the other libraries are here already. -->
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-protocol</artifactId>
       <version>${project.version}</version>
@@ -107,18 +87,6 @@
 
   <build>
     <plugins>
-      <!-- System tests (*IT) with real processes. They run after the unit tests. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <millrace.old-kafka-clients>${project.build.directory}/old-kafka-clients</millrace.old-kafka-clients>
-            <millrace.kafka-tools>${project.build.directory}/kafka-tools</millrace.kafka-tools>
-            <millrace.kafkajs>${project.build.directory}/kafkajs</millrace.kafkajs>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
       <!-- ./millrace runs the jars in target/dist/lib. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -126,169 +94,22 @@
         <configuration>
           <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
         </configuration>
+        <executions>
+          <!-- Running commands and waiting for conditions, for the system tests. -->
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- A five-year-old Java client, for KafkaClientsIT. Not on our class path. -->
-          <execution>
-            <id>old-kafka-clients</id>
-            <phase>process-test-resources</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/old-kafka-clients</outputDirectory>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-clients</artifactId>
-                  <version>2.8.2</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.slf4j</groupId>
-                  <artifactId>slf4j-api</artifactId>
-                  <version>1.7.36</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.github.luben</groupId>
-                  <artifactId>zstd-jni</artifactId>
-                  <version>1.5.7-28</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>at.yawk.lz4</groupId>
-                  <artifactId>lz4-java</artifactId>
-                  <version>1.13.0</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.xerial.snappy</groupId>
-                  <artifactId>snappy-java</artifactId>
-                  <version>1.1.10.12</version>
-                </artifactItem>
-              </artifactItems>
-            </configuration>
-          </execution>
-          <!-- Apache's command-line tools, for GroupsToolIT and KafkaToolsIT. Not on our class path. -->
-          <execution>
-            <id>kafka-tools</id>
-            <phase>process-test-resources</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/kafka-tools</outputDirectory>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-tools</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-clients</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-server-common</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <!-- ConfigCommand loads the definitions of all configs. -->
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-server</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-raft</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-metadata</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-group-coordinator</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-group-coordinator-api</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-share-coordinator</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-transaction-coordinator</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>commons-validator</groupId>
-                  <artifactId>commons-validator</artifactId>
-                  <version>1.10.1</version>
-                </artifactItem>
-                <!-- For StreamsGroupIT. -->
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-streams</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>net.sf.jopt-simple</groupId>
-                  <artifactId>jopt-simple</artifactId>
-                  <version>5.0.4</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-storage</artifactId>
-                  <version>${kafka.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>net.sourceforge.argparse4j</groupId>
-                  <artifactId>argparse4j</artifactId>
-                  <version>0.7.0</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.fasterxml.jackson.core</groupId>
-                  <artifactId>jackson-core</artifactId>
-                  <version>2.21.2</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.fasterxml.jackson.core</groupId>
-                  <artifactId>jackson-databind</artifactId>
-                  <version>2.21.2</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.fasterxml.jackson.core</groupId>
-                  <artifactId>jackson-annotations</artifactId>
-                  <version>2.21</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.fasterxml.jackson.dataformat</groupId>
-                  <artifactId>jackson-dataformat-csv</artifactId>
-                  <version>2.21.2</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.google.re2j</groupId>
-                  <artifactId>re2j</artifactId>
-                  <version>1.8</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.slf4j</groupId>
-                  <artifactId>slf4j-api</artifactId>
-                  <version>1.7.36</version>
-                </artifactItem>
-              </artifactItems>
-            </configuration>
-          </execution>
           <execution>
             <id>dist</id>
             <phase>package</phase>

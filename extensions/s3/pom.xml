@@ -76,7 +76,7 @@
 
   <build>
     <plugins>
-      <!-- SeaweedFS and the faulty proxy, for the tests in tools. -->
+      <!-- SeaweedFS and the faulty proxy, for the system tests. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -50,10 +50,7 @@ class OrderTotalsIT {
     database = Postgres.start();
     cluster =
         GroupClusters.start(directory, 3, Map.of("transaction.state.log.num.partitions", "3"));
-    // The layout of an unpacked archive, where the launcher builds nothing.
-    Files.copy(
-        Path.of("../millrace"), directory.resolve("millrace"), StandardCopyOption.COPY_ATTRIBUTES);
-    Files.createSymbolicLink(directory.resolve("lib"), Path.of("target/dist/lib").toAbsolutePath());
+    Distribution.unpackIn(directory);
     Files.createSymbolicLink(directory.resolve("examples"), EXAMPLES);
     Path maven = Files.createDirectory(directory.resolve(".mvn"));
     Files.writeString(maven.resolve("jvm.config"), "-XX:TieredStopAtLevel=1");

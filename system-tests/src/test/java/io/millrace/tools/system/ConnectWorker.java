@@ -38,7 +38,7 @@ final class ConnectWorker implements AutoCloseable {
                 "-XX:TieredStopAtLevel=1",
                 "-Xmx512m",
                 "-cp",
-                "target/dist/lib/*",
+                Distribution.CLASS_PATH,
                 "io.millrace.tools.Main",
                 "connect",
                 "start",

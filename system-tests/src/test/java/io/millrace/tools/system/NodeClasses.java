@@ -14,11 +14,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class NodeClasses {
 
-  private static final String CLASS_PATH = Path.of("target/dist/lib").toAbsolutePath() + "/*";
-
   /** The options of the JVM. If the trial run has failed, it starts without class data. */
   static final List<String> OPTIONS =
-      List.of("-XX:SharedArchiveFile=" + train(), "-Xlog:cds*=off", "-cp", CLASS_PATH);
+      List.of("-XX:SharedArchiveFile=" + train(), "-Xlog:cds*=off", "-cp", Distribution.CLASS_PATH);
 
   private NodeClasses() {}
 
@@ -33,7 +31,7 @@ final class NodeClasses {
                   "-XX:TieredStopAtLevel=1",
                   "-XX:ArchiveClassesAtExit=" + archive,
                   "-cp",
-                  CLASS_PATH,
+                  Distribution.CLASS_PATH,
                   "io.millrace.tools.Main",
                   "quickstart",
                   "--exit",

@@ -29,7 +29,7 @@ final class LauncherIT {
   void installWhatIsBuilt() throws IOException {
     Path dist = Files.createDirectories(home.resolve("tools/target/dist"));
     Files.copy(Path.of("..", "millrace"), home.resolve("millrace"));
-    Files.createSymbolicLink(dist.resolve("lib"), Path.of("target/dist/lib").toAbsolutePath());
+    Files.createSymbolicLink(dist.resolve("lib"), Distribution.LIB);
     Files.createFile(dist.resolve("built"));
   }
 

@@ -53,12 +53,9 @@ enum BrokerKind {
       return List.of("node", "start", "--config", config.toString());
     }
 
-    /** The layout of an unpacked archive, where the launcher builds nothing. */
     @Override
     void prepare(Path config) throws IOException {
-      Files.copy(Path.of("../millrace"), config.resolveSibling("millrace"));
-      Files.createSymbolicLink(
-          config.resolveSibling("lib"), Path.of("target/dist/lib").toAbsolutePath());
+      Distribution.unpackIn(config.getParent());
     }
   },
 
