@@ -51,6 +51,19 @@
 
     <!-- Two test JVMs at a time, because most tests use one core or wait. -->
     <forkCount>2</forkCount>
+    <!-- The same order on every machine. -->
+    <surefire.runOrder>alphabetical</surefire.runOrder>
+    <failsafe.runOrder>alphabetical</failsafe.runOrder>
+    <!-- A test that is named on the command line is in only one of the modules. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+    <!-- Most tests end before the optimizing compiler would pay off. -->
+    <test.jit.level>1</test.jit.level>
+    <!-- The profiles "thorough" and "coverage" change these. -->
+    <simulation.jit.level>1</simulation.jit.level>
+    <excluded.tags>thorough</excluded.tags>
+    <spotless.check.skip>true</spotless.check.skip>
+    <coverage.agent/>
     <!-- Failsafe does not read skipTests. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
@@ -333,7 +346,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>-ea -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx1g</argLine>
+            <argLine>@{coverage.agent} -ea -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} -Xmx1g</argLine>
             <trimStackTrace>false</trimStackTrace>
             <environmentVariables>
               <!-- Commands must not find the developer's own cluster. -->
@@ -346,7 +359,8 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>-ea -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx1g</argLine>
+            <argLine>@{coverage.agent} -ea -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} -Xmx1g</argLine>
+            <excludedGroups>${excluded.tags}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <environmentVariables>
               <!-- Commands must not find the developer's own cluster. -->
@@ -455,11 +469,86 @@
   </build>
 
   <profiles>
-    <!-- Simulations with many seeds, as in CI. -->
+    <!-- -Dit.test=NAME runs only that system test, whatever its tags are. -->
     <profile>
-      <id>thorough</id>
+      <id>one-system-test</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <skipTests>true</skipTests>
+        <skipITs>false</skipITs>
+        <excluded.tags/>
+      </properties>
+    </profile>
+    <profile>
+      <id>coverage</id>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.16</version>
+            <configuration>
+              <propertyName>coverage.agent</propertyName>
+              <includes>
+                <include>io/millrace/**</include>
+              </includes>
+              <!-- Generated code. -->
+              <excludes>
+                <exclude>**/proto/**</exclude>
+                <exclude>io/millrace/protocol/message/**</exclude>
+              </excludes>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- What CI runs: the formatter's check, Error Prone, simulations with many seeds, and all system tests. -->
+    <profile>
+      <id>thorough</id>
+      <properties>
+        <simulation.jit.level>4</simulation.jit.level>
+        <excluded.tags/>
+        <spotless.check.skip>false</spotless.check.skip>
+      </properties>
+      <build>
+        <plugins>
+          <!-- Error Prone needs the access to the compiler that .mvn/jvm.config grants. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Mixin,picocli.CommandLine.Spec -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:InlineMeSuggester:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:NonOverridingEquals:OFF -Xep:AssignmentExpression:OFF -Xep:ArrayRecordComponent:OFF -Xep:JdkObsolete:OFF -Xep:CanonicalDuration:OFF -Xep:EnumOrdinal:OFF -Xep:BadImport:OFF -Xep:PatternMatchingInstanceof:OFF</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
@@ -489,7 +578,7 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- All checks. -Dquickly turns them off. -->
+    <!-- The checks of every build. -Dquickly turns them off. -->
     <profile>
       <id>gates</id>
       <activation>
@@ -541,40 +630,10 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <fork>true</fork>
               <compilerArgs combine.children="append">
                 <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-requires-transitive-automatic</arg>
                 <arg>-Werror</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Mixin,picocli.CommandLine.Spec -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:InlineMeSuggester:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:NonOverridingEquals:OFF -Xep:AssignmentExpression:OFF -Xep:ArrayRecordComponent:OFF -Xep:JdkObsolete:OFF -Xep:CanonicalDuration:OFF -Xep:EnumOrdinal:OFF -Xep:BadImport:OFF -Xep:PatternMatchingInstanceof:OFF</arg>
-                <!-- A compiler runs for seconds: too short for the optimizing JIT. -->
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseSerialGC</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
               </compilerArgs>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${errorprone.version}</version>
-                </path>
-                <path>
-                  <groupId>com.uber.nullaway</groupId>
-                  <artifactId>nullaway</artifactId>
-                  <version>${nullaway.version}</version>
-                </path>
-              </annotationProcessorPaths>
             </configuration>
           </plugin>
         </plugins>

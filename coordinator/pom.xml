@@ -10,6 +10,10 @@
   <artifactId>millrace-coordinator</artifactId>
   <name>Millrace :: coordinator</name>
 
+  <properties>
+    <test.jit.level>${simulation.jit.level}</test.jit.level>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

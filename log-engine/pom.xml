@@ -13,6 +13,7 @@
   <properties>
     <jmh.version>1.37</jmh.version>
     <jmh.args>LogBenchmark</jmh.args>
+    <test.jit.level>${simulation.jit.level}</test.jit.level>
   </properties>
 
   <dependencies>

@@ -14,6 +14,9 @@
     <proto.sources>${project.build.directory}/generated-sources/protoc</proto.sources>
     <!-- For Javadoc. -->
     <sourcepath>${project.basedir}/src/main/java;${proto.sources}</sourcepath>
+    <!-- The tests of the quorum mostly wait, so they start early and get another JVM. -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
+    <forkCount>3</forkCount>
   </properties>
 
   <dependencies>

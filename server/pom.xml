@@ -10,6 +10,11 @@
   <artifactId>millrace-server</artifactId>
   <name>Millrace :: server</name>
 
+  <properties>
+    <!-- Tests with whole nodes mostly wait. -->
+    <forkCount>3</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
