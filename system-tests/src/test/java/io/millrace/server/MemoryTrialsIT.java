@@ -1,5 +1,7 @@
 package io.millrace.server;
 
+import io.millrace.tools.system.Distribution;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.protocol.ApiKey;
@@ -38,14 +40,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Asks a node with a heap of 128 MB for ten times what its budgets allow. Takes minutes, so it runs
- * only with {@code -Dmillrace.launcher=PATH}, the {@code millrace} script of a built checkout.
- */
-@EnabledIfSystemProperty(named = "millrace.launcher", matches = ".+")
+/** Asks a node with a heap of 128 MB for ten times what its budgets allow. */
 @Timeout(900)
 @NullUnmarked // an unexpected null fails the test
-class MemoryTrialsTest {
+@Tag("thorough")
+class MemoryTrialsIT {
   private static final int PIPELINE = 100;
 
   @TempDir Path directory;
@@ -64,6 +63,7 @@ class MemoryTrialsTest {
             + ports.get(1)
             + "\ncontroller.quorum.voters=1@127.0.0.1:"
             + ports.get(1));
+    Distribution.unpackIn(directory);
     start("128m");
     await(topic("events", 50), 4);
     for (byte type = 0; type < 2; type++) {
@@ -396,7 +396,7 @@ class MemoryTrialsTest {
     }
     var command =
         new ProcessBuilder(
-                System.getProperty("millrace.launcher"), "node", "start", "node.properties")
+                directory.resolve("millrace").toString(), "node", "start", "node.properties")
             .directory(directory.toFile())
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("node.log").toFile());
