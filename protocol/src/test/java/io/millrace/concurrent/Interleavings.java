@@ -43,8 +43,12 @@ public final class Interleavings {
    */
   public static void explore(int invocations, Runnable program) {
     program.run(); // warm-up run, so that class initialization is not explored
-    Lincheck.runConcurrentTest(
-        Math.max(1, invocations * EFFORT * Seeds.all().size() / THOROUGH_SEEDS), program);
+    Lincheck.runConcurrentTest(scaled(invocations), program);
+  }
+
+  /** This run's share of the invocations that the profile {@code thorough} makes. */
+  static int scaled(int invocations) {
+    return Math.max(1, invocations * EFFORT * Seeds.all().size() / THOROUGH_SEEDS);
   }
 
   /** Runs each actor on its own thread and waits for all of them. Throws if one of them failed. */

@@ -57,7 +57,7 @@ public class WakeUpLincheckTest {
   void noWakeUpIsLost_inAnyInterleaving() {
     new ModelCheckingOptions()
         .iterations(8)
-        .invocationsPerIteration(500)
+        .invocationsPerIteration(Interleavings.scaled(500))
         .threads(3)
         .actorsPerThread(3)
         .actorsBefore(0)

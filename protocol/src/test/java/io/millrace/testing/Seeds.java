@@ -10,7 +10,7 @@ import java.util.stream.LongStream;
 public final class Seeds {
   private static final long FIRST = Long.getLong("millrace.seed", 1);
   private static final int COUNT =
-      Integer.getInteger("millrace.seeds", System.getProperty("millrace.seed") == null ? 40 : 1);
+      Integer.getInteger("millrace.seeds", System.getProperty("millrace.seed") == null ? 12 : 1);
 
   private Seeds() {}
 

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import java.util.concurrent.locks.LockSupport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.image.PartitionImage;
@@ -89,7 +90,7 @@ class ClusterTest {
         return;
       }
       assertThat(System.nanoTime()).as("partition is %s", now).isLessThan(deadline);
-      Thread.onSpinWait();
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
     }
   }
 
@@ -169,7 +170,7 @@ class ClusterTest {
         assertThat(System.nanoTime())
             .as("acknowledged up to %s", lastAcknowledged)
             .isLessThan(deadline);
-        Thread.onSpinWait();
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
       }
     }
 

@@ -274,6 +274,7 @@ public final class SimulatedStorage implements LogStorage {
     return new Change(change.position(), part);
   }
 
+  /** Changes the array itself, unless its length must change. */
   private static byte[] apply(byte[] to, Change change) {
     byte[] bytes = change.bytes();
     if (bytes == null) {
@@ -281,8 +282,8 @@ public final class SimulatedStorage implements LogStorage {
       System.arraycopy(to, 0, cut, 0, cut.length);
       return cut;
     }
-    byte[] next = new byte[(int) Math.max(to.length, change.position() + bytes.length)];
-    System.arraycopy(to, 0, next, 0, to.length);
+    int end = (int) change.position() + bytes.length;
+    byte[] next = end <= to.length ? to : Arrays.copyOf(to, end);
     System.arraycopy(bytes, 0, next, (int) change.position(), bytes.length);
     return next;
   }

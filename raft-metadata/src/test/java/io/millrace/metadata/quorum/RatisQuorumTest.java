@@ -1,5 +1,7 @@
 package io.millrace.metadata.quorum;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +25,8 @@ import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** The tests run side by side, so code that one injects into Ratis checks whose voter calls it. */
+@Execution(ExecutionMode.CONCURRENT)
 class RatisQuorumTest {
 
   @TempDir Path directory;
@@ -117,13 +121,15 @@ class RatisQuorumTest {
       voters.startAll();
       int first = voters.awaitLeader();
       voters.put("/a", "1");
+      List<String> followers =
+          List.of(voters.peerId(first % 3 + 1), voters.peerId((first + 1) % 3 + 1));
       AtomicReference<String> mute = new AtomicReference<>("");
       CodeInjectionForTesting.put(
           "RaftServerImpl.requestVote",
           (local, remote, args) -> {
             String voter = String.valueOf(local);
             // The first voter that is asked, other than the old leader, never answers.
-            if ((!voter.startsWith(first + "-") && mute.compareAndSet("", voter))
+            if ((followers.contains(voter) && mute.compareAndSet("", voter))
                 || voter.equals(mute.get())) {
               throw new IllegalStateException("mute");
             }
@@ -225,10 +231,14 @@ class RatisQuorumTest {
       }
       voters.start(2);
       TestVoters.await("the observer", () -> !leader.status().observers().isEmpty());
+      String observer = voters.peerId(2);
       CodeInjectionForTesting.put(
           install,
           (local, remote, arguments) -> {
-            throw new UncheckedIOException(new IOException("no space left"));
+            if (observer.equals(String.valueOf(local))) {
+throw new UncheckedIOException(new IOException("no space left"));
+}
+return true;
           });
 
       // when

@@ -153,6 +153,11 @@ final class TestVoters implements AutoCloseable, VoterDirectory {
     return Objects.requireNonNull(running.get(nodeId), () -> "voter " + nodeId + " does not run");
   }
 
+  /** The name by which Ratis knows a running voter. */
+  String peerId(int nodeId) {
+    return Voters.peerId(voter(nodeId).voterStatus().getSelf()).toString();
+  }
+
   /** Stops a voter cleanly: the others reach it until it has stopped. */
   void stop(int nodeId) {
     RatisQuorum quorum = running.get(nodeId);
