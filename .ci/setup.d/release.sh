@@ -2,8 +2,13 @@
 # Builds the latest release for RollingUpgradeIT. A shallow clone does not have it, and skips that test.
 release=42c2daba
 if git cat-file -e "$release^{commit}" 2>/dev/null; then
-  release_dir=$(mktemp -d)
-  git archive "$release" | tar -x -C "$release_dir"
-  (cd "$release_dir" && mvn -q -T 2 -Dquickly -DskipTests -pl tools -am package)
-  maven_options+=("-Dmillrace.release-lib=$release_dir/tools/target/dist/lib")
+  release_lib=${XDG_CACHE_HOME:-$HOME/.cache}/millrace/release-$release
+  if [ ! -d "$release_lib" ]; then
+    mkdir -p "$release_lib.build"
+    git archive "$release" | tar -x -C "$release_lib.build"
+    (cd "$release_lib.build" && mvn -q -T 2 -Dquickly -DskipTests -pl tools -am package)
+    mv "$release_lib.build/tools/target/dist/lib" "$release_lib"
+    rm -r "$release_lib.build"
+  fi
+  maven_options+=("-Dmillrace.release-lib=$release_lib")
 fi

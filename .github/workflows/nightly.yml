@@ -1,6 +1,6 @@
 name: Nightly
 
-# CI uses fixed seeds, so that its result repeats. These jobs search for new failures.
+# CI uses fixed seeds, so that its result repeats. These jobs search for new failures, and for code that no test reaches.
 on:
   schedule:
     - cron: "17 2 * * *"
@@ -21,9 +21,37 @@ jobs:
           java-version: 17
           cache: maven
       - run: >
-          mvn test -Dquickly -Dsurefire.failIfNoSpecifiedTests=false
+          mvn test
           -Dtest='*SimulationTest,*PropertyTest,QuorumFaultsTest'
           -Dmillrace.seed=${{ github.run_number }}000 -Dmillrace.seeds=1000
+
+  lifetime:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: mvn verify -Dit.test=LifetimeIT -Dmillrace.lives=${{ github.run_number }}00-${{ github.run_number }}99
+
+  coverage:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: mvn verify -Pcoverage
+      - uses: actions/upload-artifact@v4
+        with:
+          name: coverage
+          path: system-tests/target/site/jacoco-aggregate
 
   fuzz:
     runs-on: ubuntu-24.04
@@ -35,7 +63,7 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
-      - run: mvn test -Dquickly -Dsurefire.failIfNoSpecifiedTests=false -Dtest='*FuzzTest' -Dmillrace.fuzz=60
+      - run: mvn test -Dtest='*FuzzTest' -Dmillrace.fuzz=60
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
