@@ -1,7 +1,5 @@
 package io.millrace.metadata.quorum;
 
-import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.junit.jupiter.api.parallel.Execution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,6 +22,8 @@ import java.util.stream.IntStream;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The tests run side by side, so code that one injects into Ratis checks whose voter calls it. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -236,9 +236,9 @@ class RatisQuorumTest {
           install,
           (local, remote, arguments) -> {
             if (observer.equals(String.valueOf(local))) {
-throw new UncheckedIOException(new IOException("no space left"));
-}
-return true;
+              throw new UncheckedIOException(new IOException("no space left"));
+            }
+            return true;
           });
 
       // when

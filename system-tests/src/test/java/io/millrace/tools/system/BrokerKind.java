@@ -1,7 +1,6 @@
 package io.millrace.tools.system;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +54,7 @@ enum BrokerKind {
 
     @Override
     void prepare(Path config) throws IOException {
-      Distribution.unpackIn(config.getParent());
+      Distribution.unpackIn(config.resolveSibling("."));
     }
   },
 
