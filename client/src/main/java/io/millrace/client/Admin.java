@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.acl.Acl;
 import io.millrace.protocol.acl.AclFilter;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Administers a cluster: topics, configs, consumer groups. Calls are retried after temporary
@@ -447,6 +449,20 @@ public interface Admin extends AutoCloseable {
    * is none. Fetches a few records from each partition.
    */
   Map<TopicPartition, CompletableFuture<Long>> recordTimestamps(Map<TopicPartition, Long> offsets);
+
+  /**
+   * Like {@link #recordTimestamps}, but for several offsets of each partition, and without fetching
+   * records, so that Describe on the topic is enough. The result leaves out offsets whose record
+   * has no timestamp. If a batch spans at most a second, all its records get the time of the first.
+   * Fails with {@code UNSUPPORTED_VERSION} on Kafka and on Millrace up to 1.0.0.
+   */
+  default Map<TopicPartition, CompletableFuture<Map<Long, Long>>> recordTimes(
+      Map<TopicPartition, Set<Long>> offsets) {
+    var reason =
+        new MillraceException(ErrorCode.UNSUPPORTED_VERSION, "recordTimes is not implemented");
+    return offsets.keySet().stream()
+        .collect(Collectors.toMap(one -> one, one -> CompletableFuture.failedFuture(reason)));
+  }
 
   /**
    * Reads a few records at or after an offset in each partition, without a consumer. A result has

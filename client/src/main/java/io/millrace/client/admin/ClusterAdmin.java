@@ -519,6 +519,12 @@ public final class ClusterAdmin implements Admin {
   }
 
   @Override
+  public Map<TopicPartition, CompletableFuture<Map<Long, Long>>> recordTimes(
+      Map<TopicPartition, Set<Long>> offsets) {
+    return counted(RecordTimeLookup.find(cluster, offsets, timeoutNanos));
+  }
+
+  @Override
   public Map<TopicPartition, CompletableFuture<List<ConsumerRecord<byte[], byte[]>>>> readRecords(
       Map<TopicPartition, Long> offsets, int maxRecords) {
     if (maxRecords < 1) {

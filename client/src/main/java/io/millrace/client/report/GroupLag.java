@@ -5,7 +5,6 @@ import io.millrace.client.GroupDescription;
 import io.millrace.client.GroupMember;
 import io.millrace.client.OffsetAndMetadata;
 import io.millrace.client.TopicPartition;
-import io.millrace.concurrent.Futures;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +48,7 @@ public record GroupLag(Map<String, List<Row>> rows, Set<String> missingTopics) {
   /**
    * Totals of the partitions with a known lag.
    *
+   * @param lagMillis null unless the age is known for all partitions
    * @param uncommitted the partitions that have records, but no committed offset
    * @param unknown the partitions whose lag is unknown
    */
@@ -71,7 +71,8 @@ public record GroupLag(Map<String, List<Row>> rows, Set<String> missingTopics) {
           oldest = oldest == null ? millis : Math.max(oldest, millis);
         }
       }
-      return new Total(lag, oldest, uncommitted, unknown);
+      boolean allAges = rows.stream().allMatch(row -> row.lagMillis() != null);
+      return new Total(lag, allAges ? oldest : null, uncommitted, unknown);
     }
   }
 
@@ -97,12 +98,31 @@ public record GroupLag(Map<String, List<Row>> rows, Set<String> missingTopics) {
                             nowMillis)));
   }
 
-  /** Reads all groups with one request of each kind, and one more per group for the times. */
+  /** Reads the lag in records and in time. The number of requests does not grow with the groups. */
   public static CompletableFuture<GroupLag> read(
       Admin admin,
       Collection<GroupDescription> groups,
       Map<String, Map<TopicPartition, OffsetAndMetadata>> committed,
       LongSupplier nowMillis) {
+    return withoutAges(admin, groups, committed).thenCompose(lag -> lag.withAges(admin, nowMillis));
+  }
+
+  /** Looks up the ages of the first unread records. */
+  public CompletableFuture<GroupLag> withAges(Admin admin, LongSupplier nowMillis) {
+    return UnreadAges.read(admin, rows.values(), nowMillis)
+        .thenApply(
+            ages -> {
+              Map<String, List<Row>> aged = new TreeMap<>(rows);
+              aged.replaceAll((group, each) -> each.stream().map(ages::addTo).toList());
+              return new GroupLag(aged, missingTopics);
+            });
+  }
+
+  /** Reads only the lag in records, which brokers answer from memory. */
+  public static CompletableFuture<GroupLag> withoutAges(
+      Admin admin,
+      Collection<GroupDescription> groups,
+      Map<String, Map<TopicPartition, OffsetAndMetadata>> committed) {
     List<GroupPositions> all =
         groups.stream()
             .map(
@@ -112,25 +132,18 @@ public record GroupLag(Map<String, List<Row>> rows, Set<String> missingTopics) {
     Set<String> topics = new TreeSet<>();
     all.forEach(group -> topics.addAll(group.topics()));
     return Topics.partitionCounts(admin, topics)
-        .thenCompose(counts -> readLogs(admin, all, counts, nowMillis));
+        .thenCompose(counts -> readLogs(admin, all, counts));
   }
 
   private static CompletableFuture<GroupLag> readLogs(
-      Admin admin,
-      List<GroupPositions> groups,
-      Map<String, Integer> counts,
-      LongSupplier nowMillis) {
+      Admin admin, List<GroupPositions> groups, Map<String, Integer> counts) {
     Set<TopicPartition> partitions = new TreeSet<>();
     groups.forEach(group -> partitions.addAll(group.partitions(counts)));
     return PartitionOffsets.read(admin, Topics.existing(partitions, counts))
-        .thenCompose(
-            logs -> Futures.all(groups, group -> group.rows(admin, counts, logs, nowMillis)))
         .thenApply(
-            rows -> {
+            logs -> {
               Map<String, List<Row>> byGroup = new TreeMap<>();
-              for (int i = 0; i < groups.size(); i++) {
-                byGroup.put(groups.get(i).id(), rows.get(i));
-              }
+              groups.forEach(group -> byGroup.put(group.id(), group.rows(counts, logs)));
               return new GroupLag(byGroup, Topics.missing(counts));
             });
   }

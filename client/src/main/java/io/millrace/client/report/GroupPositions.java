@@ -1,6 +1,5 @@
 package io.millrace.client.report;
 
-import io.millrace.client.Admin;
 import io.millrace.client.GroupDescription;
 import io.millrace.client.GroupMember;
 import io.millrace.client.OffsetAndMetadata;
@@ -11,8 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -58,49 +55,15 @@ final class GroupPositions {
     return partitions;
   }
 
-  CompletableFuture<List<GroupLag.Row>> rows(
-      Admin admin,
-      Map<String, Integer> counts,
-      Map<TopicPartition, PartitionOffsets> logs,
-      LongSupplier nowMillis) {
-    Set<TopicPartition> partitions = partitions(counts);
-    Map<TopicPartition, PartitionOffsets> offsets = new HashMap<>();
-    Map<TopicPartition, Long> unread = new HashMap<>();
-    for (TopicPartition partition : partitions) {
-      PartitionOffsets log = logs.get(partition);
-      if (log != null) {
-        PartitionOffsets now = log.withCommitted(committed.get(partition));
-        offsets.put(partition, now);
-        if (now.firstUnread() < now.end()) {
-          unread.put(partition, now.firstUnread());
-        }
-      }
-    }
-    Map<TopicPartition, CompletableFuture<Long>> written =
-        unread.isEmpty() ? Map.of() : admin.recordTimestamps(unread);
-    return PartialAnswers.of(written)
-        .thenApply(
-            times ->
-                partitions.stream()
-                    .map(one -> row(one, offsets.get(one), times.getOrDefault(one, -1L), nowMillis))
-                    .toList());
+  /** Only partitions without unread records have an age yet. */
+  List<GroupLag.Row> rows(Map<String, Integer> counts, Map<TopicPartition, PartitionOffsets> logs) {
+    return partitions(counts).stream().map(one -> row(one, logs.get(one))).toList();
   }
 
-  /**
-   * @param written the time of the first unread record; -1 if it is unknown
-   */
-  private GroupLag.Row row(
-      TopicPartition partition,
-      @Nullable PartitionOffsets offsets,
-      long written,
-      LongSupplier nowMillis) {
-    Long age = null;
-    if (offsets != null && offsets.firstUnread() >= offsets.end()) {
-      age = 0L;
-    } else if (written >= 0) {
-      age = Math.max(0, nowMillis.getAsLong() - written);
-    }
-    return new GroupLag.Row(
-        partition, committed.get(partition), offsets, age, readers.get(partition));
+  private GroupLag.Row row(TopicPartition partition, @Nullable PartitionOffsets log) {
+    OffsetAndMetadata commit = committed.get(partition);
+    PartitionOffsets offsets = log == null ? null : log.withCommitted(commit);
+    Long age = offsets != null && offsets.firstUnread() >= offsets.end() ? 0L : null;
+    return new GroupLag.Row(partition, commit, offsets, age, readers.get(partition));
   }
 }

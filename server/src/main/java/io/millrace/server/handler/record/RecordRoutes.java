@@ -6,6 +6,7 @@ import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.message.DeleteRecordsRequest;
 import io.millrace.protocol.message.DescribeProducersRequest;
+import io.millrace.protocol.message.DescribeRecordTimesRequest;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.ListOffsetsRequest;
 import io.millrace.protocol.message.OffsetForLeaderEpochRequest;
@@ -108,6 +109,10 @@ public final class RecordRoutes {
             FetchRequest.class,
             new FetchHandler(partitions, sessions, clock, config.maxFetchBytes(), reads)),
         Route.of(ApiKey.LIST_OFFSETS, ListOffsetsRequest.class, new ListOffsetsHandler(partitions)),
+        Route.of(
+            ApiKey.DESCRIBE_RECORD_TIMES,
+            DescribeRecordTimesRequest.class,
+            new DescribeRecordTimesHandler(partitions, new RecordTimeReader(clock, reads))),
         Route.of(
             ApiKey.DELETE_RECORDS,
             DeleteRecordsRequest.class,
