@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.health.HealthReport;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.acl.Acl;
@@ -259,6 +260,14 @@ public interface Admin extends AutoCloseable {
   default Map<Integer, CompletableFuture<List<PartitionTiers>>> describeTiers(
       String topic, Collection<Integer> brokers) {
     throw new UnsupportedOperationException("describeTiers");
+  }
+
+  /**
+   * What is wrong with the cluster, and what could not be checked. It needs Describe on the
+   * cluster, and works without a quorum. Only Millrace brokers after 1.0.0 answer.
+   */
+  default CompletableFuture<HealthReport> describeHealth() {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("describeHealth"));
   }
 
   /** Asks each of these brokers how full its memory budgets are. Only Millrace brokers answer. */

@@ -6,6 +6,7 @@ import io.millrace.server.metrics.HeapBudgets;
 import io.millrace.server.storage.ClusterStore;
 import io.millrace.server.storage.GroupProgress;
 import io.millrace.server.storage.LedPartitions;
+import io.millrace.server.storage.StorageFindings;
 import io.millrace.server.storage.StorageMetrics;
 import io.millrace.server.storage.StorageRoutes;
 import io.millrace.server.storage.StorageUpkeep;
@@ -53,6 +54,7 @@ final class BackupService implements NodeService {
           requireNonNull(context.remoteStorage()).cache(),
           broker.registry());
 
+      context.health().add("its uploads", new StorageFindings(led, upkeep::failures));
       upkeep.start(context.config(), groups, led, context.metrics());
     }
   }

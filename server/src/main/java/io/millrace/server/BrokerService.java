@@ -56,6 +56,7 @@ final class BrokerService implements NodeService {
             settings);
     runtime.publishMetrics(context.metrics());
     NettyServer server = listeners.server();
+    context.budgets(server.budgets());
     metadata.addListener(SlowBrokerWatch.disconnectWhenDiskHangs(context.nodeId(), server));
     context.broker(
         new BrokerAccess(

@@ -5,13 +5,17 @@ import io.millrace.metadata.image.MetadataImage;
 import io.millrace.server.clock.CheckedClock;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.QuorumConfig;
+import io.millrace.server.health.HealthMonitor;
+import io.millrace.server.health.NodeFindings;
 import io.millrace.server.identity.AuditLog;
+import io.millrace.server.metrics.HeapBudgets;
 import io.millrace.server.metrics.Metric;
 import io.millrace.server.metrics.ServerMetrics;
 import io.millrace.server.peer.NodeReports;
 import io.millrace.store.RemoteStorage;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +34,7 @@ public final class NodeContext {
   private final long beganNanos;
   private final AuditLog auditLog;
   private final Loops loops;
+  private final NodeFindings health;
   private final ServerMetrics metrics = new ServerMetrics();
   private final SplittableRandom random = new SplittableRandom(new SecureRandom().nextLong());
   private final CompletableFuture<Node> started = new CompletableFuture<>();
@@ -37,6 +42,8 @@ public final class NodeContext {
   private volatile NodeConfig config;
   private volatile Supplier<MetadataImage> image = () -> MetadataImage.EMPTY;
   private volatile @Nullable BrokerAccess broker;
+  private volatile @Nullable HeapBudgets budgets;
+  private volatile @Nullable HealthMonitor monitor;
   private volatile @Nullable RemoteStorage remoteStorage;
   private volatile @Nullable String consoleUrl;
 
@@ -51,6 +58,7 @@ public final class NodeContext {
     this.beganNanos = clock.monotonicNanos();
     this.auditLog = new AuditLog(clock);
     this.loops = new Loops(config.quorum().nodeId(), clock);
+    this.health = new NodeFindings(config.quorum().nodeId(), clock);
     metrics.add(Metric.FAILED_TASKS, "failed-tasks", loops::failedTasks);
   }
 
@@ -116,6 +124,29 @@ public final class NodeContext {
 
   void remoteStorage(RemoteStorage opened) {
     remoteStorage = opened;
+  }
+
+  /** The memory budgets. They exist when {@link #broker} is present. */
+  public HeapBudgets budgets() {
+    return Objects.requireNonNull(budgets);
+  }
+
+  void budgets(HeapBudgets created) {
+    budgets = created;
+  }
+
+  /** Where a service adds its health checks. */
+  public NodeFindings health() {
+    return health;
+  }
+
+  /** The health of the cluster. It exists when the node is {@link #running}. */
+  public HealthMonitor monitor() {
+    return Objects.requireNonNull(monitor);
+  }
+
+  void monitor(HealthMonitor created) {
+    monitor = created;
   }
 
   public NodeReports reports() {

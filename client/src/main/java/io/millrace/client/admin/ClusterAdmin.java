@@ -52,6 +52,8 @@ import io.millrace.client.cluster.OffsetLookup;
 import io.millrace.client.cluster.TopicDescriber;
 import io.millrace.client.network.Failures;
 import io.millrace.concurrent.Timeouts;
+import io.millrace.health.HealthMessages;
+import io.millrace.health.HealthReport;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.acl.Acl;
@@ -59,6 +61,8 @@ import io.millrace.protocol.acl.AclFilter;
 import io.millrace.protocol.message.DescribeClusterRequest;
 import io.millrace.protocol.message.DescribeClusterResponse;
 import io.millrace.protocol.message.DescribeClusterResponse.DescribeClusterBroker;
+import io.millrace.protocol.message.DescribeHealthRequest;
+import io.millrace.protocol.message.DescribeHealthResponse;
 import io.millrace.protocol.message.DescribeQuorumRequest;
 import io.millrace.protocol.message.DescribeQuorumResponse;
 import io.millrace.protocol.message.ResponseMessage;
@@ -339,6 +343,14 @@ public final class ClusterAdmin implements Admin {
   public Map<Integer, CompletableFuture<List<PartitionTiers>>> describeTiers(
       String topic, Collection<Integer> brokers) {
     return counted(TierLookup.describe(cluster, topic, brokers, timeoutNanos));
+  }
+
+  @Override
+  public CompletableFuture<HealthReport> describeHealth() {
+    return counted(
+        new PrivateCalls(cluster, timeoutNanos)
+            .askAny(new DescribeHealthRequest(false), DescribeHealthResponse.class)
+            .thenApply(HealthMessages::read));
   }
 
   @Override

@@ -6,15 +6,22 @@ import io.millrace.client.ClusterDescription;
 import io.millrace.client.PartitionDescription;
 import io.millrace.client.QuorumDescription;
 import io.millrace.client.TopicDescription;
+import io.millrace.health.Check;
+import io.millrace.health.HealthReport;
+import io.millrace.health.Phrases;
+import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Whether a cluster is healthy, and what is wrong.
+ * The nodes, disks and partitions of a cluster. {@link Admin#describeHealth} judges these and
+ * everything else.
  *
  * @param loads by broker; one without replicas is absent
  * @param underReplicated partitions with a leader, but with fewer in-sync replicas than their
@@ -45,7 +52,13 @@ public record ClusterHealth(
   }
 
   /** Something that is wrong, and what to do about it. */
-  public record Problem(String summary, String advice) {}
+  public record Problem(String summary, String advice) {
+    public static List<Problem> of(HealthReport report) {
+      return report.withoutNotices().diagnoses().stream()
+          .map(one -> new Problem(Phrases.capitalized(one.summary()), one.explanation()))
+          .toList();
+    }
+  }
 
   public static CompletableFuture<ClusterHealth> read(Admin admin) {
     // List the moves only when they matter: the broker logs a refusal if this user may not.
@@ -128,53 +141,24 @@ public record ClusterHealth(
 
   /** One problem for each broker that is much slower than its peers. */
   public static List<Problem> slowBrokers(List<BrokerInfo> brokers) {
-    return brokers.stream()
-        .filter(broker -> broker.slowReason() != null)
-        .map(
-            broker ->
-                new Problem(
-                    "Broker " + broker.id() + " is slow: " + broker.slowReason(),
-                    "Check its machine. It gets its work back when it has recovered."))
+    return ObservedHealth.of(brokers, null, List.of(), Map.of(), Map.of()).findings().stream()
+        .filter(one -> one.is(Check.BROKER_SLOW))
+        .map(one -> new Problem(one.cause(), one.kind().advice()))
         .toList();
   }
 
-  /** What is wrong, with causes before their effects. */
+  /** The faults that these values show, with causes before their effects. */
   public List<Problem> problems() {
-    List<Problem> problems = new ArrayList<>();
-    for (QuorumDescription.Replica voter : quorum.voters()) {
-      if (!quorum.isAlive(voter)) {
-        problems.add(
-            new Problem(
-                "Voter " + voter.id() + " does not answer",
-                "Start the node. If it is lost: millrace quorum replace "
-                    + voter.id()
-                    + " NEW-ID"));
-      }
-    }
-    for (BrokerInfo broker : cluster.brokers()) {
-      if (broker.fenced()) {
-        problems.add(
-            new Problem(
-                "Broker " + broker.id() + " is " + broker.state(),
-                "Start the node. If it is lost: millrace broker drain " + broker.id()));
-      }
-    }
-    problems.addAll(slowBrokers(cluster.brokers()));
-    disks
-        .advice()
-        .forEach(advice -> problems.add(new Problem("A log directory is out of service", advice)));
-    if (!leaderless.isEmpty()) {
-      problems.add(
-          new Problem(
-              "Partitions without a leader: " + leaderless.size(),
-              "They cannot be read or written. Start a broker that was in sync."));
-    }
-    if (!underReplicated.isEmpty()) {
-      problems.add(
-          new Problem(
-              "Under-replicated partitions: " + underReplicated.size(),
-              "Wait until their replicas have caught up before you stop another broker."));
-    }
-    return problems;
+    Map<String, List<PartitionDescription>> byTopic =
+        Stream.concat(leaderless.stream(), underReplicated.stream())
+            .collect(
+                Collectors.groupingBy(
+                    Troubled::topic, Collectors.mapping(Troubled::partition, Collectors.toList())));
+    List<TopicDescription> troubled = new ArrayList<>();
+    byTopic.forEach(
+        (name, some) -> troubled.add(new TopicDescription(name, Uuid.ZERO, false, some)));
+    return Problem.of(
+        ObservedHealth.of(cluster.brokers(), quorum, troubled, Map.of(), disks.byBroker())
+            .only(one -> one.kind().isFault()));
   }
 }

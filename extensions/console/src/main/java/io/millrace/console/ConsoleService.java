@@ -10,7 +10,6 @@ import io.millrace.console.http.HttpServer;
 import io.millrace.console.http.Request;
 import io.millrace.console.http.Response;
 import io.millrace.console.monitor.BrokerHistory;
-import io.millrace.console.monitor.ClusterState;
 import io.millrace.console.monitor.Probes;
 import io.millrace.console.monitor.RecentPast;
 import io.millrace.console.monitor.Scrapes;
@@ -159,12 +158,11 @@ final class ConsoleService implements NodeService {
   private CompletableFuture<Response> answer(Request request) {
     if (dispatcher == null) {
       Authentication authentication = new Authentication(context, cluster, listener);
-      ClusterState state = new ClusterState(context.clock());
       Routes.Parts parts =
           new Routes.Parts(
               authentication,
-              new Probes(context, state),
-              new Scrapes(context, cluster, state, config.maxSeries()),
+              new Probes(context),
+              new Scrapes(context, cluster, config.maxSeries()),
               new RecentPast(cluster, context.clock()));
       dispatcher =
           new Dispatcher(

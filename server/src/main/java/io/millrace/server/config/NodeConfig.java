@@ -109,6 +109,7 @@ public record NodeConfig(
     keys.add(AuthorityConfig.DIRECTORY);
     keys.addAll(NetworkConfig.keys());
     keys.addAll(HttpConfig.keys());
+    keys.addAll(HealthConfig.keys());
     keys.addAll(StorageConfig.keys());
     keys.addAll(RemoteStorageConfig.keys());
     keys.addAll(SaslConfig.keys());

@@ -1,9 +1,11 @@
 package io.millrace.server.measure;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.Futures;
 import io.millrace.concurrent.HeapBudget;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.message.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition;
 import io.millrace.protocol.message.ListGroupsRequest;
 import io.millrace.protocol.message.ListGroupsResponse;
 import io.millrace.protocol.message.ListGroupsResponse.ListedGroup;
@@ -13,22 +15,18 @@ import io.millrace.protocol.message.OffsetFetchResponse.OffsetFetchResponseGroup
 import io.millrace.server.coordinator.group.GroupCoordinator;
 import io.millrace.server.coordinator.group.record.GroupType;
 import io.millrace.server.handler.shareadmin.PartitionLeaders;
-import io.millrace.server.metrics.Metric;
-import io.millrace.server.metrics.Metric.Sample;
 import io.millrace.server.peer.BrokerDialer;
-import io.millrace.server.peer.PartitionEnds;
-import io.millrace.server.peer.PartitionEnds.Asked;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GroupLags {
   private static final Logger LOG = LoggerFactory.getLogger(GroupLags.class);
-  private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(2);
+
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(4);
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(4);
 
@@ -52,16 +50,16 @@ public final class GroupLags {
   private static final short OFFSET_FETCH_VERSION = 8;
 
   /**
-   * @param records the sum of all lags, also of those without a sample
-   * @param dropped the number of samples over the limit
+   * @param records the sum of all lags, also of those that were dropped
+   * @param dropped the number of backlogs over the limit
    */
   public record Lags(
-      List<Sample> samples, long records, long queueDepth, int dropped, boolean complete) {}
+      List<Backlog> backlogs, long records, long queueDepth, int dropped, boolean complete) {}
 
   private final GroupCoordinator groups;
   private final PartitionLeaders queues;
   private final HeapBudget queueMemory;
-  private final PartitionEnds leaders;
+  private final BrokerDialer brokers;
   private final Clock clock;
   private @Nullable Lags last;
   private long staleNanos;
@@ -75,35 +73,37 @@ public final class GroupLags {
     this.groups = groups;
     this.queues = queues;
     this.queueMemory = queueMemory;
-    this.leaders = new PartitionEnds(brokers, LEADER_TIMEOUT);
+    this.brokers = brokers;
     this.clock = clock;
   }
 
-  public synchronized Lags get(int maxSamples) {
+  public synchronized Lags get(int maxBacklogs) {
     long began = clock.monotonicNanos();
     if (last == null || began - staleNanos >= 0) {
-      last = new Round(began + TIMEOUT_NANOS, maxSamples).run();
-      staleNanos = began + Math.max(FRESH_NANOS, REST_FACTOR * (clock.monotonicNanos() - began));
+      last = new Round(began + TIMEOUT_NANOS, maxBacklogs).run();
+      long tookNanos = Math.min(TIMEOUT_NANOS, clock.monotonicNanos() - began);
+      staleNanos = began + Math.max(FRESH_NANOS, REST_FACTOR * tookNanos);
     }
     return last;
   }
 
   private final class Round {
     private final long deadlineNanos;
-    private final int maxSamples;
-    private final List<Sample> samples = new ArrayList<>();
+    private final int maxBacklogs;
+    private final List<Backlog> backlogs = new ArrayList<>();
+    private final UnreadRecords unread = new UnreadRecords(brokers, clock);
 
-    /** -1 where the leader did not answer. */
-    private final Map<Asked, Long> ends = new HashMap<>();
+    /** The groups that read whole topics, unlike those that only store offsets. */
+    private final Set<String> subscribers = new HashSet<>();
 
     private long records;
     private long queueDepth;
     private int dropped;
     private boolean complete = true;
 
-    Round(long deadlineNanos, int maxSamples) {
+    Round(long deadlineNanos, int maxBacklogs) {
       this.deadlineNanos = deadlineNanos;
-      this.maxSamples = maxSamples;
+      this.maxBacklogs = maxBacklogs;
     }
 
     Lags run() {
@@ -115,6 +115,9 @@ public final class GroupLags {
         for (ListedGroup group : listed.groups()) {
           (group.groupType().equalsIgnoreCase(GroupType.SHARE.wireName()) ? shares : consumers)
               .add(group.groupId());
+          if (!group.protocolType().isEmpty()) {
+            subscribers.add(group.groupId());
+          }
         }
         for (int i = 0; i < consumers.size(); i += GROUPS_AT_ONCE) {
           measureConsumers(consumers.subList(i, Math.min(consumers.size(), i + GROUPS_AT_ONCE)));
@@ -124,7 +127,7 @@ public final class GroupLags {
         LOG.debug("cannot measure the lag of all groups", e);
         complete = false;
       }
-      return new Lags(samples, records, queueDepth, dropped, complete);
+      return new Lags(backlogs, records, queueDepth, dropped, complete);
     }
 
     private void measureConsumers(List<String> ids) {
@@ -137,37 +140,43 @@ public final class GroupLags {
               .build();
       List<OffsetFetchResponseGroup> committed =
           await(groups.fetchOffsets(OFFSET_FETCH_VERSION, request)).groups();
-      Set<Asked> missing =
-          committed.stream()
-              .flatMap(group -> group.topics().stream())
-              .flatMap(
-                  topic ->
-                      topic.partitions().stream()
-                          .map(one -> new Asked(topic.name(), one.partitionIndex())))
-              .filter(one -> !ends.containsKey(one))
-              .collect(Collectors.toSet());
-      missing.forEach(one -> ends.put(one, -1L));
-      ends.putAll(await(leaders.of(missing, PartitionEnds.LATEST)));
-      committed.forEach(this::addLags);
-    }
-
-    private void addLags(OffsetFetchResponseGroup group) {
-      complete &= group.errorCode() == 0;
-      for (var topic : group.topics()) {
-        long lag = 0;
-        boolean known = true;
-        for (var partition : topic.partitions()) {
-          long end = ends.getOrDefault(new Asked(topic.name(), partition.partitionIndex()), -1L);
-          known &= end >= 0;
-          lag +=
-              partition.committedOffset() < 0 ? 0 : Math.max(0, end - partition.committedOffset());
-        }
-        complete &= known;
-        if (known) {
-          records += lag;
-          add(Metric.GROUP_LAG_RECORDS.with(group.groupId(), topic.name()).at(lag));
+      var subscribed =
+          await(Futures.all(committed, group -> groups.subscribedTopics(group.groupId())));
+      List<UnreadRecords.Progress> all = new ArrayList<>();
+      for (int i = 0; i < committed.size(); i++) {
+        if (committed.get(i).errorCode() == 0 && subscribed.get(i).isPresent()) {
+          all.addAll(progress(committed.get(i), subscribed.get(i).orElseThrow()));
+        } else {
+          complete = false;
         }
       }
+      List<Backlog> measured = await(unread.measure(all));
+      complete &= measured.size() == all.size();
+      measured.forEach(this::add);
+    }
+
+    /** Includes partitions without a commit, because a consumer can hang on its first record. */
+    private List<UnreadRecords.Progress> progress(
+        OffsetFetchResponseGroup group, Set<String> subscribed) {
+      Map<String, Map<Integer, Long>> byTopic = new TreeMap<>();
+      subscribed.forEach(topic -> byTopic.put(topic, new HashMap<>()));
+      for (var topic : group.topics()) {
+        Map<Integer, Long> offsets =
+            byTopic.computeIfAbsent(topic.name(), first -> new HashMap<>());
+        topic.partitions().forEach(one -> offsets.put(one.partitionIndex(), one.committedOffset()));
+      }
+      List<UnreadRecords.Progress> all = new ArrayList<>();
+      byTopic.forEach(
+          (name, offsets) -> {
+            TopicImage topic = brokers.image().get().topics().topic(name);
+            if (topic != null) {
+              if (subscribers.contains(group.groupId())) {
+                topic.partitions().forEach(one -> offsets.putIfAbsent(one.partition(), -1L));
+              }
+              all.add(new UnreadRecords.Progress(group.groupId(), name, offsets));
+            }
+          });
+      return all;
     }
 
     private void measureQueues(String group) {
@@ -187,22 +196,37 @@ public final class GroupLags {
           complete = false;
           continue;
         }
-        long now = clock.wallMillis();
-        long depth = partitions.stream().mapToLong(one -> Math.max(0, one.lag())).sum();
-        long oldest =
-            partitions.stream()
-                .mapToLong(one -> one.oldestTimestamp())
-                .filter(time -> time > 0)
-                .reduce(now, Math::min);
-        queueDepth += depth;
-        add(Metric.QUEUE_DEPTH_RECORDS.with(group, topic.name()).at(depth));
-        add(Metric.QUEUE_OLDEST_AGE_SECONDS.with(group, topic.name()).at(now - oldest));
+        partitions.stream()
+            .map(one -> backlog(group, topic.name(), one))
+            .reduce(Backlog::plus)
+            .ifPresent(this::add);
       }
     }
 
-    private void add(Sample sample) {
-      if (samples.size() < maxSamples) {
-        samples.add(sample);
+    private Backlog backlog(
+        String group, String topic, DescribeShareGroupOffsetsResponsePartition queue) {
+      long depth = Math.max(0, queue.lag());
+      long age =
+          queue.oldestTimestamp() > 0
+              ? Math.max(0, clock.wallMillis() - queue.oldestTimestamp())
+              : 0;
+      // The oldest message may be a delayed one. Then it counts only if others wait and nobody
+      // works.
+      boolean isOverdue =
+          queue.delayed() == 0
+              || (queue.inFlight() == 0 && depth > queue.delayed() + queue.blocked());
+      return new Backlog(
+          group, topic, true, depth, age, isOverdue ? age : 0, !queue.problem().isEmpty());
+    }
+
+    private void add(Backlog backlog) {
+      if (backlog.isQueue()) {
+        queueDepth += backlog.records();
+      } else {
+        records += backlog.records();
+      }
+      if (backlogs.size() < maxBacklogs) {
+        backlogs.add(backlog);
       } else {
         dropped++;
       }

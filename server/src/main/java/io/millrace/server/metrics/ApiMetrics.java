@@ -2,13 +2,36 @@ package io.millrace.server.metrics;
 
 import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.ErrorCode;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /** The requests of one API. Any thread. */
 public final class ApiMetrics {
+  private static final Set<ApiKey> RECORD_APIS =
+      Set.of(ApiKey.PRODUCE, ApiKey.FETCH, ApiKey.SHARE_FETCH);
+
+  /**
+   * Prometheus misses the first increase of a counter that did not exist before. All errors of all
+   * APIs would be over ten thousand series, so these start at 0, for the APIs that carry records.
+   */
+  private static final List<ErrorCode> USUAL_ERRORS =
+      List.of(
+          ErrorCode.UNKNOWN_SERVER_ERROR,
+          ErrorCode.OFFSET_OUT_OF_RANGE,
+          ErrorCode.CORRUPT_MESSAGE,
+          ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+          ErrorCode.NOT_LEADER_OR_FOLLOWER,
+          ErrorCode.REQUEST_TIMED_OUT,
+          ErrorCode.MESSAGE_TOO_LARGE,
+          ErrorCode.NOT_ENOUGH_REPLICAS,
+          ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+          ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+          ErrorCode.KAFKA_STORAGE_ERROR);
+
   private final ApiKey api;
   private final LongAdder requests = new LongAdder();
   private final Durations durations = new Durations();
@@ -16,6 +39,9 @@ public final class ApiMetrics {
 
   ApiMetrics(ApiKey api) {
     this.api = api;
+    if (RECORD_APIS.contains(api)) {
+      USUAL_ERRORS.forEach(error -> errors.put(error, new LongAdder()));
+    }
   }
 
   void arrived() {
@@ -39,8 +65,8 @@ public final class ApiMetrics {
   }
 
   void collect(Consumer<Metric.Sample> out) {
-    if (requests() > 0) {
-      out.accept(Metric.REQUESTS.with(api.apiName()).at(requests()));
+    out.accept(Metric.REQUESTS.with(api.apiName()).at(requests()));
+    if (requests() > 0 || RECORD_APIS.contains(api)) {
       out.accept(durations.sample(Metric.REQUEST_DURATION_SECONDS.with(api.apiName())));
       errors.forEach(
           (error, count) ->

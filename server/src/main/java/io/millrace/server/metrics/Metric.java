@@ -8,6 +8,15 @@ import java.util.List;
  */
 public enum Metric {
 
+  // ---- health
+  HEALTH_FINDINGS(
+      Type.GAUGE,
+      "What each health check has found, in the metadata and on this node.",
+      "check",
+      "severity"),
+  HEALTH_GROUP_FINDINGS(
+      Type.GAUGE, "The findings that are about a group.", "check", "group", "topic"),
+
   // ---- requests
   REQUESTS(Type.COUNTER, "Requests that have arrived.", "api"),
   REQUEST_ERRORS(Type.COUNTER, "Responses with an error, by their first error.", "api", "error"),
@@ -89,6 +98,12 @@ public enum Metric {
   // ---- groups and transactions
   GROUP_LAG_RECORDS(
       Type.GAUGE, "Offsets between a group's commits and the ends of a topic.", "group", "topic"),
+  GROUP_OLDEST_AGE_SECONDS(
+      Type.GAUGE,
+      Unit.MILLIS,
+      "Age of the first record that a group has not committed; 0 if there is none.",
+      "group",
+      "topic"),
   GROUP_LAG_COMPLETE(Type.GAUGE, "0 if the lag or depth of some groups could not be measured."),
   GROUPS(Type.GAUGE, "Groups that this broker coordinates.", "state"),
   GROUP_MEMBERS_LOST(Type.COUNTER, "Members removed because their connections broke."),

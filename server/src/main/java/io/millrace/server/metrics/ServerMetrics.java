@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -36,6 +37,7 @@ public final class ServerMetrics implements ServerMetricsMXBean {
   private final Histogram fetchLatency = new Histogram();
   private final List<Source> sources = new CopyOnWriteArrayList<>();
   private final Map<String, LongSupplier> gauges = new ConcurrentHashMap<>();
+  private final Map<Series, LongSupplier> bySeries = new ConcurrentHashMap<>();
   private final List<Supplier<Map<String, Long>>> gaugeSets = new CopyOnWriteArrayList<>();
 
   public ServerMetrics() {
@@ -93,6 +95,7 @@ public final class ServerMetrics implements ServerMetricsMXBean {
 
   public void add(Series series, String jmxName, LongSupplier value) {
     gauge(jmxName, value);
+    bySeries.put(series, value);
     add(out -> out.accept(series.at(value.getAsLong())));
   }
 
@@ -115,6 +118,12 @@ public final class ServerMetrics implements ServerMetricsMXBean {
   /** Adds values to JMX only, whose names change over time. */
   public void gauges(Supplier<Map<String, Long>> values) {
     gaugeSets.add(values);
+  }
+
+  /** The value of a series that has a name in JMX; empty if this node has no such series. */
+  public OptionalLong value(Series series) {
+    LongSupplier value = bySeries.get(series);
+    return value == null ? OptionalLong.empty() : OptionalLong.of(value.getAsLong());
   }
 
   public void collect(Consumer<Sample> out) {

@@ -1,5 +1,6 @@
 package io.millrace.server.storage;
 
+import io.millrace.health.Phrases;
 import io.millrace.replication.tier.OffsetGap;
 import java.util.Collection;
 import java.util.List;
@@ -10,15 +11,11 @@ final class ReportText {
   static final String HELD =
       "No tiered record expires and no object is deleted until you run 'millrace storage release'.";
 
-  private static final int SHOWN = 5;
-
   private ReportText() {}
 
   /** The first few items, and the number of the others. */
   static String some(Collection<?> items) {
-    String shown =
-        items.stream().limit(SHOWN).map(String::valueOf).collect(Collectors.joining(", "));
-    return items.size() > SHOWN ? shown + " and " + (items.size() - SHOWN) + " more" : shown;
+    return Phrases.some(items);
   }
 
   static String lost(String partition, List<OffsetGap> gaps) {

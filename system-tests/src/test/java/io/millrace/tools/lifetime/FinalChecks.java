@@ -2,7 +2,7 @@ package io.millrace.tools.lifetime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.client.report.ClusterHealth;
+import io.millrace.health.Check;
 import io.millrace.metadata.image.TopicImage;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,9 +53,7 @@ final class FinalChecks {
     inDays("offsets expire unless their group has unread records", this::offsets);
     inDays("expired state leaves the heap", this::heap);
     life.time.eventually("no background job keeps failing", this::jobs);
-    life.time.eventually(
-        "the cluster calls itself healthy",
-        () -> assertThat(ClusterHealth.read(life.cluster.admin).join().problems()).isEmpty());
+    life.time.eventually("the cluster calls itself healthy", this::health);
     life.checks.all();
   }
 
@@ -129,6 +127,12 @@ final class FinalChecks {
             .mapToLong(one -> (one.mayRepeat ? 2L : 1L) * (one.size + Sent.OVERHEAD + MARKER_BYTES))
             .sum()
         + (partition.topic.kind() == Topic.Kind.COMPACTED ? EMPTY_BATCHES_BYTES : 0);
+  }
+
+  /** The job may have left records unread, and the machine's free space is not ours to heal. */
+  private void health() {
+    assertThat(life.cluster.admin.describeHealth().join().withoutNotices().findings())
+        .allMatch(one -> one.is(Check.GROUP_BEHIND) || one.is(Check.DISK_SPACE));
   }
 
   private void heap() {

@@ -7,10 +7,13 @@ import io.millrace.client.report.ClusterHealth;
 import io.millrace.client.report.ClusterHealth.Load;
 import io.millrace.client.report.ClusterHealth.Troubled;
 import io.millrace.client.report.MissingReplicas;
+import io.millrace.health.Check;
+import io.millrace.health.HealthReport;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.doctor.HealthLookup;
 import io.millrace.tools.output.Table;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -18,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -26,19 +30,18 @@ import picocli.CommandLine.Option;
 @Command(
     name = "status",
     aliases = {"info", "health"},
-    description = "Shows the metadata quorum, the brokers, and partitions with problems.",
+    description = "Shows the quorum and the brokers, what is wrong, and what to do about it.",
     mixinStandardHelpOptions = true,
     footerHeading = "%nExamples:%n",
     footer = {
       "  millrace cluster status",
       "  millrace cluster status --wait-s 60       after restarting a node",
-      "  millrace cluster status --json | jq .leaderless",
+      "  millrace cluster status --json | jq .findings",
       "",
       "CHECKED is the progress of the background check that reads all stored records to find"
           + " damaged ones.",
-      "Exits with 0 if the cluster is healthy: all voters, brokers and disks work, and every"
-          + " partition has a leader and all replicas in sync, apart from those that a move is adding.",
-      "Exits with 4 otherwise."
+      "Exits with 4 if a finding is critical or a problem, a replica is out of sync, a broker is slow or silent, or you may not describe the cluster.",
+      "Exits with 0 otherwise, so that other warnings, such as a group that is behind, do not hold up maintenance."
     })
 final class ClusterStatusCommand implements Callable<Integer> {
 
@@ -46,13 +49,18 @@ final class ClusterStatusCommand implements Callable<Integer> {
 
   private static final long PAUSE_MS = 500;
 
+  /**
+   * @param tables null if they would be stale, or the user may not read them
+   */
+  private record State(HealthReport report, @Nullable ClusterHealth tables) {}
+
   @Mixin private ClusterOptions cluster;
   @Mixin private Console console;
 
   @Option(
       names = "--all",
       description =
-          "List all partitions with problems, not only the first " + PARTITIONS_SHOWN + ".")
+          "Do not shorten the lists of partitions and findings, and add the risks in the setup.")
   private boolean all;
 
   @Option(
@@ -80,19 +88,30 @@ final class ClusterStatusCommand implements Callable<Integer> {
 
   private int report(long deadline) throws InterruptedException {
     try (Admin admin = cluster.admin()) {
-      ClusterHealth health = awaitHealth(admin, deadline);
-      List<MissingReplicas> missing = cluster.await(MissingReplicas.read(admin, health.cluster()));
+      State state = awaitHealth(admin, deadline);
+      Map<String, Object> status = new LinkedHashMap<>();
+      ClusterHealth tables = state.tables();
+      if (tables != null) {
+        List<MissingReplicas> missing =
+            cluster.await(MissingReplicas.read(admin, tables.cluster()));
+        if (console.json()) {
+          status.putAll(json(tables));
+          status.put(
+              "internalTopicsWithMissingReplicas",
+              missing.stream().map(MissingReplicas::topic).toList());
+        } else {
+          print(tables);
+          missing.forEach(topic -> console.say(topic.advice()));
+          console.say("");
+        }
+      }
       if (console.json()) {
-        Map<String, Object> status = json(health);
-        status.put(
-            "internalTopicsWithMissingReplicas",
-            missing.stream().map(MissingReplicas::topic).toList());
+        status.putAll(HealthOutput.json(state.report()));
         console.printJson(status);
       } else {
-        print(health);
-        missing.forEach(topic -> console.say(topic.advice()));
+        HealthOutput.print(console, state.report(), all);
       }
-      return health.isHealthy() ? ExitCode.OK : ExitCode.NOT_HEALTHY;
+      return tables == null || state.report().hasFaults() ? ExitCode.NOT_HEALTHY : ExitCode.OK;
     }
   }
 
@@ -101,14 +120,21 @@ final class ClusterStatusCommand implements Callable<Integer> {
    * the wait: one that was stopped just before still looks alive, and if its disk was replaced, the
    * node that runs now cannot vote yet.
    */
-  private ClusterHealth awaitHealth(Admin admin, long deadline) throws InterruptedException {
+  private State awaitHealth(Admin admin, long deadline) throws InterruptedException {
     long start = System.nanoTime();
     while (true) {
       long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-      ClusterHealth health = cluster.await(ClusterHealth.read(admin));
-      if ((health.isHealthy() && health.votersAnsweredWithin(waitedMs))
-          || System.nanoTime() >= deadline) {
-        return health;
+      HealthReport report = HealthLookup.read(admin, cluster::await);
+      if (report.has(Check.HIDDEN)) {
+        return new State(report, null);
+      }
+      ClusterHealth tables =
+          report.has(Check.NO_CONTROLLER) ? null : cluster.await(ClusterHealth.read(admin));
+      // The tables are newer than the report, so they can show a fault that it lacks.
+      boolean isSettled =
+          tables != null && tables.isHealthy() && tables.votersAnsweredWithin(waitedMs);
+      if ((isSettled && !report.hasFaults()) || System.nanoTime() >= deadline) {
+        return new State(report, tables);
       }
       Thread.sleep(PAUSE_MS);
     }
@@ -150,9 +176,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
           load.replicas());
     }
     console.print(brokers);
-    ClusterHealth.slowBrokers(health.cluster().brokers())
-        .forEach(slow -> console.say(slow.summary() + ". " + slow.advice()));
-    health.disks().advice().forEach(console::say);
+
     console.say("");
     console.say(
         health.topics()

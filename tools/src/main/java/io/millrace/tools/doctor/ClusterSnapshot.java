@@ -11,7 +11,13 @@ import io.millrace.client.QuorumDescription;
 import io.millrace.client.TopicDescription;
 import io.millrace.client.TopicListing;
 import io.millrace.client.report.Moves;
+import io.millrace.client.report.ObservedHealth;
+import io.millrace.health.Check;
+import io.millrace.health.Finding;
+import io.millrace.health.HealthReport;
+import io.millrace.health.Subject;
 import io.millrace.protocol.ErrorCode;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,17 +35,21 @@ record ClusterSnapshot(
     List<TopicDescription> topics,
     Map<ConfigResource, List<ConfigEntry>> configs,
     Map<Integer, List<LogDirectory>> disks,
-    Moves moves) {
+    Moves moves,
+    List<Finding> gaps) {
 
-  /** Asks the cluster. Each part that cannot be read adds a finding to the report. */
-  static ClusterSnapshot read(Admin admin, Report report) {
+  private static final String QUORUM = "the quorum";
+
+  /** Asks the cluster. Each part that cannot be read adds a finding to {@link #gaps}. */
+  static ClusterSnapshot read(Admin admin) {
+    List<Finding> gaps = new ArrayList<>();
     var cluster = admin.describeCluster();
     var quorum = admin.describeQuorum();
     var listings = admin.listTopics();
     List<BrokerInfo> brokers =
-        await("the brokers", cluster, report).map(ClusterDescription::brokers).orElse(List.of());
+        await("the brokers", cluster, gaps).map(ClusterDescription::brokers).orElse(List.of());
     List<String> names =
-        await("the topics", listings, report).orElse(List.of()).stream()
+        await("the topics", listings, gaps).orElse(List.of()).stream()
             .map(TopicListing::name)
             .sorted()
             .toList();
@@ -56,53 +66,74 @@ record ClusterSnapshot(
     var disks = admin.describeLogDirectories(live);
     return new ClusterSnapshot(
         brokers,
-        await("the quorum", quorum, report).orElse(null),
+        await(QUORUM, quorum, gaps).orElse(null),
         // Internal topics come last, so that they do not hide the others in a shortened list.
-        awaitAll("some topics", topics, report).values().stream()
+        awaitAll("some topics", topics, gaps).values().stream()
             .sorted(Comparator.comparing(TopicDescription::internal))
             .toList(),
-        awaitAll("some configs", configs, report),
-        awaitAll("some disks", disks, report),
-        moves.join());
+        awaitAll("some configs", configs, gaps),
+        awaitAll("some disks", disks, gaps),
+        moves.join(),
+        gaps);
   }
 
-  /** The value of a topic's config; empty if it is unknown. */
-  Optional<String> config(TopicDescription topic, String key) {
-    return configs.getOrDefault(ConfigResource.topic(topic.name()), List.of()).stream()
-        .filter(entry -> entry.name().equals(key))
-        .findFirst()
-        .map(ConfigEntry::value);
+  HealthReport judge() {
+    var unknown = new HealthReport(gaps);
+    // Without a quorum the metadata are stale, and even running brokers count as fenced.
+    return unknown.has(Check.NO_CONTROLLER)
+        ? unknown
+        : ObservedHealth.of(
+                brokers,
+                quorum,
+                topics.stream().map(moves::withoutAddedReplicas).toList(),
+                configs,
+                disks)
+            .plus(gaps);
   }
 
-  private static <T> Optional<T> await(String part, CompletableFuture<T> answer, Report report) {
-    return awaitAll(part, Map.of(part, answer), report).values().stream().findFirst();
+  /** The finding for a part that could not be read. */
+  static Finding gap(String part, MillraceException failure) {
+    Check check;
+    if (failure.isRetriable()) {
+      check = part.equals(QUORUM) ? Check.NO_CONTROLLER : Check.BROKER_SILENT;
+    } else {
+      check =
+          failure.error() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED
+              ? Check.HIDDEN
+              : Check.INCOMPLETE;
+    }
+    return check.found(Subject.CLUSTER, "Could not check " + part + ": " + failure.getMessage());
+  }
+
+  /** Rethrows anything but a failed call. */
+  static MillraceException refusalIn(CompletionException failure) {
+    if (failure.getCause() instanceof MillraceException refusal) {
+      return refusal;
+    }
+    throw failure;
+  }
+
+  private static <T> Optional<T> await(
+      String part, CompletableFuture<T> answer, List<Finding> gaps) {
+    return awaitAll(part, Map.of(part, answer), gaps).values().stream().findFirst();
   }
 
   private static <K, V> Map<K, V> awaitAll(
-      String part, Map<K, CompletableFuture<V>> answers, Report report) {
+      String part, Map<K, CompletableFuture<V>> answers, List<Finding> gaps) {
     Map<K, V> values = new LinkedHashMap<>();
     MillraceException failure = null;
     for (var answer : answers.entrySet()) {
       try {
         values.put(answer.getKey(), answer.getValue().join());
       } catch (CompletionException e) {
-        if (!(e.getCause() instanceof MillraceException refusal)) {
-          throw e;
-        }
+        MillraceException refusal = refusalIn(e);
         if (refusal.error() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) { // deleted meanwhile
           failure = refusal;
         }
       }
     }
     if (failure != null) {
-      String message = "could not check " + part + ": " + failure.getMessage();
-      report.add(
-          failure.isRetriable()
-              ? Finding.problem(
-                  "incomplete",
-                  message,
-                  "Check that all nodes run. The cluster needs a majority of its voters.")
-              : Finding.warning("incomplete", message, null));
+      gaps.add(gap(part, failure));
     }
     return values;
   }

@@ -54,16 +54,16 @@ final class ConnectionChecks {
           if (result instanceof Answered answer) {
             answers.add(answer);
             report.add(
-                Finding.ok(
+                CheckResult.ok(
                     "bootstrap",
                     address + " answers over " + protocol + " for cluster " + answer.clusterId()));
           } else if (result instanceof Failed failed) {
-            report.add(Finding.problem("bootstrap", failed.reason(), failed.advice()));
+            report.add(CheckResult.problem("bootstrap", failed.reason(), failed.advice()));
           }
         });
     if (answers.stream().map(Answered::clusterId).distinct().count() > 1) {
       report.add(
-          Finding.problem(
+          CheckResult.problem(
               "cluster-id",
               "the bootstrap servers belong to different clusters",
               "A client would use any one of them. List only the brokers of one cluster."));
@@ -74,7 +74,7 @@ final class ConnectionChecks {
   private List<String> checkAdvertised(Answered cluster) {
     if (cluster.brokers().isEmpty()) {
       report.add(
-          Finding.problem(
+          CheckResult.problem(
               "advertised",
               "the cluster advertises no broker",
               "The brokers may be starting, or have no controller. On a node's machine, run: millrace node status FILE"));
@@ -91,18 +91,19 @@ final class ConnectionChecks {
           Result result = attempt.join();
           if (result instanceof Failed failed) {
             report.add(
-                Finding.problem(
+                CheckResult.problem(
                     "advertised",
                     claim + ", but this client fails there: " + failed.reason(),
                     failed.isUnreachable() ? ADVERTISE : failed.advice()));
           } else if (working.contains(broker.address())) {
             report.add(
-                Finding.problem("advertised", claim + ", and so does another broker", ADVERTISE));
+                CheckResult.problem(
+                    "advertised", claim + ", and so does another broker", ADVERTISE));
           } else if (result instanceof Answered answer) {
             if (answer.clusterId().equals(cluster.clusterId())) {
               working.add(broker.address());
               report.add(
-                  Finding.ok(
+                  CheckResult.ok(
                       "advertised",
                       claim
                           + (isLoopback(broker)
@@ -111,7 +112,7 @@ final class ConnectionChecks {
               checkCertificate(broker, answer.certificate());
             } else {
               report.add(
-                  Finding.problem(
+                  CheckResult.problem(
                       "advertised",
                       claim + ", where cluster " + answer.clusterId() + " answers",
                       ADVERTISE));
@@ -120,7 +121,7 @@ final class ConnectionChecks {
         });
     if (!protocol.usesTls() && !cluster.brokers().stream().allMatch(ConnectionChecks::isLoopback)) {
       report.add(
-          Finding.warning(
+          CheckResult.warning(
               "encryption",
               "records cross the network without TLS",
               "To set up TLS and logins, see: millrace secure --help"));
@@ -135,7 +136,7 @@ final class ConnectionChecks {
     Instant expiry = certificate.getNotAfter().toInstant();
     if (expiry.isBefore(Instant.now().plus(CERTIFICATE_NOTICE))) {
       report.add(
-          Finding.warning(
+          CheckResult.warning(
               "certificate",
               "the certificate of broker " + broker.id() + " expires at " + expiry,
               "Renew it before then, or clients cannot connect."));

@@ -3,6 +3,7 @@ package io.millrace.tools.doctor;
 import io.millrace.client.Admin;
 import io.millrace.client.AdminBuilder;
 import io.millrace.client.ClientConfig;
+import io.millrace.health.HealthReport;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
@@ -14,6 +15,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -74,12 +77,9 @@ public final class DoctorCommand implements Callable<Integer> {
     ClusterSnapshot snapshot = null;
     if (!working.isEmpty()) {
       try (Admin admin = builder.bootstrapServers(working.toArray(String[]::new)).build()) {
-        snapshot = ClusterSnapshot.read(admin, report);
-        MemoryChecks.read(admin, snapshot.brokers()).forEach(report::add);
-        ClockChecks.of(admin, snapshot.disks().keySet()).forEach(report::add);
-        StorageChecks.of(admin, snapshot).forEach(report::add);
+        report.addAll(health(admin));
+        snapshot = bundle == null ? null : ClusterSnapshot.read(admin);
       }
-      RiskChecks.of(snapshot).forEach(report::add);
     }
     report.printSummary();
     if (bundle != null) {
@@ -96,5 +96,14 @@ public final class DoctorCommand implements Callable<Integer> {
       return ExitCode.UNREACHABLE;
     }
     return report.hasProblems() ? ExitCode.NOT_HEALTHY : ExitCode.OK;
+  }
+
+  private static HealthReport health(Admin admin) {
+    try {
+      return HealthLookup.read(admin, CompletableFuture::join);
+    } catch (CompletionException e) {
+      return new HealthReport(
+          List.of(ClusterSnapshot.gap("the cluster", ClusterSnapshot.refusalIn(e))));
+    }
   }
 }

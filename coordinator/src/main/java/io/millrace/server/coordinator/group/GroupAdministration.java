@@ -63,6 +63,13 @@ public final class GroupAdministration {
     return Optional.ofNullable(groups.get(groupId)).map(Group::lastRebalance);
   }
 
+  Set<String> subscribedTopics(String groupId, MetadataImage image) {
+    return Optional.ofNullable(groups.get(groupId))
+        .map(group -> group.subscribedTopics(image))
+        .map(Set::copyOf)
+        .orElse(Set.of());
+  }
+
   public List<ListedGroup> list(ListGroupsRequest request) {
     Set<String> states = lowerCase(request.statesFilter());
     Set<String> types = lowerCase(request.typesFilter());

@@ -433,6 +433,15 @@ public final class GroupCoordinator {
         error -> Optional.empty());
   }
 
+  /** The topics that the members of a group read; empty if its shard is not available. */
+  public CompletableFuture<Optional<Set<String>>> subscribedTopics(String groupId) {
+    return ask(
+        groupId,
+        (shard, turn) ->
+            Optional.of(shard.administration().subscribedTopics(groupId, turn.image())),
+        error -> Optional.empty());
+  }
+
   public CompletableFuture<ListGroupsResponse> listGroups(ListGroupsRequest request) {
     List<CompletableFuture<ListGroupsResponse>> answers = new ArrayList<>();
     Map<Integer, CompletableFuture<ListGroupsResponse>> asked =

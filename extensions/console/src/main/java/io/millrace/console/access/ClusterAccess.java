@@ -1,8 +1,13 @@
 package io.millrace.console.access;
 
+import io.millrace.client.Admin;
 import io.millrace.console.http.HttpException;
 import io.millrace.console.http.Remote;
 import io.millrace.console.http.Route;
+import io.millrace.health.Check;
+import io.millrace.health.Finding;
+import io.millrace.health.HealthReport;
+import io.millrace.health.Subject;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.ApiKey;
@@ -18,6 +23,9 @@ import io.millrace.server.identity.Identity;
 import io.millrace.server.peer.BrokerDialer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** The node and its connections to all brokers. They have a thread of their own. Any thread. */
 public final class ClusterAccess implements AutoCloseable {
@@ -48,6 +56,20 @@ public final class ClusterAccess implements AutoCloseable {
         .filter(broker -> enforcesAcls())
         .map(broker -> broker.acls().permissions(user, ApiKey.DESCRIBE_CLUSTER))
         .orElse(Permissions.all());
+  }
+
+  /** A node that is only a controller asks a broker, because it cannot collect their findings. */
+  CompletableFuture<HealthReport> health(Supplier<Admin> admin) {
+    if (node().config().quorum().broker()) {
+      return context.monitor().ofCluster();
+    }
+    List<Finding> gap =
+        List.of(Check.INCOMPLETE.found(Subject.CLUSTER, "No broker has reported its state"));
+    return admin
+        .get()
+        .describeHealth()
+        .exceptionallyCompose(
+            failure -> context.monitor().ofCluster().thenApply(own -> own.plus(gap)));
   }
 
   boolean enforcesAcls() {

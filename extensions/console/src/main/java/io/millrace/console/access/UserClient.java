@@ -9,8 +9,10 @@ import io.millrace.client.admin.ClusterAdmin;
 import io.millrace.client.cluster.ClientRuntime;
 import io.millrace.client.producer.BatchingProducer;
 import io.millrace.console.http.Caller;
+import io.millrace.health.HealthReport;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.server.acl.Permissions;
+import io.millrace.server.health.Visibility;
 import io.millrace.server.identity.Identity;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +91,11 @@ final class UserClient implements Caller {
   @Override
   public MetadataImage image() {
     return cluster.node().image();
+  }
+
+  @Override
+  public HealthReport health() {
+    return Visibility.restrict(cluster.health(this::admin).join(), permissions());
   }
 
   synchronized void close() {

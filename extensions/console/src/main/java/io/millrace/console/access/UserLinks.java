@@ -59,6 +59,9 @@ record UserLinks(BrokerDialer brokers, Identity user, boolean required) implemen
   }
 
   private CompletableFuture<BrokerLink> delegate(Connection connection) {
+    if (user.nodeId() == brokers.nodeId()) {
+      return CompletableFuture.completedFuture(NettyLinks.link(connection));
+    }
     // Without any security the node is anonymous too, and a refusal would count as an error.
     if (!required && brokers.security().toSelf().equals(ConnectionSecurity.NONE)) {
       return CompletableFuture.completedFuture(NettyLinks.link(connection));

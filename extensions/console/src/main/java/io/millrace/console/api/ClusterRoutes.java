@@ -13,6 +13,9 @@ import io.millrace.client.report.DiskReport;
 import io.millrace.console.http.HttpException;
 import io.millrace.console.http.Request;
 import io.millrace.console.http.Router;
+import io.millrace.health.Check;
+import io.millrace.health.HealthReport;
+import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.acl.AclOperation;
 import io.millrace.protocol.acl.Resource;
@@ -27,10 +30,6 @@ import org.jspecify.annotations.Nullable;
 final class ClusterRoutes {
   private static final QuorumDescription NO_QUORUM =
       new QuorumDescription(-1, -1, -1, List.of(), List.of());
-  private static final ClusterHealth.Problem QUORUM_IS_DOWN =
-      new ClusterHealth.Problem(
-          "The metadata quorum does not answer",
-          "Start the voters that are down: more than half of them must run. Until then, no leader can be elected, and the states of nodes and partitions may be out of date.");
 
   record Cluster(
       @Nullable String id,
@@ -62,6 +61,7 @@ final class ClusterRoutes {
   private ClusterRoutes() {}
 
   static void addTo(Router router) {
+    router.get("/api/v1/health", request -> HealthView.of(request.caller().health()));
     router.get("/api/v1/cluster", ClusterRoutes::describe);
     router.put(
         "/api/v1/nodes/{node}/drain",
@@ -77,33 +77,39 @@ final class ClusterRoutes {
     Admin admin = request.caller().admin();
     ClusterDescription cluster = admin.describeCluster().join();
     CompletableFuture<DiskReport> disks = DiskReport.read(admin, cluster.brokers());
-    Optional<QuorumDescription> quorum = Calls.optional(admin.describeQuorum());
+    HealthReport report = request.caller().health();
+    Optional<QuorumDescription> quorum =
+        report.has(Check.NO_CONTROLLER) ? Optional.empty() : Calls.optional(admin.describeQuorum());
     List<TopicDescription> topics =
         VisibleTopics.all(request).map(VisibleTopics::describe).toList();
     ClusterHealth health =
         ClusterHealth.of(cluster, quorum.orElse(NO_QUORUM), topics, disks.join());
 
-    // Without a quorum, even running brokers count as fenced, so any other advice would mislead.
-    List<ClusterHealth.Problem> problems =
-        quorum.isEmpty() ? List.of(QUORUM_IS_DOWN) : health.problems();
-    String status = problems.isEmpty() ? "healthy" : "degraded";
-
     return new Cluster(
         cluster.clusterId(),
-        quorum.isEmpty() || !health.leaderless().isEmpty() ? "critical" : status,
-        problems,
+        report.status().label(),
+        ClusterHealth.Problem.of(report),
         (int) topics.stream().filter(topic -> !topic.internal()).count(),
         health.partitions(),
-        health.leaderless().size(),
-        health.underReplicated().size(),
+        report.count(Check.NO_LEADER),
+        report.count(Check.UNDER_REPLICATED),
         cluster.brokers().stream()
             .sorted(Comparator.comparingInt(BrokerInfo::id))
-            .map(broker -> node(broker, health))
+            .map(broker -> node(broker, health, isUp(broker.id(), request, report)))
             .toList(),
         quorum.map(ClusterRoutes::quorum).orElse(null));
   }
 
-  private static Node node(BrokerInfo broker, ClusterHealth health) {
+  /** Without a quorum, nobody fences the dead, so a broker must also have answered. */
+  static boolean isUp(int broker, Request request, HealthReport report) {
+    BrokerImage state = request.caller().image().cluster().broker(broker);
+    return state != null
+        && !state.fenced()
+        && report.findings().stream()
+            .noneMatch(one -> one.is(Check.BROKER_SILENT) && one.subject().node() == broker);
+  }
+
+  private static Node node(BrokerInfo broker, ClusterHealth health, boolean up) {
     ClusterHealth.Load load = health.load(broker.id());
     List<Disk> disks =
         health.disks().byBroker().getOrDefault(broker.id(), List.of()).stream()
@@ -113,7 +119,7 @@ final class ClusterRoutes {
         broker.id(),
         broker.host() + ":" + broker.port(),
         broker.rack(),
-        !broker.fenced(),
+        up,
         Inputs.name(broker.condition()),
         load.leaders(),
         Math.max(load.replicas(), broker.replicaCount()),

@@ -3,6 +3,7 @@ package io.millrace.console.connect;
 import io.millrace.client.MillraceException;
 import io.millrace.client.TopicListing;
 import io.millrace.console.http.Caller;
+import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
@@ -36,14 +37,21 @@ public final class Connectors {
   public List<String> groups(Caller caller) {
     return caller.admin().listTopics().join().stream()
         .map(TopicListing::name)
-        .filter(topic -> topic.endsWith(STATUS))
-        .map(topic -> topic.substring(0, topic.length() - STATUS.length()))
-        .filter(
-            group ->
-                Stream.of(CONFIGS, OFFSETS)
-                    .allMatch(suffix -> caller.image().topics().topic(group + suffix) != null))
+        .flatMap(topic -> Stream.ofNullable(groupOf(topic, caller.image())))
         .sorted()
         .toList();
+  }
+
+  /** The worker group that keeps its statuses in a topic; null for other topics. */
+  public static @Nullable String groupOf(String topic, MetadataImage image) {
+    if (!topic.endsWith(STATUS)) {
+      return null;
+    }
+    String group = topic.substring(0, topic.length() - STATUS.length());
+    return Stream.of(CONFIGS, OFFSETS)
+            .allMatch(suffix -> image.topics().topic(group + suffix) != null)
+        ? group
+        : null;
   }
 
   public List<Connector> of(Caller caller, String group) {

@@ -3,6 +3,7 @@ package io.millrace.console.http;
 import io.millrace.client.Admin;
 import io.millrace.client.MillraceException;
 import io.millrace.client.Producer;
+import io.millrace.health.HealthReport;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.protocol.acl.AclOperation;
 import io.millrace.protocol.acl.Resource;
@@ -23,6 +24,9 @@ public interface Caller {
 
   /** All metadata of this node. Show only what {@link #permissions} allows. */
   MetadataImage image();
+
+  /** What the user may know of the cluster's health. Blocks for at most a few seconds. */
+  HealthReport health();
 
   /** Refuses the request unless the user has a permission. */
   default void require(AclOperation operation, Resource resource) {

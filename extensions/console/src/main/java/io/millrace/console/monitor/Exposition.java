@@ -20,6 +20,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The samples of one scrape: those that the user may see, up to a limit. Used by one thread. */
 final class Exposition {
@@ -40,6 +42,23 @@ final class Exposition {
     if (!Double.isNaN(sample.value()) && admits(sample.series())) {
       samples.computeIfAbsent(sample.series().metric(), first -> new ArrayList<>()).add(sample);
     }
+  }
+
+  /**
+   * Adds 0 for each value of a metric's only label that has no sample. One that does not fit is no
+   * loss.
+   */
+  void addZeros(Metric metric, List<String> labels) {
+    Set<Metric.Series> present =
+        samples.getOrDefault(metric, List.of()).stream()
+            .map(Sample::series)
+            .collect(Collectors.toSet());
+    int droppedBefore = dropped;
+    labels.stream()
+        .map(metric::with)
+        .filter(series -> !present.contains(series))
+        .forEach(series -> add(series.at(0)));
+    dropped = droppedBefore;
   }
 
   void countDropped(int series) {

@@ -3,32 +3,36 @@ package io.millrace.console.monitor;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.IdleThreadExecutor;
 import io.millrace.console.http.Response;
+import io.millrace.health.Check;
+import io.millrace.health.HealthReport;
+import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.kv.QuorumStatus;
 import io.millrace.server.BrokerAccess;
 import io.millrace.server.Node;
 import io.millrace.server.NodeContext;
+import io.millrace.server.health.HealthMonitor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /** The answers under /health. They need no login, so they have counts but no names. Any thread. */
 public final class Probes {
   private static final String NOT_RUNNING = "the node is starting or stopping";
 
   private final NodeContext context;
-  private final ClusterState state;
+
   private final LoopWatch loops;
 
   /** Keeps the counting off the metadata loop, where the controller's answer arrives. */
   private final Executor counter;
 
   private volatile boolean hasCaughtUp;
+  private @Nullable ReplicaCensus census; // guarded by this
 
-  public Probes(NodeContext context, ClusterState state) {
+  public Probes(NodeContext context) {
     this.context = context;
-    this.state = state;
     this.loops = new LoopWatch(context.clock());
     this.counter = new IdleThreadExecutor("http-health@" + context.nodeId());
   }
@@ -58,66 +62,69 @@ public final class Probes {
     if (node.config().quorum().broker() && !node.image().cluster().isActive(context.nodeId())) {
       return no("the broker is fenced");
     }
-    int behind = hasCaughtUp ? 0 : state.replicas(node).behindHere();
+    int behind = hasCaughtUp ? 0 : replicas(node).behindHere();
     hasCaughtUp = behind == 0;
     return behind == 0 ? ok() : no("replicas that are catching up: " + behind);
   }
 
   public CompletableFuture<Response> safeToStop() {
-    return judge(
-        (replicas, quorum) -> {
-          List<String> problems = new ArrayList<>();
-          count(
-              problems,
-              "partitions that would have too few in-sync replicas",
-              replicas.neededHere());
-          List<Integer> live = ClusterState.liveVoters(quorum);
-          int voters = quorum.voters().size();
-          if (live.contains(context.nodeId()) && live.size() - 1 <= voters / 2) {
-            problems.add("the quorum would lose its majority");
-          }
-          return problems;
-        });
-  }
-
-  public CompletableFuture<Response> cluster() {
-    return judge(
-        (replicas, quorum) -> {
-          List<String> problems = new ArrayList<>();
-          count(
-              problems,
-              "voters that do not answer",
-              quorum.voters().size() - ClusterState.liveVoters(quorum).size());
-          count(problems, "brokers that are down", replicas.brokersDown());
-          count(problems, "partitions without a leader", replicas.leaderless());
-          count(problems, "under-replicated partitions", replicas.underReplicated());
-          return problems;
-        });
-  }
-
-  private CompletableFuture<Response> judge(
-      BiFunction<ReplicaCensus, QuorumStatus, List<String>> rule) {
+    if (!context.hasReachedQuorum()) {
+      return CompletableFuture.completedFuture(ok()); // nothing depends on this node yet
+    }
     Node node = context.running().orElse(null);
     if (node == null) {
       return CompletableFuture.completedFuture(no(NOT_RUNNING));
     }
-    return state
-        .quorum(node)
+    return context
+        .monitor()
+        .quorum()
         .thenApplyAsync(
-            quorum -> {
-              List<String> problems =
-                  quorum
-                      .map(status -> rule.apply(state.replicas(node), status))
-                      .orElse(List.of("no controller answers"));
-              return problems.isEmpty() ? ok() : no(String.join("; ", problems));
-            },
+            quorum ->
+                answer(
+                    quorum
+                        .map(status -> reasonsToStay(node, status))
+                        .orElse(List.of("no controller answers"))),
             counter);
   }
 
-  private static void count(List<String> problems, String what, int count) {
-    if (count > 0) {
-      problems.add(what + ": " + count);
+  private List<String> reasonsToStay(Node node, QuorumStatus quorum) {
+    List<String> reasons = new ArrayList<>();
+    int needed = replicas(node).neededHere();
+    if (needed > 0) {
+      reasons.add("partitions that would have too few in-sync replicas: " + needed);
     }
+    List<Integer> live = HealthMonitor.liveVoters(quorum);
+    if (live.contains(context.nodeId()) && live.size() - 1 <= quorum.voters().size() / 2) {
+      reasons.add("the quorum would lose its majority");
+    }
+    return reasons;
+  }
+
+  public CompletableFuture<Response> cluster() {
+    return context.running().isEmpty()
+        ? CompletableFuture.completedFuture(no(NOT_RUNNING))
+        : context.monitor().ofCluster().thenApply(report -> answer(faults(report)));
+  }
+
+  private static List<String> faults(HealthReport report) {
+    return report.only(one -> one.kind().isFault()).diagnoses().stream()
+        .map(
+            one ->
+                one.kind().title() + (one.kind().is(Check.NO_CONTROLLER) ? "" : ": " + one.count()))
+        .toList();
+  }
+
+  /** Cached, because anyone may probe at any rate. */
+  private synchronized ReplicaCensus replicas(Node node) {
+    MetadataImage image = node.image();
+    if (census == null || census.revision() != image.revision()) {
+      census = ReplicaCensus.of(image, context.nodeId(), node.config().topicConfigDefaults());
+    }
+    return census;
+  }
+
+  private static Response answer(List<String> problems) {
+    return problems.isEmpty() ? ok() : no(String.join("; ", problems));
   }
 
   private static Response ok() {

@@ -3,11 +3,16 @@ package io.millrace.console.monitor;
 import io.millrace.console.access.ClusterAccess;
 import io.millrace.console.http.Request;
 import io.millrace.console.http.Response;
+import io.millrace.health.HealthReport;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.kv.QuorumStatus;
 import io.millrace.protocol.acl.AclOperation;
 import io.millrace.protocol.acl.Resource;
 import io.millrace.server.Node;
 import io.millrace.server.NodeContext;
+import io.millrace.server.health.HealthMonitor;
+import io.millrace.server.measure.Backlog;
 import io.millrace.server.measure.GroupLags;
 import io.millrace.server.metrics.Metric;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -29,11 +34,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Answers /metrics. Any thread; blocks. */
-public record Scrapes(
-    NodeContext context, ClusterAccess cluster, ClusterState state, int maxSeries) {
+public record Scrapes(NodeContext context, ClusterAccess cluster, int maxSeries) {
   /** Loaded by the first scrape, and shared by the nodes of a process. */
   private static final class Jvm {
     static final PrometheusRegistry REGISTRY = new PrometheusRegistry();
@@ -51,14 +56,19 @@ public record Scrapes(
   public Response answer(Request request) throws IOException {
     request.caller().require(AclOperation.DESCRIBE, Resource.CLUSTER);
     Node node = cluster.node();
-    CompletableFuture<Optional<QuorumStatus>> quorum = state.quorum(node);
+    CompletableFuture<Optional<QuorumStatus>> quorum = context.monitor().quorum();
+    CompletableFuture<HealthReport> health = context.monitor().withoutPeers();
     Exposition out = new Exposition(request.caller().permissions(), maxSeries);
-    // Before the traffic of topics, because alerts depend on it.
-    context.broker().ifPresent(broker -> addLags(out, broker.lags().get(maxSeries)));
+    Optional<GroupLags.Lags> lags = context.broker().map(broker -> broker.lags().get(maxSeries));
+    // Before the traffic of topics, because alerts depend on them.
+    HealthMetrics.add(out, health.join());
+    lags.ifPresent(measured -> addLags(out, measured));
     context.metrics().collect(out::add);
     addDisks(out);
     addQuorum(out, quorum.join().orElse(null));
-    addCluster(out, state.replicas(node));
+    addCluster(out, node.image());
+    lags.ifPresent(measured -> addAges(out, measured));
+    addIdleTopics(out, node.image());
 
     List<MetricSnapshot> all = new ArrayList<>(out.finish());
     Jvm.REGISTRY.scrape().forEach(all::add);
@@ -68,9 +78,19 @@ public record Scrapes(
   }
 
   private static void addLags(Exposition out, GroupLags.Lags lags) {
-    lags.samples().forEach(out::add);
+    for (Backlog backlog : lags.backlogs()) {
+      out.add(backlog.sizeSample());
+      if (backlog.isQueue()) {
+        out.add(backlog.ageSample());
+      }
+    }
     out.countDropped(lags.dropped());
     out.add(Metric.GROUP_LAG_COMPLETE.at(lags.complete() ? 1 : 0));
+  }
+
+  /** They come last, because no alert needs them. */
+  private static void addAges(Exposition out, GroupLags.Lags lags) {
+    lags.backlogs().stream().filter(one -> !one.isQueue()).forEach(one -> out.add(one.ageSample()));
   }
 
   private void addDisks(Exposition out) {
@@ -96,19 +116,32 @@ public record Scrapes(
     if (quorum != null) {
       out.add(Metric.QUORUM_TERM.at(quorum.term()));
       out.add(Metric.QUORUM_VOTERS.at(quorum.voters().size()));
-      out.add(Metric.QUORUM_LIVE_VOTERS.at(ClusterState.liveVoters(quorum).size()));
+      out.add(Metric.QUORUM_LIVE_VOTERS.at(HealthMonitor.liveVoters(quorum).size()));
       out.add(
           Metric.QUORUM_MAX_LAG_ENTRIES.at(
               quorum.voters().stream().mapToLong(QuorumStatus.Voter::lag).reduce(0, Math::max)));
     }
   }
 
-  private static void addCluster(Exposition out, ReplicaCensus census) {
-    out.add(Metric.CLUSTER_BROKERS.at(census.brokers()));
-    out.add(Metric.CLUSTER_BROKERS_DOWN.at(census.brokersDown()));
-    out.add(Metric.CLUSTER_PARTITIONS.at(census.partitions()));
-    out.add(Metric.CLUSTER_LEADERLESS_PARTITIONS.at(census.leaderless()));
-    out.add(Metric.CLUSTER_UNDER_REPLICATED_PARTITIONS.at(census.underReplicated()));
-    out.add(Metric.CLUSTER_UNDER_MIN_ISR_PARTITIONS.at(census.belowMinIsr()));
+  private static void addCluster(Exposition out, MetadataImage image) {
+    long partitions = 0;
+    for (TopicImage topic : image.topics().byName()) {
+      partitions += topic.partitions().size();
+    }
+    out.add(Metric.CLUSTER_BROKERS.at(image.cluster().brokers().size()));
+    out.add(Metric.CLUSTER_PARTITIONS.at(partitions));
+  }
+
+  /** Starts their counters at 0, so that Prometheus sees the first records as an increase. */
+  private void addIdleTopics(Exposition out, MetadataImage image) {
+    List<String> here = new ArrayList<>();
+    for (TopicImage topic : image.topics().byName()) {
+      if (topic.partitions().stream().anyMatch(one -> one.replicas().contains(context.nodeId()))) {
+        here.add(topic.name());
+      }
+    }
+    Stream.of(
+            Metric.TOPIC_PRODUCED_BYTES, Metric.TOPIC_PRODUCED_RECORDS, Metric.TOPIC_CONSUMED_BYTES)
+        .forEach(counter -> out.addZeros(counter, here));
   }
 }

@@ -4,6 +4,7 @@ import { isDark, toggleTheme } from "./lib/theme.js";
 import { View } from "./lib/view.js";
 import { loginPage } from "./pages/login.js";
 import { startPage } from "./routes.js";
+import { healthBanner } from "./ui/findings.js";
 import { icon } from "./ui/icons.js";
 import { button, loaded, toast } from "./ui/parts.js";
 import { html, render } from "./vendor/lit-html.js";
@@ -50,7 +51,8 @@ function navigate() {
     document.querySelector("input")?.focus();
   } else {
     const page = startPage(view);
-    show(() => shell(page()));
+    const banner = healthBanner(view);
+    show(() => shell([banner(), page()]));
   }
 }
 

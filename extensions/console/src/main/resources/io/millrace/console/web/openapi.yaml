@@ -58,6 +58,14 @@ paths:
       responses:
         "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/Cluster" } } } }
         default: { $ref: "#/components/responses/Failure" }
+  /health:
+    get:
+      operationId: getHealth
+      tags: [Cluster]
+      summary: "What is wrong and what to do, as far as the user may know"
+      responses:
+        "200": { description: OK, content: { application/json: { schema: { $ref: "#/components/schemas/Health" } } } }
+        default: { $ref: "#/components/responses/Failure" }
   /history:
     get:
       operationId: getHistory
@@ -960,7 +968,7 @@ components:
       required: [id, status, problems, topics, partitions, leaderless, underReplicated, nodes, quorum]
       properties:
         id: { type: [string, "null"] }
-        status: { type: string, enum: [healthy, degraded, critical] }
+        status: { type: string, enum: [healthy, unknown, degraded, critical] }
         problems: { type: array, items: { $ref: "#/components/schemas/Problem" } }
         topics: { type: integer, description: Without internal topics }
         partitions: { type: integer }
@@ -969,7 +977,33 @@ components:
         nodes: { type: array, items: { $ref: "#/components/schemas/Node" } }
         quorum:
           anyOf: [{ $ref: "#/components/schemas/Quorum" }, { type: "null" }]
-          description: Null if it does not answer
+          description: Null if it does not answer. The numbers of leaderless and under-replicated partitions are then unknown
+    Health:
+      type: object
+      required: [status, findings]
+      properties:
+        status: { type: string, enum: [healthy, unknown, degraded, critical] }
+        findings: { type: array, items: { $ref: "#/components/schemas/Finding" } }
+    Finding:
+      type: object
+      required: [check, severity, title, count, causes, effect, advice, command]
+      properties:
+        check: { type: string, description: "A permanent name, such as no-leader" }
+        severity: { type: string, enum: [critical, problem, warning, unknown, notice] }
+        title: { type: string }
+        count: { type: integer }
+        causes: { type: array, items: { $ref: "#/components/schemas/Cause" } }
+        effect: { type: string }
+        advice: { type: string }
+        command: { type: [string, "null"] }
+    Cause:
+      type: object
+      required: [text, node, topic, group]
+      properties:
+        text: { type: string }
+        node: { type: [integer, "null"] }
+        topic: { type: [string, "null"] }
+        group: { type: [string, "null"] }
     Problem:
       type: object
       required: [summary, advice]

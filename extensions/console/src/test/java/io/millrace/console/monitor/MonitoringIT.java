@@ -29,6 +29,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Three brokers and a controller. 30 records are in "orders", and a group has committed 4 of them.
  */
+@Tag("thorough")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SuppressWarnings("NullAway.Init")
 class MonitoringIT {
@@ -138,6 +140,7 @@ class MonitoringIT {
           assertThat(sum("quorum_is_leader")).isEqualTo(1);
           assertThat(sum("group_lag_records{group=\"a\\\"} 1\\n<b>\\\\ü\",topic=\"orders\"}"))
               .isEqualTo(26);
+          assertThat(sum("group_oldest_age_seconds{group=\"a\\\"")).isBetween(0.001, 600.0);
           assertThat(sum("queue_depth_records{group=\"workers\",topic=\"orders\"}")).isEqualTo(30);
           assertThat(sum("queue_oldest_age_seconds{group=\"workers\"")).isBetween(0.001, 600.0);
         });
@@ -158,6 +161,17 @@ class MonitoringIT {
   }
 
   @Test
+  void counters_startAtZero() {
+    admin.createTopic(NewTopic.of("idle", 1, 3)).join();
+
+    assertThat(nodes.http(1).get("/metrics").body())
+        .contains(
+            "millrace_topic_produced_records_total{topic=\"idle\"} 0.0",
+            "millrace_requests_total{api=\"DeleteTopics\"} 0.0",
+            "millrace_request_errors_total{api=\"Produce\",error=\"MESSAGE_TOO_LARGE\"} 0.0");
+  }
+
+  @Test
   void jmx_keepsItsReleasedNames() throws IOException {
     assertThat(nodes.node(1).metrics().getValues().keySet())
         .containsAll(Files.readAllLines(Path.of("src/test/resources/released-jmx-names.txt")));
@@ -174,9 +188,9 @@ class MonitoringIT {
   @Test
   void alerts_useExistingMetricsAndAreTested() throws IOException {
     String rules = Files.readString(Prometheus.MONITORING.resolve("alerts.yml"));
-    // SecuredHttpIT has the metrics of TLS.
+    // SecuredHttpIT has the metrics of TLS, and HealthIT those of groups that are behind.
     List<String> used =
-        Pattern.compile("millrace_(?!tls)\\w+(\\{\\w+=\"\\w+\"})?")
+        Pattern.compile("millrace_(?!tls|health_group)\\w+(\\{\\w+=\"\\w+\"})?")
             .matcher(rules)
             .results()
             .map(MatchResult::group)

@@ -3,7 +3,8 @@
 import { get } from "../lib/api.js";
 import { bytes, compact, count, duration, sentence } from "../lib/format.js";
 import { chart } from "../ui/chart.js";
-import { ago, card, empty, heading, loaded, notice, stats } from "../ui/parts.js";
+import { healthReport, pollHealth } from "../ui/findings.js";
+import { ago, card, empty, heading, loaded, stats } from "../ui/parts.js";
 import { table } from "../ui/table.js";
 import { html } from "../vendor/lit-html.js";
 import { nodesCard } from "./nodes.js";
@@ -12,6 +13,7 @@ const BYTE_STEPS = Array.from({ length: 50 }, (_, power) => 2 ** power);
 
 /** @type {Page} */
 export function overviewPage(view) {
+  const health = pollHealth(view);
   /** @type {Resource<Api["Cluster"]>} */
   const cluster = view.poll((signal) => get("/cluster", signal));
   /** @type {Resource<Api["History"]>} */
@@ -28,8 +30,9 @@ export function overviewPage(view) {
 
   return () => [
     heading("Overview", { about: cluster.data?.id && `Cluster ${cluster.data.id}` }),
+    // An old verdict is worse than none.
+    health.error && cluster.error ? null : loaded(health.error ? { error: health.error } : health, healthReport),
     loaded(cluster, (data) => [
-      cluster.error ? null : health(data),
       totals(data),
       loaded(part(history), charts),
       nodesCard(view, data),
@@ -39,33 +42,16 @@ export function overviewPage(view) {
 }
 
 /** @param {Api["Cluster"]} cluster */
-function health({ status, problems, leaderless, underReplicated }) {
-  if (status === "healthy") {
-    return notice(
-      "good",
-      "The cluster is healthy",
-      "All nodes are up, and every partition has a leader and is fully replicated.",
-    );
-  }
-  const list = html`<ul>
-    ${problems.map((problem) => html`<li>${problem.summary}<small>${problem.advice}</small></li>`)}
-    ${leaderless + underReplicated > 0 ? html`<li><a href="#/topics?show=unhealthy">Show the affected topics</a></li>` : null}
-  </ul>`;
-  return status === "critical"
-    ? notice("bad", "The cluster is not fully available", list)
-    : notice("warn", "The cluster needs attention", list);
-}
-
-/** @param {Api["Cluster"]} cluster */
 function totals(cluster) {
   const stored = cluster.nodes.flatMap((node) => node.disks).reduce((sum, disk) => sum + Number(disk.logBytes), 0);
+  const isMeasured = cluster.nodes.every((node) => node.disks.length > 0 && !node.disks.some((disk) => disk.failed));
   return stats({
     "Nodes up": cluster.quorum ? `${cluster.nodes.filter((node) => node.up).length} of ${cluster.nodes.length}` : "–",
     Topics: count(cluster.topics),
     "All partitions": count(cluster.partitions),
     "Under-replicated": count(cluster.quorum && cluster.underReplicated),
     "Without leader": count(cluster.quorum && cluster.leaderless),
-    Stored: bytes(cluster.quorum && stored),
+    Stored: bytes(cluster.quorum && isMeasured ? stored : null),
   });
 }
 

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class RiskChecksTest {
+class ClusterSnapshotTest {
 
   private static final List<BrokerInfo> BROKERS =
       List.of(broker(1, "a"), broker(2, "a"), broker(3, "a"), broker(4, "b"));
@@ -33,9 +33,8 @@ class RiskChecksTest {
   }
 
   private static String risks(ClusterSnapshot cluster) {
-    return RiskChecks.of(cluster).stream()
-        .filter(one -> one.severity() != Finding.Severity.OK)
-        .map(Finding::check)
+    return cluster.judge().findings().stream()
+        .map(one -> one.kind().check())
         .collect(Collectors.joining(" "));
   }
 
@@ -65,7 +64,8 @@ class RiskChecksTest {
                     List.of(topic),
                     Map.of(ConfigResource.topic("orders"), List.of(config)),
                     Map.of(),
-                    Moves.NONE)))
+                    Moves.NONE,
+                    List.of())))
         .isEqualTo(expected);
   }
 
@@ -89,7 +89,10 @@ class RiskChecksTest {
     var move = new PartitionReassignment(ids(duringMove), List.of(3), List.of());
     var moves = new Moves(Map.of(new TopicPartition("orders", 0), move));
 
-    assertThat(risks(new ClusterSnapshot(BROKERS, null, List.of(topic), configs, Map.of(), moves)))
+    assertThat(
+            risks(
+                new ClusterSnapshot(
+                    BROKERS, null, List.of(topic), configs, Map.of(), moves, List.of())))
         .isEqualTo(expected);
   }
 
@@ -106,7 +109,13 @@ class RiskChecksTest {
     assertThat(
             risks(
                 new ClusterSnapshot(
-                    BROKERS, null, List.of(), Map.of(), Map.of(1, List.of(disk)), Moves.NONE)))
+                    BROKERS,
+                    null,
+                    List.of(),
+                    Map.of(),
+                    Map.of(1, List.of(disk)),
+                    Moves.NONE,
+                    List.of())))
         .isEqualTo(expected);
   }
 }

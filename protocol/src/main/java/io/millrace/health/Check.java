@@ -1,0 +1,296 @@
+package io.millrace.health;
+
+import java.util.Locale;
+
+/**
+ * Everything that can be wrong, with causes before their effects. The arguments are those of {@link
+ * FindingKind}. Scripts and alerts see a constant as its {@link #id}, so its name is permanent.
+ */
+public enum Check {
+  // ---- nodes
+  NO_CONTROLLER(
+      Severity.CRITICAL,
+      "no controller answers",
+      "No leader can be elected, and no topic can change. Writes fail wherever a replica is down, and the state of nodes and partitions is unknown.",
+      "More than half of the voters must run and reach each other, so start those that are down. Recover the quorum only if they are lost for good.",
+      "millrace quorum recover --help"),
+  VOTER_DOWN(
+      Severity.PROBLEM,
+      "voters that do not answer",
+      "Another failure may cost the quorum its majority.",
+      "Start the node. If it is lost for good, replace it.",
+      "millrace quorum replace {node} NEW-ID"),
+  BROKER_DOWN(
+      Severity.PROBLEM,
+      "brokers that are down",
+      "The replicas on broker {node} are out of service.",
+      "Start the node. If it is lost for good, move its replicas to the others.",
+      "millrace broker drain {node}"),
+  BROKER_SILENT(
+      Severity.UNKNOWN,
+      "brokers that do not answer",
+      "Their state is unknown, and clients may not reach them either.",
+      "Check on its machine that the node runs, and that the other nodes can reach it and log in.",
+      "millrace node status FILE"),
+  BROKER_SLOW(
+      Severity.WARNING,
+      "slow brokers",
+      "Other brokers do the work of broker {node}.",
+      "Check the disks, CPU and network of its machine. It gets its work back when it has recovered.",
+      "millrace broker list"),
+  CLOCK(
+      Severity.WARNING,
+      "clocks in doubt",
+      "Retention and expiry can be late on broker {node}.",
+      "Correct the clock, or accept it if it is right.",
+      "millrace cluster clocks"),
+  MEMORY_FULL(
+      Severity.CRITICAL,
+      "full memory budgets",
+      "Broker {node} refuses clients that need more of this memory, starting with its largest user.",
+      "Raise MILLRACE_HEAP and restart the node.",
+      ""),
+  MEMORY(
+      Severity.WARNING,
+      "memory budgets that are nearly full",
+      "At the limit, broker {node} refuses clients or makes them wait.",
+      "If this lasts, raise MILLRACE_HEAP and restart the node.",
+      ""),
+  FAILED_TASKS(
+      Severity.WARNING,
+      "nodes with failed tasks",
+      "Some requests to node {node} may hang.",
+      "This is a bug in Millrace. Please report it with the stack trace from the node's log.",
+      "millrace doctor --bundle"),
+
+  // ---- disks
+  DISK_OFFLINE(
+      Severity.PROBLEM,
+      "disks that are out of service",
+      "The replicas on them can be neither read nor written.",
+      "A full disk returns by itself when you remove other files from it or enlarge it. After any other failure, repair the disk and restart the node.",
+      "millrace cluster status --wait-s 300"),
+  DISK_SPACE(
+      Severity.WARNING,
+      "disks that are nearly full",
+      "A full disk takes its replicas out of service.",
+      "Add space, add a broker, or lower the retention of large topics.",
+      "millrace configs alter --topic TOPIC retention.bytes=BYTES"),
+  REPLICA_DAMAGED(
+      Severity.PROBLEM,
+      "damaged replicas",
+      "Some records of {topic} cannot be read from broker {node}.",
+      "Keep the other replicas running, so that they can be copied, and check the disk. The node's log names the files, and says what to do if there is no other replica.",
+      "millrace topics describe {topic}"),
+  COMPACTION(
+      Severity.WARNING,
+      "logs that cannot be compacted",
+      "They keep growing on broker {node}.",
+      "The node's log names them with the reason, such as too little free space.",
+      ""),
+
+  // ---- partitions
+  NO_LEADER(
+      Severity.CRITICAL,
+      "partitions without a leader",
+      "Reads and writes of {topic} fail in these partitions.",
+      "Bring back a broker or disk that was in sync. An unclean election is the last resort, because it loses records.",
+      "millrace topics describe {topic}"),
+  BELOW_MIN_ISR(
+      Severity.CRITICAL,
+      "partitions with too few in-sync replicas",
+      "Writes to {topic} fail with acks=all.",
+      "Bring back the missing brokers or disks. Lowering min.insync.replicas accepts writes with fewer copies.",
+      "millrace topics describe {topic}"),
+  UNDER_REPLICATED(
+      Severity.WARNING,
+      "under-replicated partitions",
+      "The records of {topic} have fewer copies than they should.",
+      "Stop no other broker until the replicas are back and have caught up.",
+      "millrace cluster status --wait-s 300"),
+  DRAIN_BLOCKED(
+      Severity.WARNING,
+      "partitions that cannot leave a draining broker",
+      "The broker keeps its replicas of {topic}, so it cannot be removed.",
+      "Add a broker, lower the replication factor, or stop draining.",
+      "millrace broker list"),
+
+  // ---- tiered storage
+  STORAGE_STOPPED(
+      Severity.PROBLEM,
+      "uploads or backups that have stopped",
+      "The disks can fill up, and a restore would lose recent data.",
+      "Test the object store with the settings of broker {node}.",
+      "millrace storage check FILE"),
+  STORAGE_UNSTEADY(
+      Severity.WARNING,
+      "partitions with late uploads or errors of the object store",
+      "The backup of {topic} falls behind, or reads of old records fail.",
+      "Look at the uploads of each partition.",
+      "millrace topics describe {topic}"),
+  STORAGE_HELD(
+      Severity.WARNING,
+      "holds on the object store",
+      "No tiered record expires, and no object is deleted.",
+      "Check the topics and their retention. Then release the store.",
+      "millrace storage release"),
+
+  // ---- applications
+  COORDINATOR_LOADING(
+      Severity.WARNING,
+      "coordinators that are loading",
+      "Some groups, transactions or queues have to wait.",
+      "This is normal for a moment after a restart. If it lasts, the log of broker {node} says whether memory is short or a read fails.",
+      ""),
+  TRANSACTION_HANGING(
+      Severity.WARNING,
+      "hanging transactions",
+      "Consumers of {topic} with read_committed get no newer records.",
+      "Find the producer, and abort its transaction if it will not finish. If it is not listed, add --hanging.",
+      "millrace transactions list"),
+  GROUP_BEHIND(
+      Severity.WARNING,
+      "groups that are behind",
+      "The records of {topic} are processed late, and retention may delete them first.",
+      "Start the consumers, restart one that is stuck, or add more. If the group is no longer used, delete it.",
+      "millrace groups describe {group}"),
+  QUEUE_BEHIND(
+      Severity.WARNING,
+      "queues that are behind",
+      "The messages in {topic} are processed late, and retention may delete them first.",
+      "Start the receivers, or add more. If the group is no longer used, delete it.",
+      "millrace queue describe {topic} --group {group}"),
+  QUEUE_STALLED(
+      Severity.WARNING,
+      "queues that make no progress",
+      "Some messages in {topic} are neither delivered nor moved to the dead letters.",
+      "Check that the dead-letter topic accepts writes, and that the broker has memory for delayed messages.",
+      "millrace queue describe {topic} --group {group}"),
+  QUEUE_LOSS(
+      Severity.WARNING,
+      "brokers whose queues have lost messages",
+      "These messages will never be processed.",
+      "Raise the retention of the queues with the oldest messages, or add receivers.",
+      "millrace queue list"),
+  CONNECTOR(
+      Severity.WARNING,
+      "connectors that do not work",
+      "They copy no data.",
+      "Start a worker if none runs. Otherwise, the connector's error says what to correct.",
+      "millrace connectors list"),
+
+  // ---- security
+  CERTIFICATE_EXPIRED(
+      Severity.CRITICAL,
+      "expired certificates",
+      "New TLS connections to node {node} fail.",
+      "Renew the certificate, or replace your own files. No restart is needed.",
+      "millrace secure renew"),
+  CERTIFICATE(
+      Severity.WARNING,
+      "certificates that expire soon",
+      "After that, new TLS connections to node {node} fail.",
+      "Renew the certificate, or replace your own files. No restart is needed.",
+      "millrace secure renew"),
+  CERTIFICATE_FILES(
+      Severity.WARNING,
+      "certificate files that cannot be used",
+      "Node {node} still uses its previous certificates, but may not start again.",
+      "The node's log names the file and the problem. Correct it before a restart.",
+      ""),
+
+  // ---- risks
+  QUORUM(
+      Severity.NOTICE,
+      "quorums with too few voters",
+      "The loss of one voter stops the cluster.",
+      "For production, use three or five voters.",
+      "millrace quorum --help"),
+  ONE_REPLICA(
+      Severity.NOTICE,
+      "partitions with only one replica",
+      "A lost disk loses their records.",
+      "For production, use three brokers and three replicas.",
+      "millrace reassign apply --topic {topic} --replication-factor 3"),
+  ONE_RACK(
+      Severity.NOTICE,
+      "partitions with all replicas in one rack",
+      "They are unavailable when that rack fails.",
+      "Spread them over the racks.",
+      "millrace reassign plan"),
+  MIN_ISR_LOW(
+      Severity.NOTICE,
+      "replicated partitions that need only one replica in sync",
+      "An acknowledged record may be on only one disk.",
+      "Use three replicas, and require two of them.",
+      "millrace configs alter --topic {topic} min.insync.replicas=2"),
+  MIN_ISR_HIGH(
+      Severity.NOTICE,
+      "partitions that need all their replicas in sync",
+      "Restarting one broker stops the producers of {topic}.",
+      "Keep min.insync.replicas below the number of replicas.",
+      "millrace topics describe {topic}"),
+  UNCLEAN_ELECTION(
+      Severity.NOTICE,
+      "partitions that allow unclean elections",
+      "A replica that lacks acknowledged records can become the leader.",
+      "Turn this off unless availability matters more.",
+      "millrace configs alter --topic {topic} unclean.leader.election.enable=false"),
+  STRAY_LOGS(
+      Severity.NOTICE,
+      "logs that belong to no partition",
+      "They take up space on broker {node}.",
+      "The node's log names them, and says whether it will delete them.",
+      ""),
+  PLAIN_CONNECTIONS(
+      Severity.NOTICE,
+      "connections without TLS during a transition",
+      "These clients will be refused when security.transition ends.",
+      "The log of broker {node} names them. Give them the new settings.",
+      ""),
+
+  // ---- gaps in the checks
+  INCOMPLETE(
+      Severity.UNKNOWN,
+      "checks that could not be made",
+      "There may be problems that are not shown.",
+      "If this lasts, look at the other findings first, and then at the nodes' logs.",
+      ""),
+  HIDDEN(
+      Severity.UNKNOWN,
+      "checks that need a permission",
+      "There may be problems that are not shown.",
+      "Ask an administrator for the permission Describe on the cluster.",
+      "millrace acls add --user NAME --cluster --operation Describe");
+
+  @SuppressWarnings("ImmutableEnumChecker") // a record of strings
+  private final FindingKind kind;
+
+  Check(Severity severity, String title, String effect, String advice, String command) {
+    String id = name().toLowerCase(Locale.ROOT).replace('_', '-');
+    this.kind = new FindingKind(id, severity, title, effect, advice, command);
+  }
+
+  /** The name in JSON and in metrics, such as {@code no-leader}. */
+  public String id() {
+    return kind.check();
+  }
+
+  public Severity severity() {
+    return kind.severity();
+  }
+
+  /**
+   * @param cause what was observed, as a clause that names no topic or group but the subject's
+   */
+  public Finding found(Subject subject, String cause) {
+    return found(subject, 1, cause);
+  }
+
+  /**
+   * @param count how many of the things in the title are affected
+   */
+  public Finding found(Subject subject, int count, String cause) {
+    return new Finding(kind, subject, count, cause);
+  }
+}

@@ -1,0 +1,42 @@
+package io.millrace.health;
+
+import java.util.Optional;
+
+/** Judges a log directory. */
+public final class DiskRules {
+
+  private static final int LOW_PERCENT = 10;
+
+  private DiskRules() {}
+
+  /**
+   * The state of a log directory. Sizes are negative if they are unknown.
+   *
+   * @param missingBytes how much must be freed before a full disk is used again; 0 if it is not
+   *     full
+   */
+  public record Disk(
+      int broker,
+      String path,
+      boolean offline,
+      long missingBytes,
+      long totalBytes,
+      long usableBytes) {}
+
+  public static Optional<Finding> judge(Disk disk) {
+    Subject subject = Subject.ofNode(disk.broker);
+    String name = disk.path + " on broker " + disk.broker;
+    String left =
+        Phrases.bytes(disk.usableBytes) + " of " + Phrases.bytes(disk.totalBytes) + " left";
+    if (disk.offline) {
+      String state =
+          disk.missingBytes > 0
+              ? " is full (" + left + ") and needs " + Phrases.bytes(disk.missingBytes) + " more"
+              : " has failed, and the node's log says why";
+      return Optional.of(Check.DISK_OFFLINE.found(subject, name + state));
+    }
+    return disk.usableBytes >= 0 && disk.usableBytes < disk.totalBytes / 100 * LOW_PERCENT
+        ? Optional.of(Check.DISK_SPACE.found(subject, name + " has " + left))
+        : Optional.empty();
+  }
+}

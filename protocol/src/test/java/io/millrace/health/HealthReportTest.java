@@ -1,0 +1,58 @@
+package io.millrace.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class HealthReportTest {
+
+  private static HealthReport leaderless(String... topics) {
+    return new HealthReport(
+        Stream.of(topics)
+            .map(name -> Check.NO_LEADER.found(Subject.ofTopic(name), 2, name))
+            .toList());
+  }
+
+  @Test
+  void hiddenFindings_loseTheirNames_butNotTheirWeight() {
+    HealthReport report = leaderless("secret", "secret-too").hiding(Subject::hasNames);
+
+    assertThat(report.toString()).doesNotContain("secret");
+    assertThat(report.status()).isEqualTo(HealthReport.Status.CRITICAL);
+    assertThat(report.count(Check.NO_LEADER)).isEqualTo(4);
+  }
+
+  @Test
+  void shortenedReport_keepsItsCounts_alsoInAMessage() {
+    HealthReport report =
+        HealthMessages.read(HealthMessages.write(leaderless("a", "b", "c").limitedTo(1)));
+
+    assertThat(report.findings()).extracting(Finding::cause).containsExactly("a", "and 4 more");
+    assertThat(report.count(Check.NO_LEADER)).isEqualTo(6);
+  }
+
+  @Test
+  void nameOfAGroup_staysOneWordOfTheCommand() {
+    Finding finding = Check.GROUP_BEHIND.found(Subject.ofGroup("it's $1 {topic}", "t"), "");
+
+    assertThat(new HealthReport(List.of(finding)).diagnoses().get(0).command())
+        .isEqualTo("millrace groups describe 'it'\\''s $1 {topic}'");
+  }
+
+  @Test
+  void missingPod_pointsToItsVolume() {
+    var pod =
+        new NodeRules.Broker(
+            4,
+            List.of("example.com", "logs-3.logs-nodes.prod.svc.cluster.local"),
+            null,
+            true,
+            false,
+            null);
+
+    assertThat(NodeRules.judgeBrokers(List.of(pod)).get(0).kind().advice())
+        .contains("data-logs-3", "replicas=4");
+  }
+}

@@ -1,0 +1,82 @@
+package io.millrace.server;
+
+import io.millrace.health.Check;
+import io.millrace.health.Finding;
+import io.millrace.health.Subject;
+import io.millrace.metadata.publish.MetadataClient;
+import io.millrace.server.config.HealthConfig;
+import io.millrace.server.config.HttpConfig;
+import io.millrace.server.health.BacklogFindings;
+import io.millrace.server.health.DescribeHealthHandler;
+import io.millrace.server.health.HealthMonitor;
+import io.millrace.server.health.LogFindings;
+import io.millrace.server.health.MemoryFindings;
+import io.millrace.server.health.MetricFindings;
+import io.millrace.server.health.NodeFindings;
+import io.millrace.server.health.TransactionFindings;
+import io.millrace.server.measure.GroupLags;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Connects the parts of a node to its health checks. */
+final class HealthService implements NodeService {
+
+  private final NodeContext context;
+  private final MetadataClient metadata;
+  private final @Nullable BrokerRuntime broker;
+
+  /**
+   * @param broker null on a node that is only a controller
+   */
+  HealthService(NodeContext context, MetadataClient metadata, @Nullable BrokerRuntime broker) {
+    this.context = context;
+    this.metadata = metadata;
+    this.broker = broker;
+  }
+
+  @Override
+  public void start() {
+    NodeFindings own = context.health();
+    own.add(
+        "its services", new MetricFindings(context.nodeId(), context.metrics(), context.clock()));
+    var monitor =
+        new HealthMonitor(
+            context.config(),
+            metadata,
+            own,
+            broker == null ? null : broker.brokers(),
+            context.clock());
+    context.monitor(monitor);
+    if (broker != null) {
+      addSources(own, broker);
+      broker.dispatcher().add(List.of(new DescribeHealthHandler(monitor).route()));
+    }
+  }
+
+  private void addSources(NodeFindings own, BrokerRuntime runtime) {
+    int id = context.nodeId();
+    long maxAgeMs = HealthConfig.of(context.config()).maxUnreadAgeMs();
+    int maxSeries = HttpConfig.of(context.config()).maxSeries();
+    GroupLags lags = context.broker().orElseThrow().lags();
+    var logs = new LogFindings(id, runtime.logs(), metadata::image);
+
+    own.add("its clock", this::checkClock);
+    own.add("its memory", new MemoryFindings(id, context.budgets()));
+    own.add("its replicas", logs::replicas);
+    own.add("its disks", logs::disks);
+    own.add(
+        "its transactions", new TransactionFindings(runtime.registry(), maxAgeMs, context.clock()));
+    own.add("its groups and queues", new BacklogFindings(id, () -> lags.get(maxSeries), maxAgeMs));
+  }
+
+  private void checkClock(Consumer<Finding> out) {
+    String doubt = context.checkedClock().doubt();
+    if (doubt != null) {
+      out.accept(
+          Check.CLOCK.found(
+              Subject.ofNode(context.nodeId()),
+              "For now, broker " + context.nodeId() + " holds expiry, because " + doubt));
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package io.millrace.server.health;
+
+import io.millrace.health.Check;
+import io.millrace.health.Finding;
+import io.millrace.health.NodeRules;
+import io.millrace.health.Subject;
+import io.millrace.health.TopicRules;
+import io.millrace.metadata.image.BrokerImage;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.Slowness;
+import io.millrace.metadata.image.StorageHold;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.replication.TopicSettings;
+import io.millrace.server.handler.InternalTopics;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** Judges the metadata, once for each revision. */
+final class ImageFindings {
+
+  private final int nodeId;
+  private final Map<String, String> topicDefaults;
+  private long revision = Long.MIN_VALUE;
+  private List<Finding> findings = List.of();
+
+  ImageFindings(int nodeId, Map<String, String> topicDefaults) {
+    this.nodeId = nodeId;
+    this.topicDefaults = topicDefaults;
+  }
+
+  synchronized List<Finding> of(MetadataImage image) {
+    if (revision != image.revision()) {
+      findings = judge(image);
+      revision = image.revision();
+    }
+    return findings;
+  }
+
+  private List<Finding> judge(MetadataImage image) {
+    List<NodeRules.Broker> brokers = new ArrayList<>();
+    image.cluster().brokers().values().forEach(one -> brokers.add(broker(image, one)));
+    List<Finding> found = new ArrayList<>(NodeRules.judgeBrokers(brokers));
+
+    var settings = new TopicSettings(nodeId, () -> image, topicDefaults);
+    var rules = new TopicRules(brokers);
+    image.topics().byName().forEach(one -> found.addAll(rules.judge(topic(settings, one))));
+    // Internal topics come last, so that they do not hide the others in a shortened list.
+    found.sort(Comparator.comparing(one -> InternalTopics.isInternal(one.subject().topic())));
+
+    StorageHold hold = StorageHold.of(image);
+    if (hold.isActive()) {
+      found.add(
+          Check.STORAGE_HELD.found(
+              Subject.CLUSTER,
+              "The store has been on hold since the " + hold.name().toLowerCase(Locale.ROOT)));
+    }
+    return found;
+  }
+
+  private static NodeRules.Broker broker(MetadataImage image, BrokerImage broker) {
+    Slowness slowness = image.slowness(broker.id());
+    List<String> hosts = broker.endpoints().stream().map(one -> one.host()).toList();
+    return new NodeRules.Broker(
+        broker.id(),
+        hosts,
+        broker.rack(),
+        broker.fenced(),
+        image.isDrained(broker.id()),
+        slowness == null ? null : slowness.reason());
+  }
+
+  private static TopicRules.Topic topic(TopicSettings settings, TopicImage topic) {
+    List<TopicRules.Partition> partitions = new ArrayList<>();
+    for (PartitionImage one : topic.partitions()) {
+      partitions.add(
+          new TopicRules.Partition(
+              one.hasLeader(),
+              one.replicas().stream().filter(id -> !one.isBeingAdded(id)).toList(),
+              one.isr().size(),
+              settings.minInSyncReplicas(topic.name(), one.replicationFactor())));
+    }
+    return new TopicRules.Topic(
+        topic.name(), settings.uncleanLeaderElection(topic.name()), partitions);
+  }
+}

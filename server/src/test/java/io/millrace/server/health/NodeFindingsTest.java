@@ -1,0 +1,92 @@
+package io.millrace.server.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.concurrent.ManualClock;
+import io.millrace.concurrent.ShiftedClock;
+import io.millrace.health.Check;
+import io.millrace.health.Finding;
+import io.millrace.health.Subject;
+import io.millrace.server.metrics.HeapBudgets;
+import io.millrace.server.metrics.HeapShare;
+import io.millrace.server.metrics.Metric;
+import io.millrace.server.metrics.ServerMetrics;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class NodeFindingsTest {
+
+  private final ShiftedClock clock = new ShiftedClock(new ManualClock(0));
+  private final ServerMetrics metrics = new ServerMetrics();
+  private final NodeFindings findings = new NodeFindings(1, clock);
+
+  private String checks() {
+    return findings.collect().join().stream()
+        .map(one -> one.kind().check())
+        .collect(Collectors.joining(" "));
+  }
+
+  @Test
+  void sourceThatThrows_isUnknown_andHidesNoOther() {
+    findings.add(
+        "its disks",
+        out -> {
+          throw new IllegalStateException("secret");
+        });
+    findings.add("its clock", out -> out.accept(Check.CLOCK.found(Subject.ofNode(1), "late")));
+
+    assertThat(findings.collect().join())
+        .extracting(Finding::cause)
+        .containsExactly("Node 1 could not check its disks", "late");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "PRODUCERS, 79, ''",
+    "PRODUCERS, 81, memory",
+    "PRODUCERS, 100, memory-full",
+    "RESPONSES, 150, memory"
+  })
+  void budget_isCriticalOnlyIfItRefusesClients(HeapShare share, int percent, String expected) {
+    var budgets = new HeapBudgets(metrics);
+    budgets.of(share).add(budgets.of(share).limit() * percent / 100);
+    findings.add("its memory", new MemoryFindings(1, budgets));
+
+    assertThat(checks()).isEqualTo(expected);
+  }
+
+  @Test
+  void event_isReportedForTenMinutes_eachTime() {
+    var failures = new AtomicLong(1);
+    metrics.add(Metric.FAILED_TASKS, "failed-tasks", failures::get);
+    findings.add("its services", new MetricFindings(1, metrics, clock));
+    assertThat(checks()).isEqualTo("failed-tasks");
+
+    clock.skip(Duration.ofMinutes(11));
+    assertThat(checks()).isEmpty();
+
+    failures.incrementAndGet();
+    clock.skip(Duration.ofSeconds(1));
+    assertThat(checks()).isEqualTo("failed-tasks");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "TLS_CERTIFICATE_REMAINING_SECONDS, 2592000, ''",
+    "TLS_CERTIFICATE_REMAINING_SECONDS, 2591999, certificate",
+    "TLS_CERTIFICATE_REMAINING_SECONDS, -1, certificate-expired",
+    "TLS_RELOADS_FAILING, 1, certificate-files",
+    "CLEANER_UNCLEANABLE_PARTITIONS, 1, compaction",
+    "CONNECTIONS_PLAIN, 1, plain-connections"
+  })
+  void numberOfAService_becomesItsFinding(Metric metric, long value, String expected) {
+    metrics.add(metric, "any", () -> value);
+    findings.add("its services", new MetricFindings(1, metrics, clock));
+
+    assertThat(checks()).isEqualTo(expected);
+  }
+}

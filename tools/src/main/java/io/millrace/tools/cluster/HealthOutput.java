@@ -1,0 +1,71 @@
+package io.millrace.tools.cluster;
+
+import io.millrace.health.Diagnosis;
+import io.millrace.health.Finding;
+import io.millrace.health.HealthReport;
+import io.millrace.health.Phrases;
+import io.millrace.health.Subject;
+import io.millrace.tools.cli.Console;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Presents a health report as text or JSON. */
+final class HealthOutput {
+
+  private static final int CAUSES_SHOWN = 5;
+  private static final String LINE = "%-9s %s";
+
+  private HealthOutput() {}
+
+  static void print(Console console, HealthReport report, boolean all) {
+    HealthReport shown = all ? report : report.withoutNotices();
+    for (Diagnosis one : shown.diagnoses()) {
+      console.say(LINE.formatted(one.kind().severity().label(), one.title()));
+      one.causes(all ? Integer.MAX_VALUE : CAUSES_SHOWN)
+          .forEach(cause -> console.say(LINE.formatted("", "- " + cause)));
+      console.say(LINE.formatted("", one.effect()));
+      console.say(LINE.formatted("", one.advice()));
+      if (!one.command().isEmpty()) {
+        console.say(LINE.formatted("", "$ " + one.command()));
+      }
+      console.say("");
+    }
+    int risks = report.diagnoses().size() - shown.diagnoses().size();
+    console.say(
+        "Status: "
+            + report.status().label()
+            + (risks == 0
+                ? ""
+                : ". Use --all to see " + Phrases.count(risks, "risk") + " in the setup."));
+  }
+
+  static Map<String, Object> json(HealthReport report) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("status", report.status().label());
+    json.put("findings", report.diagnoses().stream().map(HealthOutput::json).toList());
+    return json;
+  }
+
+  private static Map<String, Object> json(Diagnosis diagnosis) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("check", diagnosis.kind().check());
+    json.put("severity", diagnosis.kind().severity().label());
+    json.put("title", diagnosis.title());
+    json.put("count", diagnosis.count());
+    json.put("causes", diagnosis.findings().stream().map(HealthOutput::json).toList());
+    json.put("effect", diagnosis.effect());
+    json.put("advice", diagnosis.advice());
+    json.put("command", diagnosis.command().isEmpty() ? null : diagnosis.command());
+    return json;
+  }
+
+  private static Map<String, Object> json(Finding finding) {
+    Subject subject = finding.subject();
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("text", finding.cause());
+    json.put("node", subject.node() < 0 ? null : subject.node());
+    json.put("topic", subject.topic().isEmpty() ? null : subject.topic());
+    json.put("group", subject.group().isEmpty() ? null : subject.group());
+    return json;
+  }
+}

@@ -1,0 +1,51 @@
+package io.millrace.tools.doctor;
+
+import io.millrace.client.Admin;
+import io.millrace.client.MillraceException;
+import io.millrace.health.Check;
+import io.millrace.health.Finding;
+import io.millrace.health.HealthReport;
+import io.millrace.health.Subject;
+import io.millrace.protocol.ErrorCode;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Gets the health of any cluster for any user. Blocks. */
+public final class HealthLookup {
+
+  private HealthLookup() {}
+
+  /**
+   * Asks the cluster for its own report. If it has none, or not for this user, the same rules judge
+   * what Kafka's APIs show.
+   *
+   * @param await waits for the first answer, and throws if it has failed
+   */
+  public static HealthReport read(
+      Admin admin, Function<CompletableFuture<ErrorCode>, ErrorCode> await) {
+    CompletableFuture<HealthReport> own = admin.describeHealth();
+    ErrorCode error =
+        await.apply(
+            own.thenApply(report -> ErrorCode.NONE).exceptionallyCompose(HealthLookup::refusal));
+    if (error == ErrorCode.NONE) {
+      return own.join();
+    }
+    String unchecked = "memory, clocks, uploads and applications";
+    Finding gap =
+        error == ErrorCode.UNSUPPORTED_VERSION
+            ? Check.INCOMPLETE
+                .found(Subject.CLUSTER, "The broker does not report on " + unchecked)
+                .withAdvice("These checks need a release of Millrace after 1.0.0.", "")
+            : Check.HIDDEN.found(Subject.CLUSTER, "Could not check " + unchecked);
+    return ClusterSnapshot.read(admin).judge().plus(List.of(gap));
+  }
+
+  private static CompletableFuture<ErrorCode> refusal(Throwable failure) {
+    return failure.getCause() instanceof MillraceException refused
+            && (refused.error() == ErrorCode.UNSUPPORTED_VERSION
+                || refused.error() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
+        ? CompletableFuture.completedFuture(refused.error())
+        : CompletableFuture.failedFuture(failure);
+  }
+}
