@@ -98,6 +98,17 @@ public interface PartitionLog {
   default void followProducerHorizon(long horizon) {}
 
   /**
+   * The ages of the producers at the last expiry check, the newest first. Empty if they say nothing
+   * about the batches from this offset on. Any thread.
+   */
+  default List<AppendTime> appendTimesFrom(long offset) {
+    return List.of();
+  }
+
+  /** Like {@link #followProducerHorizon}, for the producers that have not expired yet. */
+  default void followAppendTimes(List<AppendTime> times) {}
+
+  /**
    * Notes that a batch of an idempotent producer was refused and will be sent again. Later batches
    * of the producer then wait for it.
    */

@@ -109,6 +109,46 @@ final class ProducerExpiryTest {
     assertThat(ids(copy.log.producers())).isEqualTo(ids(live));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void newReplica_getsTheAgesOfTheProducers(boolean leaderRestarts) {
+    for (int round = 0; round < 3; round++) {
+      shortLived(5, 1);
+      pass(7 * HOUR);
+    }
+    List<ProducerState> live = fixture.log.producers();
+    if (leaderRestarts) {
+      fixture.crashAndReopen();
+    }
+    LogFixture copy = new LogFixture();
+    copy.clock.advanceMillis(21 * HOUR);
+
+    fixture.read(
+        0,
+        records -> {
+          List<AppendTime> times = fixture.log.appendTimesFrom(copy.log.logEndOffset());
+          copy.log.appendAsFollower(records);
+          records.release();
+          copy.log.followAppendTimes(times);
+          copy.run();
+        });
+
+    assertThat(copy.log.producers()).containsExactlyInAnyOrderElementsOf(live);
+    copy.crashAndReopen();
+    assertThat(copy.log.producers()).containsExactlyInAnyOrderElementsOf(live);
+  }
+
+  @Test
+  void agesOfTruncatedBatches_doNotApplyToTheirSuccessors() {
+    shortLived(10, 1);
+    pass(HOUR);
+
+    fixture.log.truncateTo(5);
+    shortLived(1, 1);
+
+    assertThat(fixture.log.appendTimesFrom(5)).isEmpty();
+  }
+
   @Test
   void replayWithoutAHorizon_staysNearTheBudget_andKeepsTheNewest() {
     LogFixture old = new LogFixture();

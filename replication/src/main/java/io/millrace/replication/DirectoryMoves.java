@@ -397,6 +397,7 @@ final class DirectoryMoves {
               if (!(result instanceof AppendResult.Appended appended)) {
                 throw new LogStorageException(result.toString());
               }
+              move.to.followAppendTimes(move.from.appendTimesFrom(appended.baseOffset()));
               move.to.followProducerHorizon(move.from.producerHorizon());
               move.writes.appendedEnd = appended.lastOffset() + 1;
               move.writes.durable = new CompletableFuture<>();

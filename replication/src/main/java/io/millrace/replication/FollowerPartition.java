@@ -199,6 +199,11 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   }
 
   @Override
+  public long producerHorizon() {
+    return log.producerHorizon();
+  }
+
+  @Override
   public boolean isFollowing() {
     return !closed;
   }
@@ -285,6 +290,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     if (data.records().sizeInBytes() > 0 && !append(data.records())) {
       return false;
     }
+    log.followAppendTimes(data.appendTimes());
     log.followProducerHorizon(data.producerHorizon());
     leadersHighWatermark = data.highWatermark();
     leadersLogStart = data.logStartOffset();

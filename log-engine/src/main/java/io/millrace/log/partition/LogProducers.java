@@ -2,11 +2,16 @@ package io.millrace.log.partition;
 
 import io.millrace.concurrent.BudgetUser;
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.log.AppendTime;
+import io.millrace.log.ProducerExpiration;
 import io.millrace.log.producer.ProducerStateTable;
+import java.util.List;
 
 /** Expires the producers of one log, and stores which ones are left. */
 @ConfinedTo("the append loop")
 public final class LogProducers {
+  private static final long NOTABLE_AGE_MS = ProducerExpiration.DEFAULT.checkIntervalMs();
+
   private final SegmentedLog log;
   private final LogState state;
   private final LogHost host;
@@ -32,6 +37,19 @@ public final class LogProducers {
     if (state.isConfigured) {
       state.producers.limitTimesTo(state.clock.latestMillis());
       state.producers.expire(nowMs, expirationMs);
+    }
+  }
+
+  /** See {@link SegmentedLog#followAppendTimes}. */
+  void follow(List<AppendTime> times) {
+    state.producers.backdate(times);
+    if (times.get(0).endOffset() <= state.nextOffset) {
+      state.producers.publishTimes();
+      // After a crash, a replay would count the copied batches as new.
+      if (state.clock.latestMillis() - state.producers.oldestActivityMs() > NOTABLE_AGE_MS
+          && state.producers.needsSnapshot()) {
+        addSnapshot();
+      }
     }
   }
 

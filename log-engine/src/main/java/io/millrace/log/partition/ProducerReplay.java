@@ -46,6 +46,7 @@ final class ProducerReplay {
     Segment last = segments.get(segments.size() - 1);
     List<Long> before = snapshots.stream().filter(offset -> offset <= last.baseOffset()).toList();
     AbortedIndex found = replay(storage, directory, snapshots, segments, table, cleanedTo, nowMs);
+    table.publishTimes();
     if (last.aborted().read() == null) {
       boolean sawWholeSegment = before.size() == snapshots.size();
       last.aborted()

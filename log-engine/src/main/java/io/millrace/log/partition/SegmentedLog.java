@@ -4,6 +4,7 @@ import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.SingleWriter;
 import io.millrace.log.AbortedTransaction;
 import io.millrace.log.AppendResult;
+import io.millrace.log.AppendTime;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.LocalTier;
 import io.millrace.log.LogConfig;
@@ -455,6 +456,19 @@ public final class SegmentedLog implements PartitionLog {
   @Override
   public long producerHorizon() {
     return state.producers.horizon();
+  }
+
+  @Override
+  public List<AppendTime> appendTimesFrom(long offset) {
+    List<AppendTime> times = state.producers.appendTimes();
+    return times.isEmpty() || offset < times.get(0).endOffset() ? times : List.of();
+  }
+
+  @Override
+  public void followAppendTimes(List<AppendTime> times) {
+    if (!times.isEmpty()) {
+      producerUpkeep().follow(times);
+    }
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.millrace.log.producer;
 
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.log.AbortedTransaction;
+import io.millrace.log.AppendTime;
 import io.millrace.log.ProducerState;
 import io.millrace.log.TransactionMarker;
 import io.millrace.log.producer.ProducerEntry.Sent;
@@ -51,6 +52,7 @@ public final class ProducerStateTable {
   private final ProducerMemory memory = new ProducerMemory();
 
   private volatile long horizon;
+  private volatile List<AppendTime> appendTimes = List.of();
   private boolean needsSnapshot;
 
   public ProducerMemory memory() {
@@ -64,6 +66,20 @@ public final class ProducerStateTable {
    */
   public long horizon() {
     return horizon;
+  }
+
+  /** As of the last {@link #publishTimes}. Any thread. */
+  public List<AppendTime> appendTimes() {
+    return appendTimes;
+  }
+
+  public void publishTimes() {
+    appendTimes = AppendTimes.of(entries.values());
+  }
+
+  /** Gives the producers the ages that they have in the log which this one copies. */
+  public void backdate(List<AppendTime> times) {
+    AppendTimes.backdate(entries.values(), times);
   }
 
   /** Whether producers have come or gone since the last {@link #takeSnapshot}. */
@@ -308,6 +324,7 @@ public final class ProducerStateTable {
       long firstKept = expirable().mapToLong(entry -> entry.lastOffset).min().orElse(end);
       horizon = Math.max(horizon, Math.min(end, firstKept));
     }
+    publishTimes();
   }
 
   /** Corrects the times of a clock that was ahead, which would keep producers for too long. */
@@ -382,6 +399,7 @@ public final class ProducerStateTable {
           entry.transactionStart = -1;
         }
       }
+      publishTimes();
     }
     return known;
   }
@@ -389,6 +407,7 @@ public final class ProducerStateTable {
   public void clear() {
     entries.clear();
     memory.clear();
+    appendTimes = List.of();
     horizon = 0;
     openTransactions.clear();
     decided.clear();

@@ -1,5 +1,6 @@
 package io.millrace.replication.follower;
 
+import io.millrace.log.AppendTime;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.protocol.ErrorCode;
@@ -8,6 +9,7 @@ import io.millrace.protocol.record.BatchValidation;
 import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.RecordBatchValidator;
 import io.millrace.protocol.record.Records;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,7 +79,12 @@ final class FetchAnswer {
         null,
         false,
         false,
-        data.producerHorizon());
+        data.producerHorizon(),
+        data.idleProducers().isEmpty()
+            ? List.of()
+            : data.idleProducers().stream()
+                .map(idle -> new AppendTime(idle.endOffset(), idle.sinceMs()))
+                .toList());
   }
 
   private static @Nullable String problemWith(MemoryRecords records) {

@@ -45,6 +45,11 @@ public interface FetchTarget {
   /** Where the log starts now, which retention moves. Any thread. */
   long logStartOffset();
 
+  /** The offset before which the log's producers have expired. Any thread. */
+  default long producerHorizon() {
+    return 0;
+  }
+
   /** Reports the initial fetch position, once the whole log is on disk. */
   void start(Listener listener);
 

@@ -1,7 +1,9 @@
 package io.millrace.replication.follower;
 
+import io.millrace.log.AppendTime;
 import io.millrace.log.EpochEnd;
 import io.millrace.protocol.record.MemoryRecords;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *     the leader's log start
  * @param movedToRemote whether it restarts after the uploaded records instead
  * @param producerHorizon the offset before which the leader's producers have expired
+ * @param appendTimes the ages of its other producers, if the records are old
  */
 public record FetchedData(
     FetchPosition position,
@@ -24,7 +27,8 @@ public record FetchedData(
     @Nullable EpochEnd diverging,
     boolean outOfRange,
     boolean movedToRemote,
-    long producerHorizon) {
+    long producerHorizon,
+    List<AppendTime> appendTimes) {
 
   public FetchedData(
       FetchPosition position,
@@ -34,7 +38,16 @@ public record FetchedData(
       @Nullable EpochEnd diverging,
       boolean outOfRange,
       boolean movedToRemote) {
-    this(position, records, highWatermark, logStartOffset, diverging, outOfRange, movedToRemote, 0);
+    this(
+        position,
+        records,
+        highWatermark,
+        logStartOffset,
+        diverging,
+        outOfRange,
+        movedToRemote,
+        0,
+        List.of());
   }
 
   public FetchedData(
@@ -48,8 +61,9 @@ public record FetchedData(
   }
 
   /** Whether the follower need not do anything before its next fetch. */
-  boolean isNoNews() {
+  boolean isNoNews(long ownProducerHorizon) {
     return diverging == null
+        && Math.min(producerHorizon, position.fetchOffset()) <= ownProducerHorizon
         && !outOfRange
         && records.sizeInBytes() == 0
         && highWatermark <= position.highWatermark()

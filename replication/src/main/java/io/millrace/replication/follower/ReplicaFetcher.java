@@ -459,7 +459,7 @@ public final class ReplicaFetcher {
     if (fetched != null) {
       limit.copied(lane.target.id(), fetched.records().sizeInBytes());
     }
-    if (fetched != null && fetched.isNoNews()) {
+    if (fetched != null && fetched.isNoNews(lane.target.producerHorizon())) {
       fetched.records().release();
       return;
     }

@@ -64,17 +64,11 @@ final class Life {
       writers.finish();
     }
     Set<Fault> faults = strike(dice);
-    boolean lastsDays = dice.oneIn(4);
-    if (lastsDays) {
+    if (dice.oneIn(4)) {
       passDays(dice.between(1, 10));
     }
     writers.write(dice);
     endure(faults, dice);
-    if (lastsDays) {
-      // A replica may have caught up before its leader's next expiry check. It then counts the old
-      // batches as written today (decision 253).
-      model.expiryHeldUntil = Math.max(model.expiryHeldUntil, time.now() + Timeline.DAY_MS);
-    }
     writers.finish();
     checks.all();
     if (dice.oneIn(4)) {

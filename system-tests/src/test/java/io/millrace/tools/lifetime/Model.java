@@ -22,7 +22,7 @@ final class Model {
   final List<Step> steps = new ArrayList<>();
   int defaultRetentionDays = 7;
 
-  /** Nodes may keep producers until then, because a clock was wrong or a replica was behind. */
+  /** Nodes may keep producers until then, because a clock was wrong. */
   long expiryHeldUntil;
 
   /** The most that a clock was ahead. A lifetime that began then can be that much longer. */

@@ -1,6 +1,8 @@
 package io.millrace.server.handler.record;
 
+import io.millrace.log.AppendTime;
 import io.millrace.log.EpochEnd;
+import io.millrace.log.PartitionLog;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.message.FetchResponse.AbortedTransaction;
@@ -119,8 +121,16 @@ final class FetchAnswer {
             .abortedTransactions(isolation == ReadIsolation.COMMITTED ? aborted(result) : null)
             .preferredReadReplica(outcome.nearest())
             .records(result.records());
-    if (isolation == ReadIsolation.LOG_END && outcome.partition() != null && outcome.hasRecords()) {
-      data.producerHorizon(outcome.partition().log().producerHorizon());
+    if (isolation == ReadIsolation.LOG_END && outcome.partition() != null) {
+      PartitionLog log = outcome.partition().log();
+      data.producerHorizon(log.producerHorizon());
+      List<AppendTime> times = log.appendTimesFrom(wish.fetchOffset());
+      if (outcome.hasRecords() && !times.isEmpty()) {
+        data.idleProducers(
+            times.stream()
+                .map(time -> new FetchResponse.IdleProducers(time.endOffset(), time.wallMillis()))
+                .toList());
+      }
     }
     EpochEnd diverging = result.diverging();
     if (diverging != null && context.version() >= FIRST_WITH_LEADERS) {

@@ -49,6 +49,7 @@ final class FetchSession {
     private FetchWish wish;
     private long highWatermark = -1;
     private long logStartOffset = -1;
+    private long producerHorizon;
 
     /** Waits for the partition to change. It stays registered across sweeps. */
     private @Nullable DelayedFetch watch;
@@ -241,7 +242,10 @@ final class FetchSession {
       return false;
     }
     Entry entry = partitions.get(outcome.wish().key());
-    if (entry == null || entry.wish != outcome.wish() || !entry.knowsOffsetsOf(outcome.result())) {
+    if (entry == null
+        || entry.wish != outcome.wish()
+        || !entry.knowsOffsetsOf(outcome.result())
+        || entry.producerHorizon != producerHorizon(outcome)) {
       return false;
     }
     active.remove(entry);
@@ -287,7 +291,9 @@ final class FetchSession {
       return true;
     }
     ReadResult result = outcome.result();
-    boolean changed = !entry.knowsOffsetsOf(result);
+    long horizon = producerHorizon(outcome);
+    boolean changed = !entry.knowsOffsetsOf(result) || entry.producerHorizon != horizon;
+    entry.producerHorizon = horizon;
     entry.highWatermark = result.highWatermark();
     entry.logStartOffset = result.logStartOffset();
     if (outcome.hasRecords()) {
@@ -297,5 +303,12 @@ final class FetchSession {
       active.add(entry);
     }
     return changed || outcome.hasRecords() || outcome.isNotable();
+  }
+
+  /** Followers learn of expired producers even if nothing is written. */
+  private long producerHorizon(FetchAttempt.Outcome outcome) {
+    return follower && outcome.partition() != null
+        ? outcome.partition().log().producerHorizon()
+        : 0;
   }
 }

@@ -256,6 +256,24 @@ class IncrementalFetchTest {
   }
 
   @Test
+  void idleFollower_learnsOfExpiredProducers() {
+    produce("a");
+    replicaId = 2;
+    startSession();
+    send(request(at("a", 1)));
+    append.execute(() -> partition("a").log().followProducerHorizon(1));
+    clock.advanceMillis(MAX_WAIT_MS);
+    connection.run();
+    run();
+
+    CompletableFuture<Reply> answer = send(request());
+    clock.advanceMillis(MAX_WAIT_MS);
+    run();
+
+    assertThat(dataIn(answer).producerHorizon()).isEqualTo(1);
+  }
+
+  @Test
   void follower_isNotifiedOfDeletedRecordsAtOnce() {
     produce("a");
     replicaId = 2;
