@@ -59,7 +59,7 @@ enum Operation {
       Topic topic = dice.oneOf(life.model.topics);
       life.time.note(topic.name() + " is deleted by mistake");
       Uuid id = life.cluster.image().topics().topic(topic.name()).id();
-      delete(life, topic);
+      life.writers.duringTransaction(dice, () -> delete(life, topic));
       life.endure(life.strike(dice), dice);
       life.time.note(topic.name() + " is undeleted");
       life.time.eventually(

@@ -1,5 +1,7 @@
 package io.millrace.tools.lifetime;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.client.MemberIdentity;
 import io.millrace.client.MillraceException;
 import io.millrace.client.OffsetAndMetadata;
@@ -18,6 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /** An idempotent producer and a transactional job, which go on writing during faults. */
 final class Writers {
+
   private final Life life;
   private final List<Future<?>> pending = new ArrayList<>();
   private final List<Sent> recent = new ArrayList<>();
@@ -49,12 +52,36 @@ final class Writers {
               .exceptionally(failure -> logFailure(record, failure)));
     }
     if (dice.oneIn(3)) {
-      beginStep(dice, position, false);
+      beginStep(dice, position, false, () -> {});
     }
-    return Stream.concat(plain.stream(), beginStep(dice, position, true).stream()).toList();
+    return Stream.concat(plain.stream(), beginStep(dice, position, true, () -> {}).stream())
+        .toList();
   }
 
-  private List<Sent> beginStep(Dice dice, long position, boolean commits) {
+  /** Does something between the writes of a transaction and its end. */
+  void duringTransaction(Dice dice, Timeline.Check event) throws Exception {
+    CompletableFuture<Void> written = new CompletableFuture<>();
+    CompletableFuture<Void> happened = new CompletableFuture<>();
+    beginStep(
+        dice,
+        life.model.input().end(),
+        !dice.oneIn(3),
+        () -> {
+          written.complete(null);
+          happened.join();
+        });
+    try {
+      life.time.eventually(
+          "a transaction can write",
+          () -> assertThat(written.isDone() || lastStep.isDone()).isTrue());
+      event.run();
+    } finally {
+      happened.complete(null);
+    }
+    finish();
+  }
+
+  private List<Sent> beginStep(Dice dice, long position, boolean commits, Runnable beforeEnd) {
     Sent.Fate fate = new Sent.Fate();
     var step = new Model.Step(position, life.time.now(), fate, draw(dice, true, () -> fate));
     life.model.steps.add(step);
@@ -63,13 +90,13 @@ final class Writers {
         Timeline.inBackground(
             () -> {
               previous.get();
-              run(step, commits);
+              run(step, commits, beforeEnd);
             });
     pending.add(lastStep);
     return step.output();
   }
 
-  private void run(Model.Step step, boolean commits) {
+  private void run(Model.Step step, boolean commits, Runnable beforeEnd) {
     if (job == null) {
       job = builder().transactionalId(Model.JOB).build();
     }
@@ -83,6 +110,7 @@ final class Writers {
           Map.of(life.model.input().id, new OffsetAndMetadata(step.position())),
           new MemberIdentity(Model.JOB, "", -1, null));
       job.flush();
+      beforeEnd.run();
       if (commits) {
         step.fate().aborted = false;
         transaction.commit();

@@ -42,10 +42,12 @@ final class Completion {
 
   private final TransactionTable table;
   private final MarkerWriter writer;
+  private final DeferredMarkers deferred;
 
-  Completion(TransactionTable table, MarkerWriter writer) {
+  Completion(TransactionTable table, MarkerWriter writer, DeferredMarkers deferred) {
     this.table = table;
     this.writer = writer;
+    this.deferred = deferred;
   }
 
   /** The transaction has ended, in this turn or before the log was loaded. */
@@ -79,8 +81,12 @@ final class Completion {
 
   private void send(
       CoordinatorTurn<TransactionRecord> turn, Transaction transaction, MissingMarkers markers) {
+    deferred.defer(turn, transaction);
     Map<Integer, List<TopicPartition>> byLeader = new TreeMap<>();
     for (TopicPartition one : markers.unsent()) {
+      if (transaction.hasDeferredMarker(turn.image().topics(), one)) {
+        continue; // this marker would end the earlier transaction
+      }
       TopicImage topic = transaction.topic(turn.image().topics(), one.topic());
       PartitionImage partition = topic == null ? null : topic.partition(one.partition());
       if (partition != null && partition.hasLeader()) {
@@ -88,7 +94,7 @@ final class Completion {
       } else if (partition == null
           && ((topic == null && transaction.hasSeen(one.topic())) || isOld(turn, markers))) {
         LOG.info(
-            "transaction needs no marker in a deleted partition transactionalId={} partition={}",
+            "transaction completes without a deleted partition transactionalId={} partition={}",
             transaction.id(),
             one);
         markers.done(one);
@@ -124,8 +130,7 @@ final class Completion {
       Map<TopicPartition, ErrorCode> results) {
     results.forEach(
         (partition, error) -> {
-          // The partition knows a later epoch of this producer, so this transaction is over there.
-          if (error == ErrorCode.NONE || error == ErrorCode.INVALID_PRODUCER_EPOCH) {
+          if (isOver(error)) {
             markers.done(partition);
           } else {
             LOG.debug(
@@ -139,6 +144,11 @@ final class Completion {
     continueWith(turn, transaction, markers);
   }
 
+  /** Whether a partition has taken a marker, or already knows a later epoch of its producer. */
+  static boolean isOver(ErrorCode answer) {
+    return answer == ErrorCode.NONE || answer == ErrorCode.INVALID_PRODUCER_EPOCH;
+  }
+
   private void continueWith(
       CoordinatorTurn<TransactionRecord> turn, Transaction transaction, MissingMarkers markers) {
     if (markers.isComplete()) {
@@ -149,6 +159,7 @@ final class Completion {
   }
 
   private void complete(CoordinatorTurn<TransactionRecord> turn, Transaction transaction) {
+    deferred.defer(turn, transaction); // a new topic may have taken a name, and its markers
     transaction.markers(null);
     table.save(turn, transaction.id(), transaction.value().completed(turn.wallMillis()));
     turn.timers().cancel(new HoldTimer(transaction.id()));

@@ -25,6 +25,7 @@ final class Transaction {
   private final String id;
   private final Map<String, Uuid> topicIds = new HashMap<>();
   private TransactionValue value;
+  private List<DeferredMarker> deferred = List.of();
   private @Nullable MissingMarkers markers;
   private List<Held> held = new ArrayList<>();
   private final LateRequests late;
@@ -51,6 +52,25 @@ final class Transaction {
     if (next.partitions().isEmpty()) {
       topicIds.clear();
     }
+  }
+
+  List<DeferredMarker> deferred() {
+    return deferred;
+  }
+
+  void deferred(List<DeferredMarker> next) {
+    deferred = next;
+  }
+
+  /** Whether an earlier transaction may still be open in a partition, because it was undeleted. */
+  boolean hasDeferredMarker(TopicsImage topics, TopicPartition partition) {
+    TopicImage topic = deferred.isEmpty() ? null : topics.topic(partition.topic());
+    return topic != null
+        && deferred.stream()
+            .anyMatch(
+                marker ->
+                    marker.topicId().equals(topic.id())
+                        && marker.partitions().contains(partition.partition()));
   }
 
   TransactionState state() {

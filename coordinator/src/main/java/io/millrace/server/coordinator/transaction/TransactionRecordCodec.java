@@ -25,15 +25,19 @@ public final class TransactionRecordCodec implements RecordCodec<TransactionReco
   private static final int NEXT_ID = 1;
   private static final int PROTOCOL = 2;
 
+  /** Our own tag. Release 1.0.0 skips it, and cannot undelete topics either. */
+  private static final int DEFERRED = 10_000;
+
   @Override
   public StoredRecord encode(TransactionRecord record) {
     RecordBytes key =
         new RecordBytes().putShort(TRANSACTION).putString(record.transactionalId(), false);
     TransactionValue value = record.value();
-    return new StoredRecord(key.done(), value == null ? null : encode(value).done());
+    return new StoredRecord(
+        key.done(), value == null ? null : encode(value, record.deferred()).done());
   }
 
-  private static RecordBytes encode(TransactionValue value) {
+  private static RecordBytes encode(TransactionValue value, List<DeferredMarker> deferred) {
     RecordBytes out =
         new RecordBytes()
             .putShort(VERSION)
@@ -55,7 +59,11 @@ public final class TransactionRecordCodec implements RecordCodec<TransactionReco
     boolean hasPrevious = value.previousProducerId() != Producer.NO_ID;
     boolean hasNext = value.nextProducerId() != Producer.NO_ID;
     boolean hasProtocol = value.protocol() != 0;
-    out.putVarint((hasPrevious ? 1 : 0) + (hasNext ? 1 : 0) + (hasProtocol ? 1 : 0));
+    out.putVarint(
+        (hasPrevious ? 1 : 0)
+            + (hasNext ? 1 : 0)
+            + (hasProtocol ? 1 : 0)
+            + (deferred.isEmpty() ? 0 : 1));
     if (hasPrevious) {
       out.putVarint(PREVIOUS_ID).putVarint(Long.BYTES).putLong(value.previousProducerId());
     }
@@ -65,7 +73,30 @@ public final class TransactionRecordCodec implements RecordCodec<TransactionReco
     if (hasProtocol) {
       out.putVarint(PROTOCOL).putVarint(Short.BYTES).putShort(value.protocol());
     }
+    if (!deferred.isEmpty()) {
+      out.putTag(
+          DEFERRED,
+          new RecordBytes().putCompactList(deferred, TransactionRecordCodec::putMarker).done());
+    }
     return out;
+  }
+
+  private static void putMarker(RecordBytes out, DeferredMarker marker) {
+    out.putUuid(marker.topicId())
+        .putCompactList(marker.partitions(), RecordBytes::putInt)
+        .putLong(marker.producer().id())
+        .putShort(marker.producer().epoch())
+        .putByte(marker.committed() ? 1 : 0)
+        .putShort(marker.protocol());
+  }
+
+  private static DeferredMarker readMarker(RecordBytes in) {
+    return new DeferredMarker(
+        in.readUuid(),
+        in.readList(true, RecordBytes::readInt),
+        new Producer(in.readLong(), in.readShort()),
+        in.readByte() != 0,
+        in.readShort());
   }
 
   private static Map<String, List<Integer>> byTopic(SortedSet<TopicPartition> partitions) {
@@ -83,11 +114,12 @@ public final class TransactionRecordCodec implements RecordCodec<TransactionReco
       return null;
     }
     String id = key.readString(false);
-    return new TransactionRecord(
-        id, stored.value() == null ? null : decode(new RecordBytes(stored.value())));
+    return stored.value() == null
+        ? new TransactionRecord(id, null)
+        : decode(id, new RecordBytes(stored.value()));
   }
 
-  private static TransactionValue decode(RecordBytes in) {
+  private static TransactionRecord decode(String id, RecordBytes in) {
     boolean flexible = in.readShort() >= FLEXIBLE_SINCE;
     long producerId = in.readLong();
     short epoch = in.readShort();
@@ -109,6 +141,7 @@ public final class TransactionRecordCodec implements RecordCodec<TransactionReco
     long startedMs = in.readLong();
     long[] ids = {Producer.NO_ID, Producer.NO_ID};
     short[] protocol = {0};
+    List<DeferredMarker> deferred = new ArrayList<>();
     if (flexible) {
       in.readTags(
           (tag, field) -> {
@@ -116,19 +149,23 @@ public final class TransactionRecordCodec implements RecordCodec<TransactionReco
               ids[tag] = field.readLong();
             } else if (tag == PROTOCOL) {
               protocol[0] = field.readShort();
+            } else if (tag == DEFERRED) {
+              deferred.addAll(field.readList(true, TransactionRecordCodec::readMarker));
             }
           });
     }
-    return new TransactionValue(
-        producerId,
-        epoch,
-        timeoutMs,
-        state,
-        partitions,
-        updatedMs,
-        startedMs,
-        ids[0],
-        ids[1],
-        protocol[0]);
+    var value =
+        new TransactionValue(
+            producerId,
+            epoch,
+            timeoutMs,
+            state,
+            partitions,
+            updatedMs,
+            startedMs,
+            ids[0],
+            ids[1],
+            protocol[0]);
+    return new TransactionRecord(id, value, List.copyOf(deferred));
   }
 }

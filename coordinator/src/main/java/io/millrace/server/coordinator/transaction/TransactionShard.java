@@ -52,6 +52,7 @@ public final class TransactionShard implements CoordinatorShard<TransactionRecor
   private final TransactionStats stats;
   private final TransactionTable table;
   private final Completion completion;
+  private final DeferredMarkers deferred;
 
   /**
    * @param producerIds returns a new producer id, or a negative number if none is available
@@ -89,7 +90,8 @@ public final class TransactionShard implements CoordinatorShard<TransactionRecor
     this.stats = stats;
     this.producerIds = producerIds;
     this.table = new TransactionTable(config.idExpirationMs(), newestConnection, heap, producers);
-    this.completion = new Completion(table, markers);
+    this.deferred = new DeferredMarkers(markers);
+    this.completion = new Completion(table, markers, deferred);
   }
 
   // ---- state
@@ -101,6 +103,7 @@ public final class TransactionShard implements CoordinatorShard<TransactionRecor
 
   @Override
   public void onLoaded(CoordinatorTurn<TransactionRecord> turn) {
+    deferred.onLoaded(turn, table.all());
     for (Transaction transaction : table.all()) {
       if (transaction.state().isPrepared()) {
         completion.begin(turn, transaction);
@@ -128,21 +131,30 @@ public final class TransactionShard implements CoordinatorShard<TransactionRecor
 
   @Override
   public void onTimer(Object key, CoordinatorTurn<TransactionRecord> turn) {
-    boolean held = key instanceof HoldTimer;
-    Transaction transaction =
-        table.get(key instanceof HoldTimer hold ? hold.transactionalId() : (String) key);
+    Transaction transaction = table.get(idOf(key));
     if (transaction == null) {
       return;
     }
-    if (held) {
+    if (key instanceof DeferredMarkers.Check) {
+      deferred.check(turn, transaction);
+    } else if (key instanceof HoldTimer) {
       completion.onHoldTimer(turn, transaction);
     } else if (transaction.state() == TransactionState.ONGOING) {
       abortAfterTimeout(turn, transaction);
     } else if (transaction.state().isPrepared()) {
       completion.retry(turn, transaction);
-    } else {
+    } else if (transaction.deferred().isEmpty()) {
       turn.append(new TransactionRecord(transaction.id(), null));
+    } else {
+      turn.timers().set(key, turn.nowMillis() + DeferredMarkers.CHECK_MILLIS);
     }
+  }
+
+  private static String idOf(Object timer) {
+    if (timer instanceof DeferredMarkers.Check check) {
+      return check.transactionalId();
+    }
+    return timer instanceof HoldTimer hold ? hold.transactionalId() : (String) timer;
   }
 
   private void abortAfterTimeout(CoordinatorTurn<TransactionRecord> turn, Transaction transaction) {
@@ -219,6 +231,7 @@ public final class TransactionShard implements CoordinatorShard<TransactionRecor
             : new Producer(request.producerId(), request.producerEpoch());
     Transaction transaction = table.get(transactionalId);
     if (transaction == null) {
+      table.makeRoomFor(turn, transactionalId);
       if (!table.admitsNewId(transactionalId)) {
         refuse.accept(ErrorCode.POLICY_VIOLATION);
         return;
@@ -349,6 +362,9 @@ public final class TransactionShard implements CoordinatorShard<TransactionRecor
           new Transaction.Held(
               later -> addPartitions(later, request, answer),
               later -> later.answer(answer, request.all(ErrorCode.CONCURRENT_TRANSACTIONS))));
+    } else if (request.partitions().stream()
+        .anyMatch(one -> transaction.hasDeferredMarker(turn.image().topics(), one))) {
+      turn.answer(answer, request.all(ErrorCode.CONCURRENT_TRANSACTIONS));
     } else if (request.verifyOnly()) {
       turn.answer(answer, verify(transaction.value(), request));
     } else {
@@ -396,7 +412,9 @@ public final class TransactionShard implements CoordinatorShard<TransactionRecor
         return request.all(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS); // clients retry
       }
       if (value.state() == TransactionState.ONGOING) {
-        turn.append(new TransactionRecord(transaction.id(), next)); // the timeout stays
+        turn.append(
+            new TransactionRecord(
+                transaction.id(), next, transaction.deferred())); // the timeout stays
       } else {
         table.save(turn, transaction.id(), next);
       }

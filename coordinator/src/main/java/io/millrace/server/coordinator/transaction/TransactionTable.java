@@ -6,6 +6,7 @@ import io.millrace.concurrent.HeapAccount;
 import io.millrace.concurrent.HeapBudget;
 import io.millrace.server.coordinator.CoordinatorTurn;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,11 +24,18 @@ final class TransactionTable {
   /** A transaction with so few partitions needs no room in the budget of transactions. */
   private static final int GUARANTEED_PARTITIONS = 8;
 
+  /** Long enough for a job to restart and repeat its last commit. */
+  private static final long MIN_IDLE_MS = 3_600_000;
+
+  private static final int EVICTED_AT_ONCE = 200;
+  private static final long EVICTION_PAUSE_MILLIS = 1_000;
+
   private final SortedMap<String, Transaction> byId = new TreeMap<>();
   private final long idExpirationMs;
   private final long newestConnection;
   private final HeapAccount memory;
   private final HeapBudget producers;
+  private long nextEvictionMillis = Long.MIN_VALUE;
 
   TransactionTable(
       long idExpirationMs, long newestConnection, HeapBudget budget, HeapBudget producers) {
@@ -57,23 +65,24 @@ final class TransactionTable {
     memory.add(
         userOf(record.transactionalId()),
         bytes(record.transactionalId(), value)
-            - (known == null ? 0 : bytes(known.id(), known.value())));
+            + bytes(record.deferred())
+            - (known == null ? 0 : bytes(known.id(), known.value()) + bytes(known.deferred())));
     if (value == null) {
       byId.remove(record.transactionalId());
       return;
     }
     if (known == null) {
-      byId.put(
-          record.transactionalId(),
-          new Transaction(record.transactionalId(), value, newestConnection));
-    } else {
-      known.value(value);
+      known = new Transaction(record.transactionalId(), value, newestConnection);
+      byId.put(known.id(), known);
     }
+    known.value(value);
+    known.deferred(record.deferred());
   }
 
   /** Stores the next state of a transactional id, and sets its timer. */
   void save(CoordinatorTurn<TransactionRecord> turn, String id, TransactionValue value) {
-    turn.append(new TransactionRecord(id, value));
+    Transaction known = byId.get(id);
+    turn.append(new TransactionRecord(id, value, known == null ? List.of() : known.deferred()));
     setTimer(turn, id, value);
   }
 
@@ -96,8 +105,34 @@ final class TransactionTable {
   }
 
   /**
-   * Whether there is room for another id. None is evicted: its old producer could not be fenced.
+   * Forgets the oldest idle ids of an application that keeps making up new ones. It begins at 70 %
+   * of the budget, so that a steady load causes neither refusals nor warnings.
    */
+  void makeRoomFor(CoordinatorTurn<TransactionRecord> turn, String newId) {
+    HeapBudget budget = memory.budget();
+    BudgetUser user = userOf(newId);
+    if (budget.free() >= budget.used() / 7 * 3
+        || !budget.isNotable(user)
+        || !budget.isAmongLargest(user)
+        || turn.nowMillis() < nextEvictionMillis) {
+      return;
+    }
+    nextEvictionMillis = turn.nowMillis() + EVICTION_PAUSE_MILLIS;
+    List<Transaction> oldest =
+        byId.values().stream()
+            .filter(one -> turn.earliestMillis() - one.value().updatedMs() > MIN_IDLE_MS)
+            .filter(one -> one.state() != TransactionState.ONGOING && !one.state().isPrepared())
+            .filter(one -> one.deferred().isEmpty() && userOf(one.id()).equals(user))
+            .sorted(Comparator.comparingLong(one -> one.value().updatedMs()))
+            .limit(EVICTED_AT_ONCE)
+            .toList();
+    for (Transaction transaction : oldest) {
+      turn.timers().cancel(transaction.id());
+      turn.append(new TransactionRecord(transaction.id(), null));
+    }
+  }
+
+  /** Whether there is room for another id. */
   boolean admitsNewId(String id) {
     BudgetUser user = userOf(id);
     return memory.budget().admitsNew(user, ID_BYTES)
@@ -137,5 +172,13 @@ final class TransactionTable {
     return value == null
         ? 0
         : ID_BYTES + 4L * id.length() + (long) PARTITION_BYTES * value.partitions().size();
+  }
+
+  private static long bytes(List<DeferredMarker> deferred) {
+    long partitions = 0;
+    for (DeferredMarker marker : deferred) {
+      partitions += marker.partitions().size();
+    }
+    return PARTITION_BYTES * partitions;
   }
 }

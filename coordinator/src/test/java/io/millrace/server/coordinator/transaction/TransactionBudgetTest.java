@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.BudgetUser;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.message.InitProducerIdRequest;
 import org.junit.jupiter.api.Test;
 
 class TransactionBudgetTest {
@@ -47,5 +48,30 @@ class TransactionBudgetTest {
 
     assertThat(fixture.isKnown()).isFalse();
     assertThat(fixture.heap.used()).isZero();
+  }
+
+  /** The budget is a tenth of the default, and so is the load. */
+  @Test
+  void steadyStreamOfNewIds_isNeverRefused_andSparesOtherApplications() {
+    fixture.start();
+
+    for (int i = 0; i < 15_000; i++) {
+      var request =
+          InitProducerIdRequest.builder()
+              .transactionalId("job-" + i)
+              .transactionTimeoutMs(1_000)
+              .producerId(-1)
+              .producerEpoch((short) -1)
+              .build();
+      assertThat(
+              fixture
+                  .now(fixture.coordinator.initProducerId((short) 5, "job-" + i, request))
+                  .errorCode())
+          .isZero();
+      fixture.loop.advanceMillis(3_333);
+    }
+
+    assertThat(fixture.heap.isNearlyFull()).isFalse();
+    assertThat(fixture.isKnown()).isTrue();
   }
 }

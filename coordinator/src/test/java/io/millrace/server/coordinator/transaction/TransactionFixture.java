@@ -43,7 +43,7 @@ final class TransactionFixture {
     }
   }
 
-  final HeapBudget heap = new HeapBudget("transactions", 1L << 30);
+  final HeapBudget heap = new HeapBudget("transactions", 4L << 20);
   final ManualLoop loop = new ManualLoop();
   MetadataImage image = Images.with(MetadataImage.EMPTY, ORDERS, "orders", 6);
   MemoryLog log = new MemoryLog();

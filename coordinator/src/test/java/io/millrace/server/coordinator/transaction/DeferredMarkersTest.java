@@ -1,0 +1,86 @@
+package io.millrace.server.coordinator.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.metadata.image.DeletedTopicImage;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.image.TopicsImage;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.Uuid;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class DeferredMarkersTest {
+  private static final int SAME_EPOCH = 3;
+
+  private final TransactionFixture fixture = new TransactionFixture();
+  private final TopicsImage live = fixture.image.topics();
+  private final TopicImage orders = Objects.requireNonNull(live.topic("orders"));
+  private final TopicsImage deleted =
+      live.without(orders.id())
+          .withDeleted(new DeletedTopicImage(orders, Map.of(), Map.of(), 0, 1));
+  private final Producer producer = fixture.start();
+
+  private void show(TopicsImage topics) {
+    fixture.image =
+        new MetadataImage(1, 1, fixture.image.cluster(), topics, fixture.image.configs(), 0);
+  }
+
+  private void endWhileDeleted(boolean commit) {
+    fixture.now(fixture.addAsClient(producer, 0));
+    show(deleted);
+    fixture.now(fixture.end(SAME_EPOCH, producer, commit));
+    assertThat(fixture.value().state().isPrepared()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void undeletedTopic_getsTheOutcome_beforeTheNextTransaction(boolean commit) {
+    endWhileDeleted(commit);
+    fixture.failOver();
+    fixture.loop.advanceMillis(60_000);
+    show(live);
+
+    assertThat(fixture.now(fixture.addAsLeader(producer, false, 0)))
+        .containsExactly(ErrorCode.CONCURRENT_TRANSACTIONS);
+    fixture.loop.advanceMillis(5 * DeferredMarkers.CHECK_MILLIS);
+
+    assertThat(fixture.written).extracting(MarkerWriter.Markers::committed).containsExactly(commit);
+    assertThat(fixture.now(fixture.addAsLeader(producer, false, 0)))
+        .containsExactly(ErrorCode.NONE);
+  }
+
+  @Test
+  void transactionsInANewTopicOfThatName_doNotChangeTheOutcome() {
+    endWhileDeleted(true);
+    show(deleted.with(new TopicImage(new Uuid(9, 9), "orders", orders.partitions())));
+    fixture.now(fixture.addAsClient(producer, 0));
+    fixture.now(fixture.end(SAME_EPOCH, producer, false));
+    fixture.now(fixture.addAsClient(producer, 0));
+    fixture.written.clear();
+
+    show(live);
+    fixture.now(fixture.end(SAME_EPOCH, producer, false));
+    fixture.loop.advanceMillis(5 * DeferredMarkers.CHECK_MILLIS);
+
+    assertThat(fixture.written)
+        .extracting(MarkerWriter.Markers::committed)
+        .containsExactly(true, false);
+  }
+
+  @Test
+  void id_doesNotExpireBeforeThePurge() {
+    endWhileDeleted(true);
+    fixture.loop.advanceMillis(TransactionConfig.DEFAULT.idExpirationMs() + 1);
+    assertThat(fixture.isKnown()).isTrue();
+
+    show(live.without(orders.id()));
+    fixture.loop.advanceMillis(5 * DeferredMarkers.CHECK_MILLIS);
+
+    assertThat(fixture.heap.used()).isZero();
+  }
+}
