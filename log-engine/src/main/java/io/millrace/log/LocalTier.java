@@ -1,6 +1,7 @@
 package io.millrace.log;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A log as the local part of a tiered partition. Its log start is then only the first offset on
@@ -23,6 +24,16 @@ public interface LocalTier {
    * @param lastEpoch the leader epoch of the last uploaded record
    */
   void setUploaded(long endOffset, int lastEpoch);
+
+  /** Looks for uploaded records in the store. */
+  @FunctionalInterface
+  interface StoreCheck {
+    /** The offset up to which the store has them. Completes on the append loop, and never fails. */
+    CompletableFuture<Long> storedEnd(long from, long to);
+  }
+
+  /** Makes local retention ask before it removes a segment. {@link #evict} does not ask. */
+  default void checkRemovalsWith(StoreCheck check) {}
 
   /** The size of the segments that are completely uploaded. Any thread. */
   long uploadedBytes();

@@ -41,9 +41,15 @@ public final class DirectoryBucket implements Bucket {
   private static final int FLUSH_BYTES = 4 * COPY_BYTES;
 
   private final Path root;
+  private final MountTable mounts;
   private volatile @Nullable String expectedKey;
 
   public DirectoryBucket(Path root) {
+    this(root, MountTable.SYSTEM);
+  }
+
+  DirectoryBucket(Path root, MountTable mounts) {
+    this.mounts = mounts;
     this.root = root.toAbsolutePath().normalize();
   }
 
@@ -87,6 +93,18 @@ public final class DirectoryBucket implements Bucket {
 
   private Path beginUpload() throws IOException {
     requireMounted();
+    // Before the first claim, no object distinguishes the store from a bare mount point.
+    Optional<String> missing = expectedKey == null ? mounts.missingAbove(root) : Optional.empty();
+    if (missing.isPresent()) {
+      throw new StoreException(
+          StoreException.Kind.FAILED,
+          "the disk of "
+              + root
+              + " is not mounted; mount "
+              + missing.get()
+              + ", or remove it from "
+              + mounts.wanted());
+    }
     Path uploads = root.resolve(UPLOADS);
     if (!Files.isDirectory(uploads)) {
       DurableFiles.createDirectories(uploads);
@@ -175,8 +193,8 @@ public final class DirectoryBucket implements Bucket {
     List<String> keys =
         children(pathOf(directory)).stream()
             .filter(child -> !child.getFileName().toString().startsWith("."))
+            .filter(child -> (directory + child.getFileName()).startsWith(prefix))
             .map(child -> directory + child.getFileName() + (Files.isDirectory(child) ? "/" : ""))
-            .filter(key -> key.startsWith(prefix))
             .sorted()
             .toList();
     for (String key : keys) {

@@ -118,6 +118,24 @@ class TieredRecoveryTest {
     assertThatThrownBy(cluster::repair).hasMessageContaining("DENY");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"-2\\.log", "-2\\.index"})
+  void localCopyOfAVanishedObject_staysUntilTheRepair(String lost) {
+    cluster.configure("local.retention.bytes=-1");
+    upload(7);
+    cluster.lose(lost);
+
+    cluster.configure("local.retention.bytes=0");
+    cluster.pass(30);
+    assertThat(cluster.status().localStartOffset()).isEqualTo(2);
+    assertThat(cluster.status().toString()).contains("storage repair");
+
+    assertThat(cluster.repair().lost()).isEmpty();
+    cluster.pass(30);
+    assertThat(cluster.status().localStartOffset()).isEqualTo(6);
+    assertThat(cluster.consumeAll()).isEqualTo(names("a", 0, 7));
+  }
+
   @Test
   void repair_uploadsAgainWhatTheLeaderStillHas() {
     cluster.configure("local.retention.bytes=-1");

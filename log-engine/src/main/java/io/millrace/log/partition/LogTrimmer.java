@@ -1,6 +1,7 @@
 package io.millrace.log.partition;
 
 import io.millrace.concurrent.ConfinedTo;
+import io.millrace.log.LocalTier;
 import io.millrace.log.LogConfig;
 import io.millrace.log.epoch.LeaderEpochs;
 import io.millrace.log.segment.DamagedSegmentException;
@@ -46,6 +47,9 @@ final class LogTrimmer {
 
   /** Uploaded segments before this offset are removed early, because the disk is filling up. */
   private long evictedEnd = -1;
+
+  private LocalTier.@Nullable StoreCheck storeCheck;
+  private boolean checkingStore;
 
   /** See {@link SegmentedLog#followLogStart}. Set by any thread. */
   private volatile boolean followsLeader;
@@ -263,6 +267,10 @@ final class LogTrimmer {
     followsLeader = follows;
   }
 
+  void checkRemovalsWith(LocalTier.StoreCheck check) {
+    storeCheck = check;
+  }
+
   void evictBefore(long offset) throws IOException {
     evictedEnd = Math.max(evictedEnd, offset);
     removeExpired(state.clock.earliestMillis());
@@ -328,6 +336,13 @@ final class LogTrimmer {
    * is stored first, so that recovery can tell a removed segment from a lost one.
    */
   private void removeExpired(long nowMs) throws IOException {
+    removeExpired(nowMs, -1);
+  }
+
+  /**
+   * @param storedEnd up to where the store was just seen to have the records; -1 if nobody looked
+   */
+  private void removeExpired(long nowMs, long storedEnd) throws IOException {
     List<Segment> segments = state.segments.snapshot();
     if (removal != null
         || storingStart
@@ -344,12 +359,39 @@ final class LogTrimmer {
       return;
     }
     int expired = countExpired(segments, nowMs);
+    if (expired > 0 && storeCheck != null && state.config.tier().enabled()) {
+      long dueEnd = segments.get(expired).baseOffset();
+      long safeEnd = Math.max(storedEnd, Math.max(evictedEnd, state.offsets.logStartAcquire()));
+      while (expired > 0 && segments.get(expired - 1).nextOffset() > safeEnd) {
+        expired--;
+      }
+      if (expired == 0 && storedEnd < 0) {
+        checkStore(storeCheck, dueEnd);
+      }
+    }
     if (expired > 0) {
       long start = Math.max(state.offsets.logStartAcquire(), segments.get(expired).baseOffset());
       state.startAt(start);
       state.changeEpochs(state.epochs.startingAt(start));
       storeStart(start);
     }
+  }
+
+  private void checkStore(LocalTier.StoreCheck check, long dueEnd) {
+    if (checkingStore) {
+      return;
+    }
+    checkingStore = true;
+    int generation = state.generation;
+    check
+        .storedEnd(state.offsets.logStartAcquire(), dueEnd)
+        .thenAccept(
+            end -> {
+              checkingStore = false;
+              if (state.generation == generation) {
+                log.whileServing(() -> removeExpired(state.clock.earliestMillis(), end));
+              }
+            });
   }
 
   private void storeStart(long start) {

@@ -63,6 +63,11 @@ record SegmentedTier(SegmentedLog log, LogState state, LogTrimmer trimmer, LogHo
   }
 
   @Override
+  public void checkRemovalsWith(StoreCheck check) {
+    trimmer.checkRemovalsWith(check);
+  }
+
+  @Override
   public long uploadedBytes() {
     long end = state.uploadedEnd();
     return state.segments.snapshot().stream()

@@ -29,6 +29,12 @@ public enum Feature {
   /** At level 1, topics can have records in remote storage; see {@link RemoteLog}. */
   TIERED_STORAGE("millrace.tiered.storage", 0, 1, 0),
 
+  /**
+   * At level 1, all nodes obey a {@link StorageHold}, and hide the transactions that a restore has
+   * cut off.
+   */
+  STORAGE_HOLD("millrace.storage.hold", 0, 1, 0),
+
   /** At level 1, the metadata may be older than the logs, because the quorum was recovered. */
   QUORUM_RECOVERY("millrace.quorum.recovery", 0, 1, 0),
   /** At level 1, all nodes refuse the keys in {@link RevokedKey#CONFIG}. */

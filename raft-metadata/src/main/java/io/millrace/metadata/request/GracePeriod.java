@@ -32,10 +32,12 @@ public record GracePeriod(long startMs, long millis, boolean isDefault) {
         .configs()
         .of(ConfigResource.topic(topic.name()))
         .forEach(config -> configs.put(config.getKey(), config.getValue()));
-    long length = lengthFor(configs);
-    if (length <= 0 || !outdatedBrokers(image, context).isEmpty()) {
-      return List.of();
-    }
+    return lengthFor(configs) > 0 && outdatedBrokers(image, context).isEmpty()
+        ? List.of(keep(topic, configs, image))
+        : List.of();
+  }
+
+  MetadataChange keep(TopicImage topic, Map<String, String> configs, MetadataImage image) {
     Map<Integer, Uuid> directories = new HashMap<>();
     for (PartitionImage partition : topic.partitions()) {
       for (int id : partition.replicas()) {
@@ -45,8 +47,8 @@ public record GracePeriod(long startMs, long millis, boolean isDefault) {
         }
       }
     }
-    var deleted = new DeletedTopicImage(topic, configs, directories, startMs, length);
-    return List.of(MetadataChange.put(new MetadataRecord.DeletedTopicRecord(deleted)));
+    var deleted = new DeletedTopicImage(topic, configs, directories, startMs, lengthFor(configs));
+    return MetadataChange.put(new MetadataRecord.DeletedTopicRecord(deleted));
   }
 
   private long lengthFor(Map<String, String> configs) {

@@ -4,6 +4,8 @@ import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.RemoteLog;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.image.TopicsImage;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.ConfigRecord;
 import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
@@ -14,6 +16,7 @@ import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates a topic of a lost cluster again, with its id and its uploaded records. Can be repeated.
@@ -21,9 +24,14 @@ import java.util.Map;
  * @param uploads by partition; the other partitions start empty
  * @param nextProducerId above the ids in the records, so that no new producer is mistaken for an
  *     old one
+ * @param grace if not null, the topic comes back as a deleted one
  */
 public record RestoreTopic(
-    Uuid id, CreateTopics.NewTopic topic, Map<Integer, Uploaded> uploads, long nextProducerId)
+    Uuid id,
+    CreateTopics.NewTopic topic,
+    Map<Integer, Uploaded> uploads,
+    long nextProducerId,
+    @Nullable GracePeriod grace)
     implements ControllerRequest<Result> {
 
   /**
@@ -46,6 +54,11 @@ public record RestoreTopic(
     uploads = Map.copyOf(uploads);
   }
 
+  public RestoreTopic(
+      Uuid id, CreateTopics.NewTopic topic, Map<Integer, Uploaded> uploads, long nextProducerId) {
+    this(id, topic, uploads, nextProducerId, null);
+  }
+
   @Override
   public boolean waitsForBrokers() {
     return true;
@@ -53,7 +66,7 @@ public record RestoreTopic(
 
   @Override
   public ControlDecision<Result> decide(MetadataImage image, DecisionContext context) {
-    if (image.topics().topic(id) != null) {
+    if (image.topics().topic(id) != null || (grace != null && image.topics().isKept(id))) {
       return ControlDecision.answer(Result.OK);
     }
     if (image.topics().isKept(id)) {
@@ -62,10 +75,15 @@ public record RestoreTopic(
               ErrorCode.TOPIC_ALREADY_EXISTS,
               "it was deleted from this cluster; undelete it, or wait for the end of its grace period"));
     }
-    var creation = new CreateTopics(List.of(topic), false).decide(image, context);
+    var creation =
+        new CreateTopics(List.of(topic), false)
+            .decide(grace == null ? image : withoutTopics(image), context);
     Result result = creation.response().topics().get(0).result();
     List<MetadataChange> changes = new ArrayList<>();
     creation.changes().forEach(change -> changes.add(restored(change)));
+    if (result.isOk() && grace != null) {
+      turnIntoDeleted(changes, grace, image);
+    }
     if (result.isOk() && nextProducerId > firstProducerId(image)) {
       changes.add(
           MetadataChange.put(
@@ -78,6 +96,30 @@ public record RestoreTopic(
                   Long.toString(nextProducerId))));
     }
     return new ControlDecision<>(changes, result);
+  }
+
+  /** Another topic may have taken the name of a deleted one. */
+  private static MetadataImage withoutTopics(MetadataImage image) {
+    return new MetadataImage(
+        image.revision(),
+        image.term(),
+        image.cluster(),
+        TopicsImage.EMPTY,
+        image.configs(),
+        image.nextProducerId());
+  }
+
+  private void turnIntoDeleted(
+      List<MetadataChange> creation, GracePeriod period, MetadataImage image) {
+    List<PartitionImage> partitions = new ArrayList<>();
+    for (MetadataChange change : creation) {
+      if (change.record() instanceof PartitionRecord created) {
+        partitions.add(created.state());
+      }
+    }
+    creation.clear();
+    creation.addAll(Tiering.turnOn(image));
+    creation.add(period.keep(new TopicImage(id, topic.name(), partitions), topic.configs(), image));
   }
 
   private MetadataChange restored(MetadataChange change) {

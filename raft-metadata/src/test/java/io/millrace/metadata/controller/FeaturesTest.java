@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Feature;
 import io.millrace.metadata.image.RevokedKey;
+import io.millrace.metadata.image.StorageHold;
 import io.millrace.metadata.request.AlterConfigs;
 import io.millrace.metadata.request.CreateTopics;
+import io.millrace.metadata.request.HoldStorage;
 import io.millrace.metadata.request.UpdateFeatures;
 import io.millrace.metadata.simulation.SimulatedQuorum.Weather;
 import java.util.List;
@@ -72,6 +74,18 @@ class FeaturesTest {
     assertThat(setRevoked("")).contains("cannot be undone");
     assertThat(update(false, new UpdateFeatures.Update("millrace.revocation", 0, true)))
         .contains("cannot be lowered");
+  }
+
+  @Test
+  void holdOnTheStore_needsAllRunningNodes_andKeepsEarlierReleasesOut() {
+    startTwoBrokersOfWhichOneReports();
+    var hold = new HoldStorage(StorageHold.RESTORE);
+
+    assertThat(cluster.await(hold).message()).contains("node 2", "upgrade it");
+    stopSecondBroker();
+    assertThat(cluster.await(hold).isOk()).isTrue();
+
+    assertThat(Feature.missingFrom(Map.of(), cluster.image())).isEqualTo("millrace.storage.hold=1");
   }
 
   @Test

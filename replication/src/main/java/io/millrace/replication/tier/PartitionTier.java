@@ -204,6 +204,7 @@ public final class PartitionTier {
     if (next.endOffset() != before.endOffset()) {
       advancedMs = clock.wallMillis();
     }
+    log.localTier().checkRemovalsWith(new RemovalCheck(this));
     log.localTier().setUploaded(next.endOffset(), next.lastEpoch());
     refresh();
     return next.startOffset() != before.startOffset();

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -175,6 +176,30 @@ public final class RemoteObjects {
 
   CompletableFuture<SegmentIndex> index(String segmentName) {
     return cache.get(store, indexKey(segmentName), SegmentIndex::read);
+  }
+
+  /** Fails unless the store lists the index of a segment, and its records at their full size. */
+  CompletableFuture<Void> requireStored(Extent segment) {
+    return store
+        .list(prefix + segment.name(), "")
+        .thenAccept(
+            listed -> {
+              requireListed(listed, records(segment).key(), segment.bytes());
+              requireListed(listed, indexKey(segment.name()), 1);
+            });
+  }
+
+  private static void requireListed(List<ListedObject> listed, String key, long bytes) {
+    long size =
+        listed.stream()
+            .filter(one -> one.key().equals(key))
+            .mapToLong(ListedObject::size)
+            .findAny()
+            .orElse(-1);
+    if (size < bytes) {
+      throw new CompletionException(
+          size < 0 ? StoreException.missing(key) : StoreException.tooShort(key, bytes));
+    }
   }
 
   /** Downloads a part of a segment, past the cache. */

@@ -5,6 +5,8 @@ import io.millrace.concurrent.IdleThreadExecutor;
 import io.millrace.config.TierKeys;
 import io.millrace.log.producer.ReplayedProducers;
 import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.recovery.RecoveredState;
+import io.millrace.metadata.request.GracePeriod;
 import io.millrace.metadata.request.RestoreTopic;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.RestoreClusterRequest;
@@ -25,6 +27,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -47,6 +50,10 @@ final class RestorePlan {
 
   final SavedCluster saved;
   final List<Topic> topics = new ArrayList<>();
+
+  /** The topics that come back in their grace period. */
+  final List<Topic> deleted = new ArrayList<>();
+
   final List<RestoredPartition> partitions = new ArrayList<>();
   final Map<PartitionKey, RestoredRange> ranges = new HashMap<>();
   final List<String> notes = new ArrayList<>();
@@ -77,6 +84,11 @@ final class RestorePlan {
         add(stored.contains(topic.id()) ? asStored(topic) : topic);
       }
     }
+    for (SavedCluster.Topic topic : saved.deleted()) {
+      if (stored.contains(topic.id()) && !options.discard().contains(topic.id().toString())) {
+        addDeleted(topic);
+      }
+    }
     if (!transactional.isEmpty() && (partitions.size() > 1 || saved.topics().size() > 1)) {
       notes.add(
           "Transactions wrote to "
@@ -84,6 +96,12 @@ final class RestorePlan {
               + ". Each partition ends at its own last upload, so the last transactions may be in only some of their partitions.");
     }
     checkGroups();
+  }
+
+  /** A new grace period for the deleted topics. */
+  GracePeriod grace() {
+    return new GracePeriod(
+        clock.latestMillis(), RecoveredState.GRACE_OF_DELETED_TOPICS.toMillis(), false);
   }
 
   /** Above all producer ids that the lost cluster has used. */
@@ -134,6 +152,34 @@ final class RestorePlan {
               + (compacted ? "compacted." : "not tiered."));
       return;
     }
+    auditAll(planned, (partition, audited) -> addPartition(topic, partition, audited));
+  }
+
+  /** Missing objects do not stop the restore, because the purge of the topic may have begun. */
+  private void addDeleted(SavedCluster.Topic topic) throws IOException {
+    Topic planned = new Topic(topic, new HashMap<>(), new HashMap<>());
+    deleted.add(planned);
+    notes.add(
+        "Topic "
+            + topic.name()
+            + " with the id "
+            + topic.id()
+            + " was deleted. For "
+            + RecoveredState.GRACE_OF_DELETED_TOPICS.toDays()
+            + " days after the restore, 'millrace topics undelete' brings it back without the offsets of its groups.");
+    auditAll(
+        planned,
+        (partition, audited) -> {
+          if (!audited.outcome.lost().isEmpty()) {
+            notes.add(
+                ReportText.lost(
+                    topic.name() + "-" + partition + " (deleted)", audited.outcome.lost()));
+          }
+        });
+  }
+
+  private void auditAll(Topic planned, BiConsumer<Integer, Audited> report) throws IOException {
+    SavedCluster.Topic topic = planned.saved;
     try {
       for (int from = 0; from < topic.partitions(); from += PARTITIONS_AT_ONCE) {
         var audits =
@@ -143,11 +189,13 @@ final class RestorePlan {
                         CompletableFuture.supplyAsync(() -> audit(topic.id(), partition), threads))
                 .toList();
         for (int i = 0; i < audits.size(); i++) {
-          addPartition(planned, from + i, audits.get(i).join());
+          Audited audited = audits.get(i).join();
+          addUploads(planned, from + i, audited);
+          report.accept(from + i, audited);
         }
       }
     } catch (CompletionException e) {
-      throw TopicRestore.failure(topic, StoreException.of(e).getMessage());
+      throw TopicRestore.failure(saved, topic, StoreException.of(e).getMessage());
     }
   }
 
@@ -163,8 +211,7 @@ final class RestorePlan {
     return new Audited(outcome, audit.hasTransactions(outcome.manifest()));
   }
 
-  private void addPartition(Topic planned, int partition, Audited audited) {
-    SavedCluster.Topic topic = planned.saved;
+  private void addUploads(Topic planned, int partition, Audited audited) {
     Manifest manifest = audited.outcome.manifest();
     if (manifest.pointer().isActive()) {
       planned.uploads.put(
@@ -173,10 +220,14 @@ final class RestorePlan {
     if (audited.outcome.isDraft()) {
       planned.drafts.put(partition, manifest);
     }
+    nextProducerId = Math.max(nextProducerId, manifest.maxProducerId() + 1);
+  }
+
+  private void addPartition(SavedCluster.Topic topic, int partition, Audited audited) {
+    Manifest manifest = audited.outcome.manifest();
     if (audited.hasTransactions) {
       transactional.add(topic.name());
     }
-    nextProducerId = Math.max(nextProducerId, manifest.maxProducerId() + 1);
     var range =
         new RestoredRange(
             topic.name(),

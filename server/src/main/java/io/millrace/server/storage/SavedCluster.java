@@ -3,6 +3,7 @@ package io.millrace.server.storage;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
@@ -21,6 +22,7 @@ import java.util.TreeMap;
  * @param fileDefaults the topic defaults in the file of the broker that wrote the backup
  * @param hadAccessRules whether there were users or ACLs, which stay out of the bucket
  * @param leaseMs see {@link ClusterStore#leaseMs}
+ * @param deleted the tiered topics in their grace period
  */
 public record SavedCluster(
     String clusterId,
@@ -29,7 +31,27 @@ public record SavedCluster(
     Map<String, String> fileDefaults,
     long nextProducerId,
     boolean hadAccessRules,
-    long leaseMs) {
+    long leaseMs,
+    List<Topic> deleted) {
+
+  public SavedCluster(
+      String clusterId,
+      List<Topic> topics,
+      List<Configs> configs,
+      Map<String, String> fileDefaults,
+      long nextProducerId,
+      boolean hadAccessRules,
+      long leaseMs) {
+    this(
+        clusterId,
+        topics,
+        configs,
+        fileDefaults,
+        nextProducerId,
+        hadAccessRules,
+        leaseMs,
+        List.of());
+  }
 
   /**
    * @param uploadedPartitions those with records in the store, so that a restore notices if all
@@ -67,7 +89,7 @@ public record SavedCluster(
                     new Topic(one.name, one.id, one.partitions, one.replicationFactor, one.configs))
             .toList();
     return new SavedCluster(
-        clusterId, plain, configs, fileDefaults, nextProducerId, hadAccessRules, leaseMs);
+        clusterId, plain, configs, fileDefaults, nextProducerId, hadAccessRules, leaseMs, deleted);
   }
 
   static SavedCluster of(MetadataImage image, Map<String, String> fileDefaults, long leaseMs) {
@@ -105,7 +127,23 @@ public record SavedCluster(
         fileDefaults,
         image.nextProducerId(),
         image.acls().size() > 0 || !image.credentials().users().isEmpty(),
-        leaseMs);
+        leaseMs,
+        deletedTopics(image));
+  }
+
+  private static List<Topic> deletedTopics(MetadataImage image) {
+    List<Topic> topics = new ArrayList<>();
+    for (DeletedTopicImage deleted : image.topics().deleted().values()) {
+      TopicImage topic = deleted.topic();
+      topics.add(
+          new Topic(
+              topic.name(),
+              topic.id(),
+              topic.partitions().size(),
+              TopicSettings.replicationFactor(topic),
+              new TreeMap<>(deleted.configs())));
+    }
+    return topics.stream().filter(Topic::isTiered).toList();
   }
 
   /**

@@ -6,6 +6,7 @@ import io.millrace.metadata.image.StorageHold;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.request.AlterConfigs;
 import io.millrace.metadata.request.CreateTopics;
+import io.millrace.metadata.request.GracePeriod;
 import io.millrace.metadata.request.RestoreTopic;
 import io.millrace.metadata.request.Result;
 import io.millrace.protocol.Uuid;
@@ -66,6 +67,7 @@ final class TopicRestore {
       notes.add(
           "Topic " + name + " is discarded, and its objects will be deleted after the release.");
     }
+    saved.deleted().forEach(topic -> unknownIds.remove(topic.id().toString()));
   }
 
   /** Checks for the common reasons why a restore fails, before anything is changed. */
@@ -124,8 +126,11 @@ final class TopicRestore {
                 + topic.name()
                 + " was not tiered, and this cluster keeps its own topic of that name.");
       } else {
-        create(planned, writable, plan.nextProducerId());
+        create(planned, writable, plan.nextProducerId(), null);
       }
+    }
+    for (RestorePlan.Topic planned : plan.deleted) {
+      create(planned, writable, plan.nextProducerId(), plan.grace());
     }
     notes.add(ReportText.HELD);
     return report(plan);
@@ -151,7 +156,11 @@ final class TopicRestore {
     }
   }
 
-  private void create(RestorePlan.Topic planned, ObjectStore writable, long nextProducerId)
+  private void create(
+      RestorePlan.Topic planned,
+      ObjectStore writable,
+      long nextProducerId,
+      @Nullable GracePeriod grace)
       throws IOException {
     SavedCluster.Topic topic = planned.saved();
     for (var draft : planned.drafts().entrySet()) {
@@ -166,9 +175,9 @@ final class TopicRestore {
     Result result =
         store
             .metadata()
-            .send(new RestoreTopic(topic.id(), created, planned.uploads(), nextProducerId));
+            .send(new RestoreTopic(topic.id(), created, planned.uploads(), nextProducerId, grace));
     if (!result.isOk()) {
-      throw failure(topic, result.message());
+      throw failure(saved, topic, result.message());
     }
   }
 
@@ -225,13 +234,14 @@ final class TopicRestore {
     return options.replicas() > 0 ? options.replicas() : topic.replicationFactor();
   }
 
-  static IOException failure(SavedCluster.Topic topic, @Nullable String reason) {
+  static IOException failure(
+      SavedCluster saved, SavedCluster.Topic topic, @Nullable String reason) {
     return new IOException(
         "cannot restore topic "
             + topic.name()
             + ": "
             + reason
             + ". Correct that and restore again, or give up the topic with --discard "
-            + topic.name());
+            + (saved.deleted().contains(topic) ? topic.id() : topic.name()));
   }
 }

@@ -10,6 +10,7 @@ import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.PersistentMap;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
+import io.millrace.metadata.kv.QuorumStatus;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.ConfigRecord;
 import io.millrace.metadata.request.ConfigValidator;
@@ -41,7 +42,7 @@ final class FakeCluster implements ClusterMetadata {
             broker -> true,
             broker -> true,
             () -> 0,
-            () -> fail("not needed"),
+            () -> new QuorumStatus(1, 1, true, 1, 0, 0, 0, List.of()),
             () -> fail("not needed"),
             () -> 0);
   }

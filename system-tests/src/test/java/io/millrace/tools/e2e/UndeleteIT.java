@@ -144,4 +144,43 @@ class UndeleteIT {
       }
     }
   }
+
+  @Test
+  void tieredTopicInItsGracePeriod_survivesTheLossOfAllDisks() throws IOException {
+    var settings =
+        Map.of(
+            "delete.topic.grace.ms",
+            "3600000",
+            "remote.storage.url",
+            directory.resolve("bucket").toUri().toString(),
+            "remote.storage.max.lag.ms",
+            "500",
+            "remote.storage.backup.interval.ms",
+            "300");
+    try (var lost =
+        new CommandCluster(Files.createDirectory(directory.resolve("lost")), 1, settings)) {
+      lost.start(1);
+      lost.ok("topics create orders -p 1 --config remote.storage.enable=true");
+      lost.produce("orders", "a", "b");
+      await(
+          "the records are uploaded",
+          () -> lost.run("storage restore --dry-run").out().matches("(?s).*orders +0 +0 +2 .*"));
+      lost.ok("topics delete orders");
+      lost.ok("topics create orders -p 1");
+      await(
+          "the backup has both topics",
+          () -> lost.run("storage restore --dry-run").toString().contains("comes back empty"));
+    }
+    try (var cluster = new CommandCluster(directory, 1, settings)) {
+      cluster.start(1);
+      assertThat(cluster.ok("storage restore")).contains("topics undelete");
+      cluster.ok("storage release --yes");
+      assertThat(cluster.consume("orders")).isEmpty();
+
+      cluster.ok("topics undelete orders --replace");
+
+      cluster.produce("orders", "c");
+      assertThat(cluster.consume("orders")).containsExactly("a", "b", "c");
+    }
+  }
 }

@@ -89,11 +89,9 @@ record Disaster(Life life) {
     return uploaded;
   }
 
-  /** The operator must discard those that were still in their grace period. */
+  /** The operator must discard those that were purged, but not yet swept. */
   private static List<String> deletedTopics(Store store, MetadataImage image) {
-    return store.topicIds().stream()
-        .filter(id -> image.topics().topic(Uuid.parse(id)) == null)
-        .toList();
+    return store.topicIds().stream().filter(id -> !image.topics().isKept(Uuid.parse(id))).toList();
   }
 
   private Store copyWhileWriting(Dice dice) throws Exception {

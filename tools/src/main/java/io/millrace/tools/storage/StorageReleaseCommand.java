@@ -80,7 +80,9 @@ final class StorageReleaseCommand implements Callable<Integer> {
     if (released) {
       console.say("Released the store.");
     } else {
-      console.say("Nothing has changed." + (yes ? "" : " To release the store, add --yes."));
+      console.say(
+          "Nothing has changed."
+              + (yes || !report.problems().isEmpty() ? "" : " To release the store, add --yes."));
     }
   }
 }
