@@ -1,5 +1,7 @@
 package io.millrace.log;
 
+import io.millrace.protocol.record.ReadMemory;
+
 /**
  * A node's settings for its logs.
  *
@@ -13,6 +15,7 @@ package io.millrace.log;
  * @param scrubBytesPerSecond {@code log.scrub.io.max.bytes.per.second}: how much the background
  *     check of stored batches reads in each directory; 0 turns it off
  * @param journal how small writes are made durable
+ * @param reads the memory for records that are read from the logs
  */
 public record LogManagerConfig(
     LogConfig defaults,
@@ -22,7 +25,8 @@ public record LogManagerConfig(
     long checkpointIntervalMs,
     CleanerConfig cleaner,
     long scrubBytesPerSecond,
-    JournalConfig journal) {
+    JournalConfig journal,
+    ReadMemory reads) {
 
   public static final LogManagerConfig DEFAULT =
       new LogManagerConfig(
@@ -44,6 +48,28 @@ public record LogManagerConfig(
               + checkpointIntervalMs
               + " must be positive");
     }
+  }
+
+  /** Settings without a limit on the memory for reads. */
+  public LogManagerConfig(
+      LogConfig defaults,
+      long tailCacheBytes,
+      ProducerExpiration producers,
+      long retentionCheckIntervalMs,
+      long checkpointIntervalMs,
+      CleanerConfig cleaner,
+      long scrubBytesPerSecond,
+      JournalConfig journal) {
+    this(
+        defaults,
+        tailCacheBytes,
+        producers,
+        retentionCheckIntervalMs,
+        checkpointIntervalMs,
+        cleaner,
+        scrubBytesPerSecond,
+        journal,
+        ReadMemory.unlimited());
   }
 
   /** Settings without background checks. */
@@ -91,6 +117,20 @@ public record LogManagerConfig(
         checkpointIntervalMs,
         cleaner,
         scrubBytesPerSecond,
+        other,
+        reads);
+  }
+
+  public LogManagerConfig withReads(ReadMemory other) {
+    return new LogManagerConfig(
+        defaults,
+        tailCacheBytes,
+        producers,
+        retentionCheckIntervalMs,
+        checkpointIntervalMs,
+        cleaner,
+        scrubBytesPerSecond,
+        journal,
         other);
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.log;
 
 import io.millrace.concurrent.EventLoop;
 import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.protocol.record.ReadMemory;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -300,6 +301,11 @@ public interface PartitionLog {
    * many wait.
    */
   Executor readers();
+
+  /** Where a reader reserves the records that it copies to the heap. Any thread. */
+  default ReadMemory readMemory() {
+    return ReadMemory.unlimited();
+  }
 
   /**
    * Finds the first record whose timestamp is at least the given one; or, for one of the constants

@@ -92,7 +92,8 @@ final class LogFixture {
             managerConfig.checkpointIntervalMs(),
             cleaner,
             scrubBytesPerSecond,
-            journal);
+            journal,
+            managerConfig.reads());
   }
 
   private LogManager open() {

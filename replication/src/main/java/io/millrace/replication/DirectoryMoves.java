@@ -14,6 +14,7 @@ import io.millrace.log.PartitionLog;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.protocol.record.ReadMemory;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +52,9 @@ final class DirectoryMoves {
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long SETTLE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+  /** Clients wait while a move ends, so it waits for memory only for some seconds then. */
+  private static final int MAX_SHORTAGES_WHILE_ENDING = 500;
+
   /** The replicas of this broker. */
   interface Replicas {
 
@@ -70,6 +74,7 @@ final class DirectoryMoves {
     final PartitionLog from;
     final PartitionLog to;
     boolean ending;
+    int shortagesWhileEnding;
 
     /** Only the append loop of the log uses it. */
     boolean cleaningPaused;
@@ -316,8 +321,9 @@ final class DirectoryMoves {
     long end = move.ending ? move.from.logEndOffset() : move.from.highWatermark();
     int most = bytesPerRead();
     CompletableFuture<LogRead> read = new CompletableFuture<>();
+    ReadMemory.Lease memory = move.from.readMemory().expressLease();
     try {
-      move.from.readers().execute(() -> read(move.from, position, most, end, read));
+      move.from.readers().execute(() -> read(move.from, position, most, end, memory, read));
     } catch (RejectedExecutionException busy) {
       loop.schedule(() -> run(move, () -> copy(move)), RETRY_NANOS);
       return;
@@ -333,9 +339,13 @@ final class DirectoryMoves {
             });
     then(
         move,
-        written,
+        written
+            .whenComplete((done, failure) -> memory.close())
+            .exceptionallyCompose(DirectoryMoves::unlessShortage),
         () -> {
-          if (read.join() instanceof LogRead.OutOfRange) {
+          if (read.isCompletedExceptionally()) {
+            awaitMemory(move);
+          } else if (read.join() instanceof LogRead.OutOfRange) {
             restart(move); // old records were deleted in the meantime
           } else if (copied[0] > 0
               && (move.ending || copied[0] > most / 2 || move.to.logEndOffset() < end)) {
@@ -348,6 +358,21 @@ final class DirectoryMoves {
             end(move);
           }
         });
+  }
+
+  private static CompletableFuture<Void> unlessShortage(Throwable failure) {
+    return failure.getCause() instanceof ReadMemory.ShortageException shortage
+            && !shortage.isPermanent()
+        ? CompletableFuture.completedFuture(null)
+        : CompletableFuture.failedFuture(failure);
+  }
+
+  private void awaitMemory(Move move) {
+    if (move.ending && ++move.shortagesWhileEnding > MAX_SHORTAGES_WHILE_ENDING) {
+      giveUp(move, "other reads use all memory");
+    } else {
+      rest(move, ReadMemory.RETRY_NANOS, rate());
+    }
   }
 
   /** The role would have to stop until all of it is copied, so the move waits for the commit. */
@@ -370,13 +395,19 @@ final class DirectoryMoves {
   }
 
   private static void read(
-      PartitionLog log, long position, int most, long end, CompletableFuture<LogRead> answer) {
+      PartitionLog log,
+      long position,
+      int most,
+      long end,
+      ReadMemory.Lease memory,
+      CompletableFuture<LogRead> answer) {
     try {
       LogRead read = log.read(position, most, end, true);
       try {
         if (read instanceof LogRead.Failed failed) {
           throw new LogStorageException(failed.reason());
         }
+        memory.take(read.asRecords().sizeInBytes());
         answer.complete(
             read instanceof LogRead.Data data
                 ? new LogRead.Data(data.records().toHeap(), data.nextOffset())

@@ -8,6 +8,7 @@ import io.millrace.log.TimestampOffset;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.replication.tier.PartitionTier;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -169,6 +170,9 @@ final class LeaderReads {
           timestamp == EARLIEST_LOCAL_TIMESTAMP
               ? log.offsetForTimestamp(PartitionLog.EARLIEST_TIMESTAMP)
               : tier.reads().offsetForTimestamp(timestamp);
+    } catch (ReadMemory.ShortageException e) {
+      return OffsetLookup.failed(
+          e.isPermanent() ? ErrorCode.MESSAGE_TOO_LARGE : ErrorCode.OFFSET_NOT_AVAILABLE);
     } catch (LogStorageException e) {
       LOG.error("search by time failed partition={}", log.id(), e);
       return OffsetLookup.failed(ErrorCode.KAFKA_STORAGE_ERROR);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.concurrent.ManualClock;
 import io.millrace.concurrent.ManualLoop;
 import io.millrace.log.AbortedRecords;
@@ -36,6 +37,7 @@ import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.protocol.record.RecordBatch;
 import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.replication.follower.LeaderEndpoint;
@@ -75,6 +77,8 @@ final class TieredCluster implements AutoCloseable {
   final ManualLoop loop = new ManualLoop("all", clock);
   final MemoryStore store = new MemoryStore(clock);
   final Map<Integer, Broker> brokers = new TreeMap<>();
+  final ReadMemory reads =
+      new ReadMemory(new HeapBudget("reads", 16 << 20), HeapBudget.unlimited(), Long.MAX_VALUE);
   boolean controllerIsDown;
   StorageHold hold = StorageHold.NONE;
 
@@ -364,12 +368,13 @@ final class TieredCluster implements AutoCloseable {
       logs =
           DirectoryLogManager.open(
               new LogManagerConfig(
-                  LogConfig.DEFAULT,
-                  0,
-                  ProducerExpiration.DEFAULT,
-                  1000,
-                  60_000,
-                  new CleanerConfig(1, 4096, 1e16, 1000)),
+                      LogConfig.DEFAULT,
+                      0,
+                      ProducerExpiration.DEFAULT,
+                      1000,
+                      60_000,
+                      new CleanerConfig(1, 4096, 1e16, 1000))
+                  .withReads(reads),
               Stream.of(disk, spareDisk)
                   .map(one -> new LogDirectory(one, loop, List.of(loop), List.of(loop)))
                   .toList(),

@@ -11,6 +11,7 @@ import io.millrace.log.simulated.SimulatedStorage;
 import io.millrace.log.storage.LogFile;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.store.MemoryStore.Fault;
 import io.millrace.store.Operation;
@@ -343,5 +344,27 @@ class TieredPartitionTest {
 
   private List<Long> borders() {
     return Stream.of(-2L, -4L, -5L, -6L).map(cluster::offsetAt).toList();
+  }
+
+  @Test
+  void searchesAndMoves_waitForMemory() {
+    cluster.produce("a", 5);
+    cluster.pass(10);
+    ReadMemory.Lease other = cluster.reads.expressLease();
+    other.take(4 << 20);
+    ReplicatedPartition unmoved = cluster.leader();
+    assertThat(unmoved.lookupOffset(0, ReadIsolation.UNCOMMITTED, -1).error())
+        .isEqualTo(ErrorCode.OFFSET_NOT_AVAILABLE);
+
+    cluster.loop.schedule(
+        () -> {
+          assertThat(cluster.leader()).isSameAs(unmoved);
+          other.close();
+        },
+        3_000_000_000L);
+    cluster.broker(1).moveToSpareDisk();
+
+    assertThat(cluster.offsetAt(0)).isZero();
+    assertThat(other.tryTake(4 << 20)).as("all memory is free again").isTrue();
   }
 }

@@ -185,8 +185,7 @@ final class BrokerRuntime {
     NodeConfig config = node.config();
     TopicSettings settings =
         new TopicSettings(config.quorum().nodeId(), metadata::image, config.topicConfigDefaults());
-    LogManager logs =
-        LogSetup.open(node, directories, settings, changeable, budgets.of(HeapShare.PRODUCERS));
+    LogManager logs = LogSetup.open(node, directories, settings, changeable, budgets);
     return new BrokerRuntime(node, network, budgets, security, metadata, settings, logs);
   }
 

@@ -3,7 +3,6 @@ package io.millrace.server;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.DeferredWakeUps;
 import io.millrace.concurrent.EventLoop;
-import io.millrace.concurrent.HeapBudget;
 import io.millrace.concurrent.ThreadEventLoop;
 import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.log.LogDirectory;
@@ -17,6 +16,8 @@ import io.millrace.log.storage.FlushTimer;
 import io.millrace.replication.BrokerSettings;
 import io.millrace.replication.TopicSettings;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.metrics.HeapBudgets;
+import io.millrace.server.metrics.HeapShare;
 import io.millrace.server.metrics.Metric;
 import io.millrace.server.metrics.ServerMetrics;
 import java.io.IOException;
@@ -40,12 +41,12 @@ final class LogSetup {
       DataDirectories dataDirectories,
       TopicSettings settings,
       BrokerSettings changeable,
-      HeapBudget producers) {
+      HeapBudgets budgets) {
     NodeConfig config = node.config();
     Loops loops = node.loops();
     Clock clock = node.environment().clock();
     List<Path> directories = dataDirectories.paths();
-    LogManagerConfig logConfig = logConfig(config, settings, changeable, producers);
+    LogManagerConfig logConfig = logConfig(config, settings, changeable, budgets);
     EventLoop scrubber =
         config.storage().scrubBytesPerSecond() > 0 ? loops.start("scrubber") : null;
     List<EventLoop> cleaners = new ArrayList<>();
@@ -88,7 +89,7 @@ final class LogSetup {
   }
 
   private static LogManagerConfig logConfig(
-      NodeConfig config, TopicSettings settings, BrokerSettings changeable, HeapBudget producers) {
+      NodeConfig config, TopicSettings settings, BrokerSettings changeable, HeapBudgets budgets) {
     LogManagerConfig defaults = LogManagerConfig.DEFAULT;
     return new LogManagerConfig(
         settings.nodeLogConfig(),
@@ -96,7 +97,7 @@ final class LogSetup {
         new ProducerExpiration(
             () -> changeable.get(DynamicBrokerConfigs.PRODUCER_EXPIRATION_MS),
             config.storage().producers().checkIntervalMs(),
-            producers),
+            budgets.of(HeapShare.PRODUCERS)),
         config.storage().retentionCheckIntervalMs(),
         defaults.checkpointIntervalMs(),
         config
@@ -105,7 +106,8 @@ final class LogSetup {
             .withThreads(() -> changeable.get(DynamicBrokerConfigs.CLEANER_THREADS))
             .withIoMax(() -> changeable.get(DynamicBrokerConfigs.CLEANER_IO_MAX)),
         config.storage().scrubBytesPerSecond(),
-        config.storage().journal());
+        config.storage().journal(),
+        budgets.reads());
   }
 
   private static FileLogStorage storage(

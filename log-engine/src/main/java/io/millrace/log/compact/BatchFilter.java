@@ -4,6 +4,7 @@ import io.millrace.log.AbortedRecords;
 import io.millrace.protocol.record.BatchThinner;
 import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.CorruptRecordsException;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.protocol.record.RecordBatch;
 import io.millrace.protocol.record.RecordCursor;
 import java.io.IOException;
@@ -106,8 +107,9 @@ final class BatchFilter {
    * Processes the next batch.
    *
    * @throws CorruptRecordsException when it is damaged: a new checksum must not make it look good
+   * @throws ReadMemory.ShortageException before the batch has had any effect, so it can be repeated
    */
-  void take(RecordBatch batch) throws IOException {
+  void take(RecordBatch batch, ReadMemory.Lease memory) throws IOException {
     keepEndOfEpoch(batch);
     if (!batch.isCrcValid()) {
       throw new CorruptRecordsException("checksum is wrong, " + batch);
@@ -126,7 +128,10 @@ final class BatchFilter {
       takeMarker(batch);
       return;
     }
-    RecordCursor cursor = RecordCursor.over(batch, Compression.DEFAULT_MAX_DECOMPRESSED_BYTES);
+    RecordCursor cursor = memory.open(batch);
+    if (batch.recordCount() > 1) {
+      memory.take(cursor.bytes().remaining()); // for the records that stay
+    }
     kept.clear();
     boolean tombstones = !aborted.contains(batch) && choose(batch, cursor);
     int count = kept.cardinality();

@@ -1,7 +1,9 @@
 package io.millrace.log.compact;
 
+import io.millrace.log.segment.BatchScanner;
 import io.millrace.log.storage.LogFile;
 import io.millrace.protocol.record.CorruptRecordsException;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.protocol.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,11 +20,12 @@ final class BatchReader {
   private final LogFile file;
   private final long end;
   private long filePosition; // the end of the buffered bytes
-  private ByteBuffer buffer;
+  private final ByteBuffer buffer;
+  private long lastPosition;
   private int at;
 
   /**
-   * @param buffer to read through; grows for a batch that is larger
+   * @param buffer to read through; a larger batch gets its own
    */
   BatchReader(LogFile file, long position, long end, ByteBuffer buffer) {
     this.file = file;
@@ -31,9 +34,15 @@ final class BatchReader {
     this.buffer = buffer.clear().limit(0);
   }
 
-  /** The buffer as it is now, for the next reader. */
-  ByteBuffer buffer() {
-    return buffer;
+  /** Goes back to before the last call of {@link #next}. */
+  void rewind() {
+    moveTo(lastPosition);
+  }
+
+  private void moveTo(long position) {
+    filePosition = position;
+    buffer.clear().limit(0);
+    at = 0;
   }
 
   /** Where in the file the next batch begins. */
@@ -46,17 +55,21 @@ final class BatchReader {
    *
    * @throws CorruptRecordsException when there is no whole batch
    */
-  @Nullable RecordBatch next() throws IOException {
+  @Nullable RecordBatch next(ReadMemory.Lease memory) throws IOException {
+    lastPosition = position();
     if (position() >= end) {
       return null;
     }
     if (available() < RecordBatch.HEADER_SIZE) {
-      fill(RecordBatch.HEADER_SIZE);
+      fill();
     }
     if (available() >= RecordBatch.LOG_OVERHEAD) {
       long size = buffer.getInt(at + 8) + (long) RecordBatch.LOG_OVERHEAD;
       if (size > available() && size <= end - position()) {
-        fill((int) Math.min(size, Integer.MAX_VALUE - 16));
+        if (size > buffer.capacity()) {
+          return readLarge((int) Math.min(size, Integer.MAX_VALUE - 16), memory);
+        }
+        fill();
       }
     }
     RecordBatch batch = new RecordBatch(buffer, at);
@@ -64,24 +77,33 @@ final class BatchReader {
     return batch;
   }
 
+  private RecordBatch readLarge(int size, ReadMemory.Lease memory) throws IOException {
+    // A damaged length must be reported as damage, not as a lack of memory.
+    if (!memory.tryTake(size)) {
+      BatchScanner header = new BatchScanner(file, lastPosition, end);
+      if (!header.next() || !header.isCrcValid()) {
+        throw new CorruptRecordsException("the batch at position " + lastPosition + " is damaged");
+      }
+      memory.take(size);
+    }
+    ByteBuffer bytes = ByteBuffer.allocate(size);
+    int read = file.read(bytes, lastPosition);
+    moveTo(lastPosition + read);
+    return new RecordBatch(bytes.position(0).limit(read), 0);
+  }
+
   private int available() {
     return buffer.limit() - at;
   }
 
   /** Moves what is left to the front, and reads as much as the buffer takes. */
-  private void fill(int needed) throws IOException {
+  private void fill() throws IOException {
     int left = available();
-    ByteBuffer next = buffer;
-    if (needed > buffer.capacity()) {
-      next = ByteBuffer.allocate(needed).put(buffer.position(at));
-    } else {
-      next.position(at).compact();
-    }
-    next.limit((int) Math.min(next.capacity(), left + (end - filePosition)));
-    int read = file.read(next, filePosition);
+    buffer.position(at).compact();
+    buffer.limit((int) Math.min(buffer.capacity(), left + (end - filePosition)));
+    int read = file.read(buffer, filePosition);
     filePosition += read;
-    next.position(0).limit(left + read);
-    buffer = next;
+    buffer.position(0).limit(left + read);
     at = 0;
   }
 }

@@ -5,14 +5,15 @@ import io.millrace.log.AbortedTransaction;
 import io.millrace.log.compact.CompactionRules.Piece;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.storage.LogStorage;
-import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.CorruptRecordsException;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.protocol.record.RecordBatch;
 import io.millrace.protocol.record.RecordCursor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -87,7 +88,8 @@ public final class Compaction {
   private Set<Long> withRecords = Set.of();
 
   private final long goal;
-  private ByteBuffer readBuffer = ByteBuffer.allocate(BUFFER);
+  private final ReadMemory.Lease memory;
+  private final ByteBuffer readBuffer = ByteBuffer.allocate(BUFFER);
   private final ByteBuffer writeBuffer = ByteBuffer.allocate(BUFFER);
   private Phase phase = Phase.MAPPING;
   private int segmentIndex;
@@ -108,6 +110,11 @@ public final class Compaction {
   private long withoutKey;
 
   public Compaction(Task task, long secret0, long secret1) {
+    this(task, secret0, secret1, ReadMemory.unlimited());
+  }
+
+  public Compaction(Task task, long secret0, long secret1, ReadMemory reads) {
+    this.memory = reads.expressLease();
     this.task = task;
     List<Segment> segments = task.segments();
     this.goal =
@@ -179,15 +186,22 @@ public final class Compaction {
    * Works until about the given number of bytes were read, or the phase is READY or DONE.
    *
    * @throws CorruptRecordsException when a batch is damaged
+   * @throws ReadMemory.ShortageException when a batch gets no memory; the next step begins with it
    */
   public void step(int bytes) throws IOException {
     long until = bytesRead + bytes;
-    while (bytesRead < until && (phase == Phase.MAPPING || phase == Phase.CLEANING)) {
-      if (phase == Phase.MAPPING) {
-        map();
-      } else {
-        clean();
+    try (memory) {
+      while (bytesRead < until && (phase == Phase.MAPPING || phase == Phase.CLEANING)) {
+        if (phase == Phase.MAPPING) {
+          map();
+        } else {
+          clean();
+        }
+        memory.giveBack(memory.taken());
       }
+    } catch (ReadMemory.ShortageException e) {
+      Objects.requireNonNull(reader).rewind();
+      throw e;
     }
   }
 
@@ -208,8 +222,7 @@ public final class Compaction {
       batches = read(segment, segment.positionBefore(task.firstDirty()));
       reader = batches;
     }
-    RecordBatch batch = batches.next();
-    readBuffer = batches.buffer();
+    RecordBatch batch = batches.next(memory);
     if (batch == null) {
       reader = null;
       segmentIndex++;
@@ -243,7 +256,7 @@ public final class Compaction {
     if (!batch.isCrcValid()) {
       throw new CorruptRecordsException("checksum is wrong, " + batch);
     }
-    RecordCursor cursor = RecordCursor.over(batch, Compression.DEFAULT_MAX_DECOMPRESSED_BYTES);
+    RecordCursor cursor = memory.open(batch);
     while (cursor.next()) {
       if (cursor.hasKey()) {
         latest.put(cursor);
@@ -306,11 +319,10 @@ public final class Compaction {
       batches = read(task.segments().get(segmentIndex), 0);
       reader = batches;
     }
-    RecordBatch batch = batches.next();
-    readBuffer = batches.buffer();
+    RecordBatch batch = batches.next(memory);
     if (batch != null) {
       bytesRead += batch.sizeInBytes();
-      batchFilter.take(batch);
+      batchFilter.take(batch, memory);
       if (checking && batchFilter.isChanged()) {
         checking = false;
         filter = null; // once more, for writing

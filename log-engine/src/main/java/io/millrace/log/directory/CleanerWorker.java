@@ -13,6 +13,7 @@ import io.millrace.log.segment.Segment;
 import io.millrace.log.storage.DiskWork;
 import io.millrace.log.storage.TooManyOpenFilesException;
 import io.millrace.protocol.record.CorruptRecordsException;
+import io.millrace.protocol.record.ReadMemory;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -194,7 +195,8 @@ final class CleanerWorker {
               cleaner.clock.latestMillis(),
               input.expiredMs(cleaner.clock.earliestMillis()),
               config.compaction().deleteRetentionMs());
-      compaction = new Compaction(task, SECRETS.nextLong(), SECRETS.nextLong());
+      compaction =
+          new Compaction(task, SECRETS.nextLong(), SECRETS.nextLong(), cleaner.host.readMemory());
     } catch (IOException | RuntimeException | Error e) { // most likely out of memory
       cleaner.budget.giveMemoryBack(memory);
       ended(input, e);
@@ -218,6 +220,13 @@ final class CleanerWorker {
         rewritten(run);
         return;
       }
+    } catch (ReadMemory.ShortageException e) {
+      if (e.isPermanent()) {
+        failed(run, e);
+      } else {
+        loop.schedule(() -> toCleaner(() -> step(run)), LONGEST_REST_NANOS);
+      }
+      return;
     } catch (IOException | RuntimeException | Error e) {
       failed(run, e);
       return;

@@ -20,6 +20,7 @@ import io.millrace.log.storage.DiskWork;
 import io.millrace.log.storage.LogStorage;
 import io.millrace.log.storage.ParallelWork;
 import io.millrace.log.tail.TailCache;
+import io.millrace.protocol.record.ReadMemory;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -205,6 +206,11 @@ final class DirectoryRuntime implements LogHost {
   @Override
   public Executor readers() {
     return readers;
+  }
+
+  @Override
+  public ReadMemory readMemory() {
+    return config.reads();
   }
 
   @Override

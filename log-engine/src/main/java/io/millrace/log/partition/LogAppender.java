@@ -86,7 +86,8 @@ final class LogAppender {
                 + " bytes, max.message.bytes is "
                 + config.maxMessageBytes());
       }
-      if (limited > config.segmentBytes()) {
+      // A log without a limit on batches, as for dead letters, gives a large one its own segment.
+      if (limited > config.segmentBytes() && config.maxMessageBytes() < Integer.MAX_VALUE) {
         return new AppendResult.Rejected(
             ErrorCode.RECORD_LIST_TOO_LARGE,
             "batch has "

@@ -4,6 +4,7 @@ import io.millrace.log.TopicPartitionId;
 import io.millrace.log.journal.Journal;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.storage.DiskWork;
+import io.millrace.protocol.record.ReadMemory;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 
@@ -44,6 +45,11 @@ public interface LogHost {
 
   /** Where reads for clients wait for the disk. */
   Executor readers();
+
+  /** Where a reader reserves the records that it copies to the heap. Any thread. */
+  default ReadMemory readMemory() {
+    return ReadMemory.unlimited();
+  }
 
   /** The journal of the directory. Any thread. */
   Journal journal();

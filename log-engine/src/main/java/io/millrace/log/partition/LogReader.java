@@ -11,6 +11,7 @@ import io.millrace.log.segment.Segment;
 import io.millrace.log.tail.TailChunk;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.protocol.record.RecordTimes;
 import java.io.IOException;
 import java.util.List;
@@ -250,7 +251,7 @@ final class LogReader {
     }
   }
 
-  @Nullable TimestampOffset offsetForTimestamp(long timestamp) {
+  @Nullable TimestampOffset offsetForTimestamp(long timestamp, ReadMemory memory) {
     if (timestamp == PartitionLog.LATEST_TIMESTAMP) {
       long end = state.offsets.logEndAcquire();
       return new TimestampOffset(-1, end, state.epochs.latest());
@@ -266,7 +267,9 @@ final class LogReader {
       return onFiles(
               () ->
                   Optional.ofNullable(
-                      timestamp == PartitionLog.MAX_TIMESTAMP ? findMaximum() : find(timestamp)))
+                      timestamp == PartitionLog.MAX_TIMESTAMP
+                          ? findMaximum(memory)
+                          : find(timestamp, memory)))
           .orElse(null);
     } catch (IOException e) {
       if (e instanceof DamagedSegmentException damaged) {
@@ -277,12 +280,12 @@ final class LogReader {
     }
   }
 
-  private @Nullable TimestampOffset find(long timestamp) throws IOException {
+  private @Nullable TimestampOffset find(long timestamp, ReadMemory memory) throws IOException {
     long start = state.offsets.logStartAcquire();
     for (Segment segment : state.segments.snapshot()) {
       if (segment.nextOffset() > start && segment.maxTimestamp() >= timestamp) {
         state.recent.forgetBefore(segment.nextOffset());
-        Segment.Timed found = segment.findTimestamp(timestamp, start);
+        Segment.Timed found = segment.findTimestamp(timestamp, start, memory);
         if (found != null) {
           return new TimestampOffset(found.timestamp(), found.offset(), found.leaderEpoch());
         }
@@ -291,18 +294,18 @@ final class LogReader {
     return null;
   }
 
-  private @Nullable TimestampOffset findMaximum() throws IOException {
+  private @Nullable TimestampOffset findMaximum(ReadMemory memory) throws IOException {
     List<Segment> segments = state.segments.snapshot();
     long largest = -1;
     for (Segment segment : segments) {
       largest = Math.max(largest, segment.maxTimestamp());
     }
-    TimestampOffset found = largest < 0 ? null : find(largest);
-    return found != null || largest < 0 ? found : findMaximumOfRecords(segments);
+    TimestampOffset found = largest < 0 ? null : find(largest, memory);
+    return found != null || largest < 0 ? found : findMaximumOfRecords(segments, memory);
   }
 
   /** Ignores the timestamps of records that compaction or DeleteRecords has removed. */
-  private @Nullable TimestampOffset findMaximumOfRecords(List<Segment> segments)
+  private @Nullable TimestampOffset findMaximumOfRecords(List<Segment> segments, ReadMemory memory)
       throws IOException {
     long start = state.offsets.logStartAcquire();
     long largest = -1;
@@ -310,20 +313,23 @@ final class LogReader {
       state.recent.forgetBefore(segment.nextOffset());
       BatchScanner batches = segment.scanFrom(segment.baseOffset());
       while (batches.next()) {
-        largest = Math.max(largest, maxTimestampFrom(start, batches));
+        largest = Math.max(largest, maxTimestampFrom(start, batches, memory));
       }
     }
-    return largest < 0 ? null : find(largest);
+    return largest < 0 ? null : find(largest, memory);
   }
 
   /** The largest timestamp in the current batch from an offset on; -1 if it has no such record. */
-  private static long maxTimestampFrom(long offset, BatchScanner batch) throws IOException {
+  private static long maxTimestampFrom(long offset, BatchScanner batch, ReadMemory memory)
+      throws IOException {
     if (batch.recordCount() == 0 || batch.lastOffset() < offset) {
       return -1;
     }
     if (batch.baseOffset() >= offset) {
       return batch.maxTimestamp();
     }
-    return RecordTimes.maxFrom(offset, batch.batch());
+    try (ReadMemory.Lease lease = memory.expressLease()) {
+      return RecordTimes.maxFrom(offset, batch.batch(lease));
+    }
   }
 }

@@ -25,6 +25,7 @@ import io.millrace.log.storage.TooManyOpenFilesException;
 import io.millrace.log.tail.WriteBehindFile;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.protocol.record.RecordBatch;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -785,8 +786,13 @@ public final class SegmentedLog implements PartitionLog {
   }
 
   @Override
+  public ReadMemory readMemory() {
+    return host.readMemory();
+  }
+
+  @Override
   public @Nullable TimestampOffset offsetForTimestamp(long timestamp) {
-    return reader.offsetForTimestamp(timestamp);
+    return reader.offsetForTimestamp(timestamp, readMemory());
   }
 
   @Override

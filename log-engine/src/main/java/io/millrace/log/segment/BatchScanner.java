@@ -1,6 +1,7 @@
 package io.millrace.log.segment;
 
 import io.millrace.log.storage.LogFile;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.protocol.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -128,6 +129,12 @@ public final class BatchScanner {
 
   public int recordCount() {
     return window.getInt(at + 57);
+  }
+
+  /** Reserves the whole batch, and reads it. */
+  public RecordBatch batch(ReadMemory.Lease lease) throws IOException {
+    lease.take(size);
+    return batch();
   }
 
   /** Reads the whole batch. */

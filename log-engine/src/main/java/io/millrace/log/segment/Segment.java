@@ -7,6 +7,7 @@ import io.millrace.log.storage.LogStorage;
 import io.millrace.log.storage.TooManyOpenFilesException;
 import io.millrace.log.tail.TailChunk;
 import io.millrace.log.tail.WriteBehindFile;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.protocol.record.RecordTimes;
 import io.millrace.protocol.record.Records;
 import java.io.IOException;
@@ -506,6 +507,12 @@ public final class Segment {
 
   /** The first record that is not older than a timestamp, at or above an offset; or null. */
   public @Nullable Timed findTimestamp(long timestamp, long fromOffset) throws IOException {
+    return findTimestamp(timestamp, fromOffset, ReadMemory.unlimited());
+  }
+
+  /** The same within a limit on memory. Throws like {@link ReadMemory.Lease#take}. */
+  public @Nullable Timed findTimestamp(long timestamp, long fromOffset, ReadMemory memory)
+      throws IOException {
     BatchScanner batches =
         new BatchScanner(file(), index().positionForTimestamp(timestamp), endPosition());
     while (batches.next()) {
@@ -519,7 +526,8 @@ public final class Segment {
         // The header tells all, so a large message need not be read into memory.
         return new Timed(batches.maxTimestamp(), batches.baseOffset(), batches.leaderEpoch());
       }
-      try (RecordTimes record = new RecordTimes(batches.batch())) {
+      try (ReadMemory.Lease lease = memory.expressLease();
+          RecordTimes record = new RecordTimes(batches.batch(lease))) {
         if (record.seek(fromOffset, timestamp)) {
           return new Timed(record.timestamp(), record.offset(), batches.leaderEpoch());
         }

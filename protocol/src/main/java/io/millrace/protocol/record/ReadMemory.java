@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
  * <p>A lease that cannot grow gives up all that it has, and its reader starts again later. So
  * readers never wait for each other in a circle. Small and large leases have separate lanes, so
  * that large messages do not hold up ordinary ones. A lease that is larger than its lane is granted
- * when it is alone there.
+ * when it is alone there. Readers that cannot wait in line have a third lane, so that busy queues
+ * do not starve them.
  */
 public final class ReadMemory {
   /** How long a reader waits before it asks again. */
@@ -21,6 +22,9 @@ public final class ReadMemory {
 
   /** Leases grow in steps, so that most reads take the lock only to begin and to end. */
   private static final int STEP_BYTES = 256 << 10;
+
+  /** Enough for one fetch from the object store. */
+  private static final int MIN_EXPRESS_BYTES = 4 << 20;
 
   /** The bytes cannot be reserved. */
   public static final class ShortageException extends RuntimeException {
@@ -64,6 +68,7 @@ public final class ReadMemory {
   private final long maxLeaseBytes;
   private final Lane small;
   private final Lane large;
+  private final Lane express;
 
   /**
    * @param responses where the records go next; only the smallest reads proceed while it is full
@@ -74,6 +79,7 @@ public final class ReadMemory {
     this.maxLeaseBytes = maxLeaseBytes;
     this.small = new Lane(budget.limit() / 4);
     this.large = new Lane(budget.limit() / 2);
+    this.express = new Lane(Math.max(MIN_EXPRESS_BYTES, budget.limit() / 4));
   }
 
   public static ReadMemory unlimited() {
@@ -82,16 +88,27 @@ public final class ReadMemory {
 
   /** An empty lease. */
   public Lease lease() {
-    return new Lease();
+    return new Lease(false);
   }
 
-  private Lane laneOf(long bytes) {
+  /**
+   * An empty lease for a brief read that starts afresh after a shortage. It competes with those of
+   * {@link #lease} only if it outgrows its lane.
+   */
+  public Lease expressLease() {
+    return new Lease(true);
+  }
+
+  private Lane laneOf(Lease lease, long bytes) {
+    if (lease.isExpress) {
+      return bytes <= express.limit ? express : large;
+    }
     return bytes <= small.limit / 4 ? small : large;
   }
 
   private synchronized boolean tryGrow(Lease lease, long bytes) {
-    Lane lane = laneOf(bytes);
-    boolean hadItsTurn = lease.held > 0 && laneOf(lease.held) == lane;
+    Lane lane = laneOf(lease, bytes);
+    boolean hadItsTurn = lease.held > 0 && laneOf(lease, lease.held) == lane;
     long others = hadItsTurn ? lane.used - lease.held : lane.used + lane.wantedBefore(lease);
     boolean fits =
         (others == 0 || others + bytes <= lane.limit)
@@ -103,14 +120,14 @@ public final class ReadMemory {
   }
 
   private synchronized boolean tryInTurn(Lease lease) {
-    laneOf(lease.wanted).waiting.add(lease);
+    laneOf(lease, lease.wanted).waiting.add(lease);
     return tryGrow(lease, lease.wanted);
   }
 
   private synchronized void resize(Lease lease, long bytes) {
-    laneOf(lease.wanted).waiting.remove(lease);
-    laneOf(lease.held).used -= lease.held;
-    laneOf(bytes).used += bytes;
+    laneOf(lease, lease.wanted).waiting.remove(lease);
+    laneOf(lease, lease.held).used -= lease.held;
+    laneOf(lease, bytes).used += bytes;
     budget.add(bytes - lease.held);
     lease.held = bytes;
     lease.wanted = 0;
@@ -118,11 +135,14 @@ public final class ReadMemory {
 
   /** The memory of one read. One thread at a time uses it. It can be used again after a close. */
   public final class Lease implements AutoCloseable {
+    private final boolean isExpress;
     private long taken;
     private long held;
     private long wanted;
 
-    private Lease() {}
+    private Lease(boolean isExpress) {
+      this.isExpress = isExpress;
+    }
 
     /** Reserves more bytes, or changes nothing and returns false. */
     public boolean tryTake(long bytes) {

@@ -39,6 +39,21 @@ final class ReadMemoryTest {
   }
 
   @Test
+  void expressRead_passesALineOfOthers_unlessItIsHuge() {
+    for (int bytes : new int[] {2 * MB, 16 * MB}) {
+      Lease next = memory.lease();
+      while (next.tryTake(bytes)) {
+        next = memory.lease();
+      }
+    }
+
+    assertThat(memory.expressLease().tryTake(9 * MB)).isFalse();
+    assertThat(memory.expressLease().tryTake(8 * MB)).isTrue();
+    assertThat(memory.expressLease().tryTake(1)).isFalse();
+    assertThat(budget.used()).isEqualTo(budget.limit());
+  }
+
+  @Test
   void readLargerThanTheHeapAllows_namesTheLimit() {
     assertThatThrownBy(() -> holding(61 * MB)).hasMessageContaining("the limit is " + 60 * MB);
   }

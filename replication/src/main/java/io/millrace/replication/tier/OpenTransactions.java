@@ -23,6 +23,9 @@ record OpenTransactions(PartitionLog log) {
   List<Long> committingAt(long offset) {
     Records following = log.readAtRandom(offset, LOOK_AHEAD_BYTES, true).asRecords();
     try {
+      if (following.sizeInBytes() > LOOK_AHEAD_BYTES) {
+        return List.of(); // a single large batch, so no marker
+      }
       Set<Long> seen = new HashSet<>();
       List<Long> committing = new ArrayList<>();
       for (RecordBatch batch : following.toHeap().batches()) {

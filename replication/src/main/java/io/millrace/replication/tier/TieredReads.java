@@ -5,6 +5,7 @@ import io.millrace.log.LogRead;
 import io.millrace.log.LogStorageException;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.TimestampOffset;
+import io.millrace.protocol.record.ReadMemory;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -117,11 +118,11 @@ public final class TieredReads {
               .orElse(-1);
       return new TimestampOffset(-1, start, epoch);
     }
-    try {
+    try (ReadMemory.Lease memory = log.readMemory().expressLease()) {
       List<Extent> extents =
           RemoteReader.await(tier.objects.manifest(tier.remote().manifest())).extents();
       TimeSearch search =
-          new TimeSearch(tier.objects, tier.context.storage.cache(), start, localStart);
+          new TimeSearch(tier.objects, tier.context.storage.cache(), memory, start, localStart);
       long wanted =
           timestamp == PartitionLog.MAX_TIMESTAMP
               ? Math.max(search.maxTimestamp(extents), local == null ? 0 : local.timestamp())

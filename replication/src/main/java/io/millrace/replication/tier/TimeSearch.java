@@ -3,6 +3,7 @@ package io.millrace.replication.tier;
 import static io.millrace.replication.tier.RemoteReader.await;
 
 import io.millrace.log.TimestampOffset;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.protocol.record.RecordBatch;
 import io.millrace.protocol.record.RecordTimes;
 import io.millrace.replication.tier.SegmentIndex.Block;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param start the records before it are deleted
  * @param localStart segments from here on are left to the search of the local log
  */
-record TimeSearch(RemoteObjects objects, ChunkCache cache, long start, long localStart) {
+record TimeSearch(
+    RemoteObjects objects, ChunkCache cache, ReadMemory.Lease memory, long start, long localStart) {
 
   /** The first record that is not older than a timestamp, or null. */
   @Nullable TimestampOffset find(List<Extent> extents, long timestamp) {
@@ -86,6 +88,8 @@ record TimeSearch(RemoteObjects objects, ChunkCache cache, long start, long loca
   }
 
   private List<RecordBatch> batches(Extent segment, SegmentIndex index, Block block) {
+    memory.giveBack(memory.taken()); // the previous block
+    memory.take(block.size());
     RemoteRange range =
         new RemoteRange(objects.records(segment), index, List.of(block), List.of(), List.of());
     return range.batches(await(cache.read(range.object(), block.position(), block.size())), cache);

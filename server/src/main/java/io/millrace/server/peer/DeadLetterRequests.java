@@ -71,6 +71,11 @@ public final class DeadLetterRequests implements DeadLetterSink {
     return produce(topic, sourcePartition, batch);
   }
 
+  @Override
+  public boolean isCompacted(String topic) {
+    return settings.of(topic).log().compaction().enabled();
+  }
+
   private CompletableFuture<Void> produce(String name, int sourcePartition, MemoryRecords batch) {
     TopicImage topic = image.get().topics().topic(name);
     if (topic == null) {

@@ -160,6 +160,24 @@ class QueueOnNodeTest {
   }
 
   @Test
+  void keylessMessage_getsItsDeadLetter_inACompactedTopicWithSmallSegments() {
+    run("queue create keyless --dead-letters");
+    run("configs alter --topic dlq.keyless cleanup.policy=compact internal.segment.bytes=1024");
+    String value = "x".repeat(5_000);
+    run("queue send keyless " + value);
+    Queue<String, String> queue = builder("keyless").build();
+
+    queue.receiveWithOutcome(
+        message -> {
+          queue.stop();
+          return Outcome.REJECT;
+        });
+
+    run("queue receive dlq.keyless -n 1");
+    assertThat(printed()).endsWith(value + "\n");
+  }
+
+  @Test
   void delayThatTheTopicWouldIgnore_isRefused() {
     get(node.admin().createTopic(NewTopic.of("plain")));
 

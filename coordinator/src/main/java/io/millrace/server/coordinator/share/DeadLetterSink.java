@@ -13,4 +13,9 @@ public interface DeadLetterSink {
    * @param sourcePartition chooses the partition, modulo their number
    */
   CompletableFuture<Void> write(String topic, int sourcePartition, MemoryRecords batch);
+
+  /** Whether a topic refuses records without a key, and removes those without a value. */
+  default boolean isCompacted(String topic) {
+    return false;
+  }
 }

@@ -13,6 +13,8 @@ import io.millrace.server.coordinator.share.partition.ShareMetric;
 import io.millrace.server.coordinator.share.partition.SharePartition;
 import io.millrace.server.coordinator.share.state.Attempts;
 import io.millrace.server.coordinator.share.state.OffsetRange;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -108,7 +110,7 @@ final class DeadLetterWriter {
   private CompletableFuture<Void> write(
       String topic, NavigableMap<Long, Attempts> owed, MemoryRecords originals) {
     return CompletableFuture.completedFuture(originals)
-        .thenCompose(records -> letters(owed, records))
+        .thenCompose(records -> letters(topic, owed, records))
         .thenCompose(
             letters -> group.context().deadLetters().write(topic, host.key().partition(), letters))
         .whenComplete((done, failure) -> originals.release());
@@ -116,7 +118,7 @@ final class DeadLetterWriter {
 
   /** Removes the letters whose originals did not fit from those owed. Completes on the loop. */
   private CompletableFuture<MemoryRecords> letters(
-      NavigableMap<Long, Attempts> owed, MemoryRecords selected) {
+      String topic, NavigableMap<Long, Attempts> owed, MemoryRecords selected) {
     NavigableMap<Long, Record> originals = new TreeMap<>();
     for (RecordBatch batch : selected.batches()) {
       batch.records().forEach(record -> originals.put(record.offset(), record));
@@ -127,17 +129,19 @@ final class DeadLetterWriter {
     int bytes = selected.sizeInBytes();
     large = bytes > MAX_COPIED_BYTES;
     if (!large) {
-      return CompletableFuture.completedFuture(build(owed, originals, bytes, Compression.NONE));
+      return CompletableFuture.completedFuture(
+          build(topic, owed, originals, bytes, Compression.NONE));
     }
     // A large record may have fit into its topic only because it was compressed. Compressing it
     // takes too long for the loop, which all groups share.
     return CompletableFuture.supplyAsync(
-            () -> build(owed, originals, bytes, Compression.GZIP), host.log().readers())
+            () -> build(topic, owed, originals, bytes, Compression.GZIP), host.log().readers())
         .thenApplyAsync(letters -> letters, group::execute);
   }
 
   /** Any thread. */
   private MemoryRecords build(
+      String topic,
       Map<Long, Attempts> owed,
       Map<Long, Record> originals,
       int originalBytes,
@@ -147,6 +151,7 @@ final class DeadLetterWriter {
             compression, Compression.DEFAULT_LEVEL, Integer.MAX_VALUE, WORST_RATIO);
     batch.reserve(originalBytes + ADDED_BYTES + 3 * host.key().groupId().length());
     long now = group.context().clock().latestMillis();
+    boolean compacted = group.context().deadLetters().isCompacted(topic);
     owed.forEach(
         (offset, attempts) -> {
           Record original =
@@ -165,9 +170,28 @@ final class DeadLetterWriter {
                   attempts.fate() == Attempts.Fate.REJECTED
                       ? "rejected by the receiver"
                       : "delivery count limit reached"));
-          batch.append(now, original.key(), original.value(), headers);
+          if (compacted && original.key() == null) {
+            batch.append(
+                now,
+                uniqueKey(offset),
+                Objects.requireNonNullElse(original.value(), ByteBuffer.allocate(0)),
+                headers);
+          } else {
+            batch.append(now, original.key(), original.value(), headers);
+          }
         });
     return batch.build();
+  }
+
+  private ByteBuffer uniqueKey(long offset) {
+    return StandardCharsets.UTF_8.encode(
+        host.key().groupId()
+            + "/"
+            + host.key().topicId()
+            + "/"
+            + host.key().partition()
+            + "/"
+            + offset);
   }
 
   private static Header header(String name, Object value) {

@@ -5,6 +5,7 @@ import io.millrace.concurrent.EventLoop;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.protocol.record.ReadMemory;
 import io.millrace.protocol.record.Record;
 import io.millrace.protocol.record.RecordBatch;
 import io.millrace.protocol.record.RecordBatchBuilder;
@@ -186,8 +187,16 @@ public final class ReplicatedCoordinatorLog implements CoordinatorLog {
           .reader()
           .execute(
               () -> {
-                try {
-                  readNow(fromOffset, done);
+                try (ReadMemory.Lease memory = partition.log().readMemory().expressLease()) {
+                  readNow(fromOffset, memory, done);
+                } catch (ReadMemory.ShortageException e) {
+                  if (e.isPermanent()) {
+                    done.completeExceptionally(e);
+                  } else {
+                    setup
+                        .reader()
+                        .schedule(() -> readOnLoop(fromOffset, done), ReadMemory.RETRY_NANOS);
+                  }
                 } catch (RuntimeException | OutOfMemoryError e) { // direct memory
                   done.completeExceptionally(e);
                 }
@@ -197,7 +206,7 @@ public final class ReplicatedCoordinatorLog implements CoordinatorLog {
     }
   }
 
-  private void readNow(long fromOffset, CompletableFuture<Chunk> done) {
+  private void readNow(long fromOffset, ReadMemory.Lease memory, CompletableFuture<Chunk> done) {
     // Taken before the read: the shard appends nothing until the read has completed.
     long logEnd = Math.max(epochStart, partition.log().logEndOffset());
     ReadResult result =
@@ -210,6 +219,7 @@ public final class ReplicatedCoordinatorLog implements CoordinatorLog {
         throw new CoordinatorException(
             result.error(), partition.id() + " cannot be read, offset=" + fromOffset);
       }
+      memory.take(result.records().sizeInBytes());
       records = result.records().toHeap();
     } finally {
       result.records().release();

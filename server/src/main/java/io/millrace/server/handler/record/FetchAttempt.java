@@ -157,7 +157,7 @@ final class FetchAttempt {
     this.partitions = partitions;
     this.maxBytes = maxBytes;
     this.clock = clock;
-    this.memory = reads.lease();
+    this.memory = reads.expressLease();
     this.lastReadNanos = context.peer().fetchEndedNanos();
     this.isolation =
         replicaId >= 0

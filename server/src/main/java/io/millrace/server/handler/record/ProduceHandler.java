@@ -316,7 +316,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
 
   private @Nullable ProduceResult checkQueueHeaders(
       MemoryRecords records, TopicSettings.Settings topic) {
-    try (ReadMemory.Lease memory = reads.lease()) {
+    try (ReadMemory.Lease memory = reads.expressLease()) {
       return checkQueueHeaders(records, topic, memory);
     } catch (ReadMemory.ShortageException shortage) {
       String reason = String.valueOf(shortage.getMessage());
