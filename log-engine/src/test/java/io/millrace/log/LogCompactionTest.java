@@ -232,6 +232,25 @@ final class LogCompactionTest {
   }
 
   @Test
+  void recordOfAnOpenTransaction_supersedesNothing() {
+    LogFixture fixture = CompactedLog.open();
+    put(fixture, "a", "0");
+    put(fixture, "a", "1");
+    seal(fixture);
+    fixture.append(
+        new RecordBatchBuilder(1 << 20)
+            .producerState(7, (short) 0, 0)
+            .transactional(true)
+            .append(fixture.clock.wallMillis(), bytes("a"), bytes("2"))
+            .build());
+    seal(fixture);
+
+    clean(fixture);
+
+    assertThat(offsets(fixture)).startsWith(1L).contains(4L);
+  }
+
+  @Test
   void abortedRecords_areRemoved_andTheirMarkerAfterTheDeleteHorizon() {
     // given
     LogFixture fixture = CompactedLog.open();

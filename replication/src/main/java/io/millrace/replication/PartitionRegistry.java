@@ -352,10 +352,10 @@ public final class PartitionRegistry implements ImageListener {
     change(delta);
     reconfigure(delta);
     if (!delta.before().topics().deleted().equals(image.topics().deleted())) {
-      eraseKeptLogs(delta.before());
+      isolated(() -> eraseKeptLogs(delta.before()));
     }
     if (delta.brokers().stream().anyMatch(image::isSlow)) {
-      partitions.values().forEach(ReplicatedPartition::dropSlowFollowers);
+      partitions.values().forEach(replica -> isolated(replica::dropSlowFollowers));
     }
   }
 
@@ -363,7 +363,7 @@ public final class PartitionRegistry implements ImageListener {
     // Removals first: a topic that was created again must find its name free.
     for (PartitionChange change : delta.partitions()) {
       if (!change.isOn(context.nodeId())) {
-        remove(change);
+        isolated(() -> remove(change));
       }
     }
     for (PartitionChange change : delta.partitions()) {
@@ -374,8 +374,33 @@ public final class PartitionRegistry implements ImageListener {
             before == null
                 ? !delta.before().topics().deleted().containsKey(change.topicId())
                 : !before.replicas().contains(context.nodeId());
-        applyState(idOf(change), after, isNew);
+        applyOrGiveUp(idOf(change), after, isNew);
       }
+    }
+  }
+
+  /** A replica that cannot be created counts as offline, so that another one takes over. */
+  private void applyOrGiveUp(TopicPartitionId id, PartitionImage state, boolean isNew) {
+    if (!isolated(() -> applyState(id, state, isNew)) && !partitions.containsKey(keyOf(id))) {
+      broken.add(keyOf(id));
+    }
+  }
+
+  /**
+   * Runs one part of a change, and returns whether it succeeded. A delta comes only once, so the
+   * other parts must run in any case. The loop reports the failure afterwards.
+   */
+  private boolean isolated(Runnable part) {
+    try {
+      part.run();
+      return true;
+    } catch (RuntimeException | Error e) {
+      loop.schedule(
+          () -> {
+            throw e;
+          },
+          0);
+      return false;
     }
   }
 
@@ -390,12 +415,12 @@ public final class PartitionRegistry implements ImageListener {
     for (PartitionLog log : logs.logs()) {
       log.followLogStart(true); // before it gets its retention
       if (image.topics().deleted().containsKey(log.id().topicId())) {
-        keep(log.id());
+        isolated(() -> keep(log.id()));
       } else if (wasRecovered && !image.topics().isKept(log.id().topicId())) {
         unknown.put(log.id().directoryName(), log.id());
       }
     }
-    eraseKeptLogs(image);
+    isolated(() -> eraseKeptLogs(image));
 
     Set<TopicPartitionId> expected = new HashSet<>();
     for (TopicImage topic : image.topics().byName()) {
@@ -404,7 +429,7 @@ public final class PartitionRegistry implements ImageListener {
           TopicPartitionId id =
               new TopicPartitionId(topic.id(), topic.name(), partition.partition());
           expected.add(id);
-          applyState(id, partition, false);
+          applyOrGiveUp(id, partition, false);
         }
       }
     }
@@ -826,7 +851,7 @@ public final class PartitionRegistry implements ImageListener {
           resource.equals(ConfigResource.BROKER_DEFAULT)
               || resource.equals(ConfigResource.broker(context.nodeId()));
       if (ofBroker) {
-        partitions.values().forEach(ReplicatedPartition::reconfigure);
+        partitions.values().forEach(replica -> isolated(replica::reconfigure));
       }
       TopicImage topic =
           resource.type() == ConfigResource.Type.TOPIC
@@ -835,7 +860,7 @@ public final class PartitionRegistry implements ImageListener {
       for (int i = 0; topic != null && i < topic.partitions().size(); i++) {
         ReplicatedPartition partition = partition(topic.id(), i);
         if (partition != null) {
-          partition.reconfigure();
+          isolated(partition::reconfigure);
         }
       }
     }

@@ -1,6 +1,7 @@
 package io.millrace.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.ManualClock;
@@ -316,6 +317,54 @@ class PartitionRegistryTest {
     }
 
     assertThat(resumed).isEqualTo(1);
+  }
+
+  @Test
+  void replicaThatThrows_goesOffline_andTheRestOfTheChangeIsApplied() {
+    LogManager logs = logs();
+    var faulty =
+        (LogManager)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {LogManager.class},
+                (proxy, method, arguments) -> {
+                  if (method.getName().equals("getOrCreate") && arguments[0].equals(ID)) {
+                    throw new IllegalStateException("a bug");
+                  }
+                  return method.invoke(logs, arguments);
+                });
+    var empty =
+        new MetadataImage(1, 1, image().cluster(), TopicsImage.EMPTY, ConfigsImage.EMPTY, 0);
+    PartitionRegistry registry = registry(faulty, empty, new NoFetchers());
+    var state = new PartitionImage(0, List.of(1), List.of(1), 1, 0, 0);
+    Uuid other = new Uuid(1, 3);
+
+    registry.onImage(
+        delta(
+            List.of(
+                new PartitionChange(ID.topicId(), ID.topic(), 0, null, state),
+                new PartitionChange(other, "other", 0, null, state))),
+        empty);
+
+    assertThatThrownBy(loop::run).hasMessageContaining("a bug");
+    assertThat(registry.offlineReplicas()).containsOnlyKeys(ID.topicId());
+    assertThat(registry.partition(other, 0)).isNotNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, PartitionImage.NO_LEADER})
+  void logOfAMovedReplica_staysUntilAnotherBrokerHasLedForAWhile(int leader) {
+    Creations cluster = new Creations();
+    TopicPartitionId id = cluster.create(1);
+    cluster.change(id, new PartitionImage(0, List.of(2), List.of(2), leader, 1, 1));
+
+    cluster.registry.repair();
+    cluster.pass(0);
+    assertThat(cluster.opened()).contains(id);
+
+    cluster.registry.repair();
+    cluster.pass(ReplicationConfig.DEFAULT.replicaLagTimeMaxMs() + 1);
+    assertThat(cluster.opened().isEmpty()).isEqualTo(leader == 2);
   }
 
   @Test

@@ -53,13 +53,13 @@ final class RecoveryCheck implements NodeService {
             ImageWait.until(quorum.metadata().client(), image -> image.revision() >= generation),
             "the recovered metadata");
         Map<TopicPartitionId, EpochEnd> kept = logs.keptEnds();
-        setAside(
-            kept.keySet(),
+        ReportLogs.Response answer =
             await(
-                    report(kept),
-                    ReportLogs.Response::compared,
-                    "the other brokers to start, so that each partition continues with its newest log")
-                .setAside());
+                report(kept),
+                ReportLogs.Response::compared,
+                "the other brokers to start, so that each partition continues with its newest log");
+        setAside(kept.keySet(), answer.setAside());
+        erase(Set.copyOf(answer.purged()));
       }
     } finally {
       waiting = false;
@@ -122,6 +122,18 @@ final class RecoveryCheck implements NodeService {
             log.id(),
             log.logEndOffset());
         logs.setAside(log.id());
+      }
+    }
+  }
+
+  private void erase(Set<Uuid> purged) {
+    logs.eraseKept((topicId, partition) -> purged.contains(topicId));
+    for (PartitionLog log : List.copyOf(logs.logs())) {
+      if (purged.contains(log.id().topicId())) {
+        LOG.info(
+            "erasing the log of a topic that was purged while this broker was down, partition={}",
+            log.id());
+        logs.delete(log.id());
       }
     }
   }

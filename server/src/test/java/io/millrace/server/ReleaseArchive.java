@@ -1,12 +1,14 @@
 package io.millrace.server;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.ShiftedClock;
 import io.millrace.server.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -48,9 +50,9 @@ record ReleaseArchive(List<Properties> configs, Clock clock) {
           directory.resolve("node-" + id + "/__metadata/configured-voters"),
           "1@localhost:1\n2@localhost:2\n3@localhost:3\n");
     }
-    return new ReleaseArchive(
-        TestNodes.cluster(directory, nodes),
-        new ShiftedClock(writtenMillis + DOWNTIME_MILLIS - Clock.system().wallMillis()));
+    ShiftedClock clock = new ShiftedClock(Clock.system());
+    clock.setError(Duration.ofMillis(writtenMillis + DOWNTIME_MILLIS - clock.wallMillis()));
+    return new ReleaseArchive(TestNodes.cluster(directory, nodes), clock);
   }
 
   List<CompletableFuture<Node>> start() {
@@ -58,17 +60,5 @@ record ReleaseArchive(List<Properties> configs, Clock clock) {
     return configs.stream()
         .map(config -> Node.start(NodeConfig.from(config), NodeProgress.SILENT, environment))
         .toList();
-  }
-
-  private record ShiftedClock(long shiftMillis) implements Clock {
-    @Override
-    public long monotonicNanos() {
-      return Clock.system().monotonicNanos();
-    }
-
-    @Override
-    public long wallMillis() {
-      return Clock.system().wallMillis() + shiftMillis;
-    }
   }
 }

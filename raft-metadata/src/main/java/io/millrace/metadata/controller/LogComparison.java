@@ -17,6 +17,7 @@ import io.millrace.metadata.request.ControlDecision;
 import io.millrace.metadata.request.ReportLogs;
 import io.millrace.metadata.request.Result;
 import io.millrace.protocol.Uuid;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -41,6 +42,9 @@ import org.slf4j.LoggerFactory;
 final class LogComparison {
   private static final Logger LOG = LoggerFactory.getLogger(LogComparison.class);
   private static final int ENOUGH_CHANGES = 5_000;
+
+  /** Opening the logs can take long, but on a hung disk it never ends. */
+  private static final Duration WAIT_FOR_RUNNING = Duration.ofMinutes(10);
 
   /** Submits an operation of the controller itself. */
   interface Writer {
@@ -91,15 +95,18 @@ final class LogComparison {
     image.cluster().brokers().values().forEach(broker -> missing.add(broker.id()));
     missing.removeAll(reports.keySet());
     if (!missing.isEmpty() && !missing.equals(lastMissing)) {
-      LOG.info("Waiting for brokers to report their logs after the recovery, brokers={}", missing);
+      LOG.info(
+          "Waiting for brokers to report their logs after the recovery; stop any whose disk hangs, brokers={}",
+          missing);
     }
     lastMissing = missing;
-    if (!Collections.disjoint(missing, connected.get())) {
-      return true; // opening the logs can take long
+    long waited = clock.monotonicNanos() - lastArrival;
+    if (!Collections.disjoint(missing, connected.get()) && waited < WAIT_FOR_RUNNING.toNanos()) {
+      return true;
     }
     // Any other running node, and the holder of a missing log, may be a broker that was added
     // later.
-    return clock.monotonicNanos() - lastArrival < notes.waitForBrokers().toNanos()
+    return waited < notes.waitForBrokers().toNanos()
         && !(missing.isEmpty()
             && reports.keySet().containsAll(connected.get())
             && allHaveALog(image, notes));

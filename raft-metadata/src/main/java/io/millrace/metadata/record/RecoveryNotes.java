@@ -1,6 +1,8 @@
 package io.millrace.metadata.record;
 
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.Feature;
+import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.kv.KvView;
 import io.millrace.metadata.kv.proto.KvEntry;
 import io.millrace.metadata.record.MetadataRecord.ConfigRecord;
@@ -21,6 +23,7 @@ import java.util.stream.Stream;
  *   /recovery/wait-ms             how long to wait for brokers; deleted when the logs are compared
  *   /recovery/adopt-topics        1 if topics that only the brokers know are added
  *   /recovery/log-ends/TOPIC-ID   epoch:offset of the chosen log of each partition
+ *   /recovery/purged/SLOT         the id of a topic that was purged after the recovery
  * </pre>
  */
 public record RecoveryNotes(KvView store) {
@@ -30,6 +33,9 @@ public record RecoveryNotes(KvView store) {
   private static final RecordKey.Recovery EPOCH = new RecordKey.Recovery("epoch");
   private static final RecordKey.Recovery WAIT = new RecordKey.Recovery("wait-ms");
   private static final RecordKey.Recovery ADOPT = new RecordKey.Recovery("adopt-topics");
+
+  /** Bounds the notes of purges. If one is overwritten, a broker only keeps a log for too long. */
+  private static final int PURGE_SLOTS = 4096;
 
   public static boolean contains(String key) {
     return key.startsWith(PREFIX);
@@ -57,6 +63,16 @@ public record RecoveryNotes(KvView store) {
     return Stream.of("retention.ms", "retention.bytes")
         .map(key -> MetadataChange.put(new ConfigRecord(ConfigResource.topic(topic), key, "-1")))
         .toList();
+  }
+
+  /**
+   * Brokers keep the logs that recovered metadata do not know, so one that misses a purge needs a
+   * proof of it.
+   */
+  public static List<MetadataChange> purge(Uuid topicId, MetadataImage image) {
+    return Feature.QUORUM_RECOVERY.level(image) > 0
+        ? List.of(put(purgeOf(topicId), topicId))
+        : List.of();
   }
 
   public static MetadataChange finish() {
@@ -94,6 +110,16 @@ public record RecoveryNotes(KvView store) {
             .map(end -> end.split(":"))
             .map(end -> new LogEnd(Integer.parseInt(end[0]), Long.parseLong(end[1])))
             .toList();
+  }
+
+  public boolean wasPurged(Uuid topicId) {
+    KvEntry entry = store.get(purgeOf(topicId).text());
+    return entry != null && entry.getValue().toStringUtf8().equals(topicId.toString());
+  }
+
+  private static RecordKey.Recovery purgeOf(Uuid topicId) {
+    return new RecordKey.Recovery(
+        "purged/" + Math.floorMod(topicId.toString().hashCode(), PURGE_SLOTS));
   }
 
   private long number(RecordKey key) {

@@ -6,6 +6,7 @@ import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.RecordKey;
+import io.millrace.metadata.record.RecoveryNotes;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
@@ -71,9 +72,8 @@ public record DeleteTopics(List<TopicRef> topics, @Nullable GracePeriod grace)
         changes.add(MetadataChange.delete(new RecordKey.Config(resource, set.getKey())));
       }
       changes.add(MetadataChange.delete(new RecordKey.Topic(topic.id())));
-      if (grace != null) {
-        changes.addAll(grace.begin(topic, image, context));
-      }
+      List<MetadataChange> kept = grace == null ? List.of() : grace.begin(topic, image, context);
+      changes.addAll(kept.isEmpty() ? RecoveryNotes.purge(topic.id(), image) : kept);
       answers.add(new DeletedTopic(topic.id(), topic.name(), Result.OK));
     }
     return new ControlDecision<>(changes, new Response(answers));

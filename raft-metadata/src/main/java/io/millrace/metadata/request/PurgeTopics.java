@@ -4,6 +4,7 @@ import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.RecordKey;
+import io.millrace.metadata.record.RecoveryNotes;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,7 @@ public record PurgeTopics(Map<Uuid, Long> deletions) implements ControllerReques
           DeletedTopicImage deleted = image.topics().deleted().get(id);
           if (deleted != null && deleted.deletedMs() == deletedMs) {
             changes.add(MetadataChange.delete(new RecordKey.DeletedTopic(id)));
+            changes.addAll(RecoveryNotes.purge(id, image));
           }
         });
     return new ControlDecision<>(changes, Result.OK);

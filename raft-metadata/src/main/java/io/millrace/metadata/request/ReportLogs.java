@@ -33,8 +33,9 @@ public record ReportLogs(
   /**
    * @param compared whether the broker may go on
    * @param setAside the logs with records that the cluster lacks, which replication would delete
+   * @param purged the topics whose logs the broker must erase
    */
-  public record Response(boolean compared, Map<Uuid, List<Integer>> setAside)
+  public record Response(boolean compared, Map<Uuid, List<Integer>> setAside, List<Uuid> purged)
       implements ControllerResponse {}
 
   /** Null if the broker has no such log. */
@@ -46,7 +47,7 @@ public record ReportLogs(
   public ControlDecision<Response> decide(MetadataImage image, DecisionContext context) {
     RecoveryNotes notes = new RecoveryNotes(context.store().get());
     if (notes.isPending()) {
-      return ControlDecision.answer(new Response(false, Map.of()));
+      return ControlDecision.answer(new Response(false, Map.of(), List.of()));
     }
     int firstEpoch = notes.epoch();
     Map<Uuid, List<Integer>> setAside = new HashMap<>();
@@ -65,7 +66,11 @@ public record ReportLogs(
                 }
               });
         });
-    return ControlDecision.answer(new Response(true, setAside));
+    List<Uuid> purged =
+        logs.keySet().stream()
+            .filter(id -> !image.topics().isKept(id) && notes.wasPurged(id))
+            .toList();
+    return ControlDecision.answer(new Response(true, setAside, purged));
   }
 
   private boolean isAhead(LogEnd end, @Nullable PartitionImage state, List<LogEnd> chosen) {

@@ -81,7 +81,7 @@ class OperationsTest {
             ERROR),
         new Example<>(
             new ReportLogs(1, ID, true, Map.of(ID, Map.of(0, LogEnd.EMPTY)), Map.of(ID, "t")),
-            new ReportLogs.Response(true, Map.of(ID, List.of(0)))),
+            new ReportLogs.Response(true, Map.of(ID, List.of(0)), List.of(ID))),
         new Example<>(new ReadBackup(-1, ""), new ReadBackup.Response(ERROR, 1, "/a", "AA==")),
         new Example<>(new CreateAcls(List.of(acl)), ERROR),
         new Example<>(

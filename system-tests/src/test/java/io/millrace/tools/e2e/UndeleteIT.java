@@ -4,6 +4,7 @@ import static io.millrace.tools.e2e.CommandCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.Admin;
+import io.millrace.tools.CommandNode;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +31,13 @@ class UndeleteIT {
 
   private static void commit(CommandCluster cluster, int offset) {
     cluster.ok("groups reset-offsets billing --topic orders --execute --to-offset " + offset);
+  }
+
+  private static boolean isUploaded(CommandCluster cluster, String topic, int records) {
+    return cluster
+        .run("storage restore --dry-run")
+        .out()
+        .matches("(?s).*" + topic + " +0 +0 +" + records + " .*");
   }
 
   /** Unlike a walk of the tree, this does not fail if a file is deleted meanwhile. */
@@ -162,9 +171,7 @@ class UndeleteIT {
       lost.start(1);
       lost.ok("topics create orders -p 1 --config remote.storage.enable=true");
       lost.produce("orders", "a", "b");
-      await(
-          "the records are uploaded",
-          () -> lost.run("storage restore --dry-run").out().matches("(?s).*orders +0 +0 +2 .*"));
+      await("the records are uploaded", () -> isUploaded(lost, "orders", 2));
       lost.ok("topics delete orders");
       lost.ok("topics create orders -p 1");
       await(
@@ -181,6 +188,62 @@ class UndeleteIT {
 
       cluster.produce("orders", "c");
       assertThat(cluster.consume("orders")).containsExactly("a", "b", "c");
+    }
+  }
+
+  @Test
+  @Tag("thorough")
+  void afterARecovery_aBrokerErasesWhatWasPurgedInItsAbsence_butNoUnknownTopic()
+      throws IOException {
+    Path bucket = directory.resolve("bucket");
+    var settings =
+        Map.of(
+            "delete.topic.grace.ms",
+            "3600000",
+            "log.segment.delete.delay.ms",
+            "0",
+            "remote.storage.url",
+            bucket.toUri().toString(),
+            "remote.storage.max.lag.ms",
+            "500");
+    try (var cluster = new CommandCluster(directory, 3, settings)) {
+      cluster.start(1, 2, 3);
+      for (String topic : List.of("early", "late")) {
+        cluster.ok(
+            "topics create "
+                + topic
+                + " --replica-assignment 1:3 --config remote.storage.enable=true");
+        cluster.produce(topic, "a");
+        await("it is uploaded", () -> isUploaded(cluster, topic, 1));
+      }
+      cluster.ok("topics delete early");
+      Path backup = directory.resolve("backup");
+      cluster.ok("metadata backup " + backup);
+      cluster.ok(
+          "topics create unknown --replica-assignment 3 --config remote.storage.enable=true");
+      cluster.produce("unknown", "a");
+      await("it is uploaded", () -> isUploaded(cluster, "unknown", 1));
+      cluster.kill(1, 2, 3);
+      Path file = directory.resolve("node.properties");
+      cluster.writeConfig(1, file);
+      var recovery =
+          CommandNode.execute(
+              List.of(
+                  ("quorum recover " + file + " --yes --wait-s 1 --from " + backup).split(" ")));
+      assertThat(recovery.code()).as("%s", recovery).isZero();
+      cluster.start(1);
+      cluster.ok("topics delete late");
+      cluster.ok("topics purge early late");
+      File third = directory.resolve("node-3").toFile();
+      assertThat(hasFile(third, "late-0") && hasFile(third, "-delete")).isTrue();
+
+      cluster.start(3);
+
+      await("both are erased", () -> !hasFile(third, "late-0") && !hasFile(third, "-delete"));
+      assertThat(hasFile(third, "unknown-0")).isTrue();
+      assertThat(cluster.run("storage release").toString())
+          .contains("--discard")
+          .doesNotContain("add --yes");
     }
   }
 }
