@@ -37,6 +37,7 @@ public abstract sealed class ClientBuilder<B extends ClientBuilder<B>>
   private Duration connectTimeout = Duration.ofSeconds(10);
   private SecuritySettings security = SecuritySettings.PLAINTEXT;
   private final Set<String> withoutEffect = new TreeSet<>();
+  private boolean isStrict;
 
   ClientBuilder(String kind) {
     this.kind = kind;
@@ -155,6 +156,16 @@ public abstract sealed class ClientBuilder<B extends ClientBuilder<B>>
     return Set.copyOf(withoutEffect);
   }
 
+  /**
+   * Makes {@code build} throw an {@link IllegalArgumentException} that names the {@linkplain
+   * #settingsWithoutEffect ignored settings}, if there are any. By default they only cause a
+   * warning, so that one file can serve several kinds of client.
+   */
+  public B strictProperties() {
+    isStrict = true;
+    return self();
+  }
+
   private boolean applyShared(String key, PropertyText value) {
     switch (key) {
       case "bootstrap.servers" -> bootstrapServers(value.text());
@@ -178,6 +189,14 @@ public abstract sealed class ClientBuilder<B extends ClientBuilder<B>>
   }
 
   ClientConfig clientConfig() {
+    if (isStrict && !withoutEffect.isEmpty()) {
+      throw new IllegalArgumentException(
+          "this "
+              + kind
+              + " does not support the settings "
+              + withoutEffect
+              + "; correct or remove them");
+    }
     String id =
         clientId.isEmpty() ? "millrace-" + kind + "-" + NEXT_ID.getAndIncrement() : clientId;
     return new ClientConfig(

@@ -135,6 +135,21 @@ class SettingTypesTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void strictProperties_refuseEveryIgnoredSettingByName(Client client) {
+    for (ConfigKey key : settings(client)) {
+      ClientBuilder<?> builder = with(client, key.name, forms(key).get(0));
+      Object lenient = config(builder);
+      builder.strictProperties();
+      if (builder.settingsWithoutEffect().isEmpty()) {
+        assertThat(config(builder)).isEqualTo(lenient);
+      } else {
+        assertThatThrownBy(() -> config(builder)).hasMessageContaining("[" + key.name + "]");
+      }
+    }
+  }
+
   @Test
   void defaultsOfProperties_applyOrAreRefused() {
     Properties defaults = new Properties();
