@@ -98,11 +98,7 @@ public final class FileSource extends SourceConnector {
       partition = Map.of("filename", config.getString("file"));
       Map<String, Object> offset =
           Objects.requireNonNullElse(context.offsetStorageReader().offset(partition), Map.of());
-      file =
-          new FollowedFile(
-              Path.of(config.getString("file")),
-              ((Number) offset.getOrDefault("position", 0)).longValue(),
-              offset.getOrDefault("head", "").toString());
+      file = new FollowedFile(Path.of(config.getString("file")), FileOffset.of(offset));
     }
 
     @Override
@@ -116,11 +112,7 @@ public final class FileSource extends SourceConnector {
             .map(
                 line ->
                     new SourceRecord(
-                        partition,
-                        Map.of("head", line.head(), "position", line.end()),
-                        topic,
-                        Schema.STRING_SCHEMA,
-                        line.text()))
+                        partition, line.end().toMap(), topic, Schema.STRING_SCHEMA, line.text()))
             .toList();
       } catch (IOException e) {
         throw new UncheckedIOException(e);
