@@ -21,9 +21,12 @@ final class RestartRule {
           "(?m)^(Caused by: )?(java\\.net\\.|java\\.nio\\.file\\.|[\\w.$]*(Timeout|Retriable|\\.SQLTransient|Recoverable|Connection|Network|Disconnect|Unavailable|NotAvailable|NotEnoughReplicas|Fenced|ProducerEpoch|InvalidTxnState|InvalidPidMapping|LockAcquisition|IO|\\.EOF)\\w*Exception"
               + "|[\\w.]*PSQLException: (FATAL|.*([Cc]onnection|is active for PID|deadlock)))");
 
-  /** A task that failed while starting has read no record. The supervisor reports outages. */
+  /** A task that failed while starting has read no record. */
   private static final Pattern BEFORE_RECORDS =
-      Pattern.compile("\\.(initializeAndStart|startTask|markFailed)\\(");
+      Pattern.compile("\\.(initializeAndStart|startTask)\\(");
+
+  /** Marks the trace of an outage that the supervisor has found. */
+  private static final String FROM_SUPERVISOR = ".markFailed(";
 
   private final Map<String, Failures> failures = new HashMap<>();
 
@@ -35,7 +38,8 @@ final class RestartRule {
 
   /** Counts a failure, and returns why the task must not be restarted, if that is so. */
   Optional<String> objection(Part task, Map<String, String> config, Position position) {
-    boolean isOutage = OUTAGE.matcher(task.trace()).find();
+    boolean isOutage =
+        OUTAGE.matcher(task.trace()).find() || task.trace().contains(FROM_SUPERVISOR);
     if (isOutage && !position.isInSnapshot()) {
       return Optional.empty();
     }

@@ -39,6 +39,18 @@ class RestartRuleTest {
   }
 
   @Test
+  void databaseThatKeepsGoingDown_repeatsASnapshotOnlyTwice() {
+    Part task =
+        failed("a.ConnectException: refused\n\tat a.ApacheRuntime.markFailed(Unknown Source)");
+
+    assertThat(RestartRule.isBeforeRecords(task)).isFalse();
+    assertThat(
+            IntStream.range(0, 10)
+                .takeWhile(i -> rule.objection(task, Map.of(), new Position("7", true)).isEmpty()))
+        .hasSize(2);
+  }
+
+  @Test
   void taskThatGetsFurther_isRestartedEachTime() {
     for (String offset : List.of("1", "2", "3")) {
       assertThat(rule.objection(failed("a.DataException"), Map.of(), new Position(offset, false)))
