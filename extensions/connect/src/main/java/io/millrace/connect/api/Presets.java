@@ -76,10 +76,10 @@ public final class Presets {
     config.put("errors.max.retries", "0");
     config.put(REQUEST_BYTES, RECORD_BYTES_MAX);
     config.put(TOPIC_BYTES, RECORD_BYTES_MAX);
-    // Debezium cannot read the other styles that a database may have as its default.
+    // A database may default to styles that Debezium cannot read, or that round numbers.
     config.merge(
         "database.options",
-        "-c bytea_output=hex -c IntervalStyle=postgres",
+        "-c bytea_output=hex -c IntervalStyle=postgres -c extra_float_digits=3",
         (given, ours) -> given + " " + ours);
     if (rows) {
       // A TRUNCATE, a changed key and a unique column all depend on the order between rows.

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.millrace.connect.ConnectDirectory;
 import io.millrace.connect.api.Presets;
 import io.millrace.connect.postgres.Change;
+import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -36,6 +37,8 @@ public final class TableRows implements Transformation<SourceRecord>, Versioned 
 
   /** Marks a row that has the placeholder for unchanged values as ordinary data. */
   static final String COMPLETE = "millrace.complete";
+
+  private static final ByteBuffer UNCHANGED_BYTES = UTF_8.encode(Change.UNCHANGED);
 
   private final Set<String> snapshotTopics = new HashSet<>();
   private final JsonKeys keys = new JsonKeys();
@@ -100,9 +103,13 @@ public final class TableRows implements Transformation<SourceRecord>, Versioned 
   }
 
   private static boolean hasPlaceholder(Struct row) {
-    return row.schema().fields().stream()
-        .anyMatch(
-            field -> row.get(field) instanceof String text && text.contains(Change.UNCHANGED));
+    return row.schema().fields().stream().anyMatch(field -> isPlaceholder(row.get(field)));
+  }
+
+  private static boolean isPlaceholder(@Nullable Object value) {
+    return value instanceof String text
+        ? text.contains(Change.UNCHANGED)
+        : UNCHANGED_BYTES.equals(value instanceof byte[] bytes ? ByteBuffer.wrap(bytes) : value);
   }
 
   private static SourceRecord with(
