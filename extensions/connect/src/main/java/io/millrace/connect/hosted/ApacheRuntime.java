@@ -65,7 +65,8 @@ public final class ApacheRuntime implements ConnectRuntime {
               TextFiles.firstLine(settings.directory().passwordFile()),
               null,
               new ConfigTransformer(Map.of()),
-              ""));
+              "",
+              null));
     } catch (KafkaException e) {
       throw new ConnectFailure(
           "cannot join the group " + settings.group() + ": " + ConnectFailure.causeOf(e),
@@ -143,8 +144,11 @@ public final class ApacheRuntime implements ConnectRuntime {
             plugins.newConfigProvider(
                 config, "config.providers." + name, Plugins.ClassLoaderUsage.PLUGINS));
       }
-      Host.install(Host.current().withPlugins(plugins, new ConfigTransformer(providers), stamp));
-      return super.createHerder(config, workerId, plugins, policy, server, client);
+      DistributedHerder herder =
+          super.createHerder(config, workerId, plugins, policy, server, client);
+      Host.install(
+          Host.current().withRuntime(plugins, new ConfigTransformer(providers), stamp, herder));
+      return herder;
     }
   }
 }

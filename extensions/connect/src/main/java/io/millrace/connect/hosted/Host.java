@@ -6,7 +6,9 @@ import io.millrace.connect.worker.KnownSecrets;
 import io.millrace.connect.worker.WorkerSettings;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigTransformer;
+import org.apache.kafka.connect.runtime.Herder;
 import org.apache.kafka.connect.runtime.isolation.Plugins;
+import org.apache.kafka.connect.runtime.rest.entities.ConnectorInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param plugins null until Connect has found them
  * @param pluginStamp the fingerprint of the loaded plugins
+ * @param herder null until Connect has created it
  */
 record Host(
     WorkerSettings settings,
@@ -23,7 +26,8 @@ record Host(
     String password,
     @Nullable Plugins plugins,
     ConfigTransformer providers,
-    String pluginStamp) {
+    String pluginStamp,
+    @Nullable Herder herder) {
   private static volatile @Nullable Host current;
 
   static Host current() {
@@ -34,8 +38,19 @@ record Host(
     current = host;
   }
 
-  Host withPlugins(Plugins loaded, ConfigTransformer loadedProviders, String stamp) {
-    return new Host(settings, peers, secrets, password, loaded, loadedProviders, stamp);
+  Host withRuntime(
+      Plugins loaded, ConfigTransformer loadedProviders, String stamp, Herder created) {
+    return new Host(settings, peers, secrets, password, loaded, loadedProviders, stamp, created);
+  }
+
+  /** Empty for an unknown connector. Unlike the REST API, this answers while tasks are starting. */
+  Map<String, String> storedConfig(String connector) {
+    ConnectorInfo info = requireNonNull(herder).connectorInfo(connector);
+    return info == null ? Map.of() : info.config();
+  }
+
+  boolean isPaused(String connector) {
+    return requireNonNull(herder).connectorStatus(connector).connector().state().equals("PAUSED");
   }
 
   Class<?> connectorClass(String name) {

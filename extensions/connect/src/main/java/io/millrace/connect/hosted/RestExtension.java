@@ -33,6 +33,7 @@ public final class RestExtension implements ConnectRestExtension {
   @Override
   public void register(ConnectRestExtensionContext context) {
     context.configurable().register(new Login());
+    context.configurable().register(new PublicationGuard.OnResume());
     context.configurable().register(Routes.class);
   }
 

@@ -50,6 +50,29 @@ public final class SourceCheck {
     new RowSizes(catalog, config, review).check(tables, isNew, topicLimits);
   }
 
+  /** What a start of the source would do to a table that it has not published yet. */
+  public static Optional<String> harmOfStarting(Connection connection, SourceConfig config)
+      throws SQLException {
+    SourceCheck check = new SourceCheck(connection, config, Review.empty());
+    if (config.publicationMode().equals("filtered")) {
+      check.checkUnpublished();
+    }
+    return check.review.refusals().stream().findFirst();
+  }
+
+  private void checkUnpublished() throws SQLException {
+    Set<Relation> published = new HashSet<>(catalog.published(config.publication()));
+    for (Relation table : catalog.relations()) {
+      // New partitions are published with their table at once, but tables that inherit only at a
+      // start.
+      if (config.includes(table) && !(table.isPartitioned() && published.contains(table))) {
+        Stream.concat(Stream.of(table), catalog.descendants(table).stream())
+            .filter(part -> !published.contains(part))
+            .forEach(this::checkIdentity);
+      }
+    }
+  }
+
   private void checkKind(Relation table, List<Relation> tables) throws SQLException {
     if (!table.isTable()) {
       refuse(
