@@ -136,6 +136,111 @@ class TableFaultsIT {
 
     shop.worker.ok("connectors update docs-copy --dead-letter docs-bad --wait-s 0");
     shop.await(() -> shop.sql("SELECT id FROM docs_copy WHERE id < 5 ORDER BY id"), "1\n3\n4");
+
+    // The source now repeats its unfinished snapshot, which must not double the rows.
+    shop.worker.ok("connectors update docs --wait-s 0 --set " + Presets.REQUEST_BYTES + "=99000");
+    shop.worker.awaitFailure("has started its snapshot again");
+    shop.worker.ok("connectors update docs-copy --wait-s 0 --set truncate.enabled=true");
+    shop.awaitEqual("(SELECT * FROM docs WHERE id <> 2)", "docs_copy");
+  }
+
+  @Test
+  void sinkWithoutAKey_writesRecordsOnce_unlessItsOffsetsAreReset() throws IOException {
+    createWithCopy("once");
+    shop.sql("ALTER TABLE once_copy DROP CONSTRAINT once_copy_pkey");
+    assertOk(shop.source("once", "once", QUICK));
+    shop.awaitSnapshot("once");
+    assertOk(shop.sink("once-copy", "once.public.once", "once_copy", "--wait-s 0"));
+    shop.awaitEqual("once", "once_copy");
+
+    // A new group has no offsets, as after a crash before the first commit.
+    shop.worker.ok("connectors update once-copy --wait-s 0 --set consumer.override.group.id=new");
+    shop.await(() -> shop.worker.log().contains("once-copy skips"), true);
+    shop.sql("INSERT INTO once VALUES (3)");
+    shop.awaitEqual("once", "once_copy");
+
+    shop.sql("TRUNCATE once_copy");
+    shop.worker.ok("connectors offsets once-copy --reset --execute");
+    shop.awaitEqual("once", "once_copy");
+
+    shop.sql(
+        "TRUNCATE once_copy; CREATE ROLE clerk LOGIN PASSWORD '"
+            + Postgres.PASSWORD
+            + "'; GRANT INSERT ON once_copy TO clerk");
+    assertThat(
+            shop.sink(
+                    "clerk",
+                    "once.public.once",
+                    "once_copy",
+                    "--wait-s 0 --set connection.username=clerk")
+                .err())
+        .contains("a crash can repeat rows");
+    shop.awaitEqual("once", "once_copy");
+  }
+
+  @Test
+  void sink_neverEmptiesATableWithTheRowsOfOthers() throws IOException {
+    createWithCopy("own");
+    createWithCopy("theirs");
+    assertOk(shop.source("own", "own", QUICK));
+    shop.awaitSnapshot("own");
+    assertOk(shop.sink("first", "own.public.own", "own_copy", "--key id --deletes --wait-s 0"));
+    shop.awaitEqual("own", "own_copy");
+    assertThat(shop.api().config("first")).containsEntry("truncate.enabled", "true");
+
+    shop.worker.ok("connectors update first --set collection.name.format=theirs");
+    shop.sql("TRUNCATE own; INSERT INTO own VALUES (3)");
+    shop.await(() -> shop.sql("SELECT id FROM theirs ORDER BY id"), "1\n2\n3");
+
+    String enable = "connectors update first --wait-s 0 --set truncate.enabled=true";
+    shop.worker.ok(enable);
+    String second =
+        "--key id --set connector.class=JdbcSink --set connection.url="
+            + shop.api().config("first").get("connection.url")
+            + "&ApplicationName=second";
+    shop.sink("second", "more", "public.THEIRS", second + " --dry-run");
+    assertThat(shop.api().config("first")).containsEntry("truncate.enabled", "true");
+    assertThat(shop.sink("second", "more", "public.THEIRS", second).err())
+        .contains("first writes to the same table");
+    shop.sql("TRUNCATE own; INSERT INTO own VALUES (4)");
+    shop.await(() -> shop.sql("SELECT id FROM theirs ORDER BY id"), "1\n2\n3\n4");
+    assertRefused(shop.worker.run(enable), "would delete the rows of second");
+  }
+
+  @Test
+  void laterTableWithoutAKey_isNotPublished() throws IOException {
+    createWithCopy("day1");
+    assertOk(shop.source("days", "day[0-9]", QUICK));
+    shop.awaitSnapshot("days");
+    shop.sql("CREATE TABLE day2 (id int); INSERT INTO day2 VALUES (1)");
+
+    shop.worker.ok("connectors pause days");
+    assertThat(shop.worker.run("connectors resume days").err()).contains("public.day2");
+    shop.sql("ALTER TABLE day2 RENAME TO aside");
+    shop.worker.ok("connectors resume days");
+    shop.sql("ALTER TABLE aside RENAME TO day2");
+
+    shop.worker.ok("connectors restart days --wait-s 0");
+    shop.worker.awaitFailure("would publish a new table, but public.day2");
+    assertThat(shop.sql("UPDATE day2 SET id = 2 RETURNING id")).isEqualTo("2");
+
+    shop.sql("ALTER TABLE day2 ADD PRIMARY KEY (id)");
+    shop.await(() -> shop.sql("SELECT count(*) FROM pg_publication_tables"), "2");
+  }
+
+  @Test
+  void floats_areExact_althoughTheSourcesUserRoundsThem() throws IOException {
+    shop.sql(
+        """
+     CREATE TABLE sums (id int PRIMARY KEY, v float8 DEFAULT 0.30000000000000004); CREATE TABLE sums_copy (LIKE sums);
+     CREATE ROLE rounder LOGIN SUPERUSER PASSWORD '%s'; ALTER ROLE rounder SET extra_float_digits = 0; INSERT INTO sums VALUES (1)
+     """
+            .formatted(Postgres.PASSWORD));
+    assertOk(shop.source("sums", "sums", QUICK + " --set database.user=rounder"));
+    shop.awaitSnapshot("sums");
+    shop.sql("INSERT INTO sums VALUES (2)");
+    assertOk(shop.sink("sums-copy", "sums.public.sums", "sums_copy", "--wait-s 0"));
+    shop.awaitEqual("sums", "sums_copy");
   }
 
   @Test

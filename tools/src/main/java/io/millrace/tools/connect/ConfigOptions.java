@@ -72,7 +72,10 @@ final class ConfigOptions {
     return kept;
   }
 
-  /** Applies the changes, and returns the validated config. A dry run prints it. */
+  /**
+   * Applies the changes, and returns the validated config. A dry run prints it. Otherwise, other
+   * sinks are kept from emptying its table.
+   */
   Map<String, String> prepare(
       ConnectApi api, String name, Map<String, String> base, Console console) throws IOException {
     Map<String, String> config = new TreeMap<>(base);
@@ -112,6 +115,12 @@ final class ConfigOptions {
     } else if (dryRun) {
       console.print(table(prepared));
       console.say("The config is valid. Nothing was changed.");
+    } else {
+      for (String sink : review.truncatingSinks()) {
+        Map<String, String> theirs = api.config(sink);
+        theirs.put("truncate.enabled", "false");
+        api.update(sink, theirs);
+      }
     }
     return prepared;
   }

@@ -14,14 +14,21 @@ import java.util.TreeMap;
  * @param refusals why the connector would do harm, or could not do its work
  * @param typos names that do not exist, but might later; they fail a dry run
  * @param additions settings that the config lacks and needs for this database
+ * @param truncatingSinks other sinks that must stop emptying the table before this one writes to it
  */
 public record Review(
     List<String> refusals,
     List<String> typos,
     List<String> warnings,
-    Map<String, String> additions) {
+    Map<String, String> additions,
+    List<String> truncatingSinks) {
   public static Review empty() {
-    return new Review(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new TreeMap<>());
+    return new Review(
+        new ArrayList<>(),
+        new ArrayList<>(),
+        new ArrayList<>(),
+        new TreeMap<>(),
+        new ArrayList<>());
   }
 
   /** The end of a message about an unknown name; empty if no known one is similar. */

@@ -1,12 +1,19 @@
 package io.millrace.connect.hosted;
 
 import io.millrace.connect.ConnectDirectory;
+import io.millrace.connect.postgres.OffsetTable;
+import io.millrace.connect.postgres.SinkConfig;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Type;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkConnector;
 
 /**
@@ -35,6 +42,12 @@ public final class PostgresSink extends SinkConnector {
             false,
             Importance.HIGH,
             "Empty the table for a TRUNCATE or a new snapshot of the source.")
+        .define(
+            OffsetTable.SETTING,
+            Type.STRING,
+            OffsetTable.DEFAULT_NAME,
+            Importance.LOW,
+            "Where a sink without a key keeps its offsets, in the schema of its table; empty for nowhere.")
         .define(
             NEW_TOPIC_BYTES,
             Type.INT,
@@ -70,6 +83,23 @@ public final class PostgresSink extends SinkConnector {
   @Override
   public List<Map<String, String>> taskConfigs(int maxTasks) {
     return Collections.nCopies(maxTasks, settings);
+  }
+
+  /** Whoever moves the offsets back wants the records to be written again. */
+  @Override
+  public boolean alterOffsets(Map<String, String> given, Map<TopicPartition, Long> offsets) {
+    SinkConfig config = SinkConfig.of(given);
+    if (config.keepsOffsets()) {
+      try (Connection connection = JdbcProbe.ofResolved(given).connect()) {
+        Optional<OffsetTable> table = OffsetTable.of(connection, config);
+        if (table.isPresent()) {
+          table.get().forget(given.getOrDefault("name", ""));
+        }
+      } catch (SQLException e) {
+        throw new ConnectException("cannot remove the offsets from the database", e);
+      }
+    }
+    return true;
   }
 
   @Override

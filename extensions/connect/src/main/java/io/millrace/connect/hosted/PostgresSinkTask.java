@@ -14,11 +14,13 @@ import java.sql.SQLException;
 import java.sql.SQLTransientException;
 import java.sql.Savepoint;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Utils;
@@ -45,6 +47,7 @@ public final class PostgresSinkTask extends SinkTask {
   private SinkConfig config = SinkConfig.of(settings);
   private @Nullable Connection connection;
   private @Nullable TableWriter writer;
+  private @Nullable ReplayFilter replays;
   private @Nullable Boolean isOrdered;
 
   @Override
@@ -63,6 +66,7 @@ public final class PostgresSinkTask extends SinkTask {
   @Override
   public void open(Collection<TopicPartition> partitions) {
     isOrdered = null;
+    replays = null; // a topic may have been created again
   }
 
   @Override
@@ -98,7 +102,7 @@ public final class PostgresSinkTask extends SinkTask {
       if (!table.isCurrent()) {
         return false;
       }
-      for (SinkRecord record : records) {
+      for (SinkRecord record : unwritten(records)) {
         write(table, record);
       }
       table.flush();
@@ -112,7 +116,8 @@ public final class PostgresSinkTask extends SinkTask {
   private void writeSingly(List<SinkRecord> records) throws SQLException {
     TableWriter table = writer();
     Connection open = requireNonNull(connection);
-    for (SinkRecord record : records) {
+    List<Future<Void>> deadLetters = new ArrayList<>();
+    for (SinkRecord record : unwritten(records)) {
       Savepoint before = open.setSavepoint();
       try {
         write(table, record);
@@ -126,15 +131,27 @@ public final class PostgresSinkTask extends SinkTask {
               : failure("the record at " + place(record), e);
         }
         open.rollback(before);
-        var unused = context.errantRecordReporter().report(record, e); // Connect waits for it
+        deadLetters.add(context.errantRecordReporter().report(record, e));
       }
       open.releaseSavepoint(before);
     }
+    // After the commit, a restart would skip these records.
+    deadLetters.forEach(Topics::await);
+  }
+
+  private List<SinkRecord> unwritten(List<SinkRecord> records) throws SQLException {
+    if (replays == null) {
+      replays = new ReplayFilter(requireNonNull(connection), settings);
+    }
+    return replays.claim(records);
   }
 
   private void write(TableWriter table, SinkRecord record) throws SQLException {
     if (empties(record)) {
       table.truncate();
+    } else if (wouldRepeatSnapshot(record) && table.hasRows()) {
+      throw new SQLException(
+          "the source has started its snapshot again, which would repeat rows. Set truncate.enabled=true to empty the table first, or false to add them");
     }
     if ("truncate".equals(header(record, TableRows.RESET))) {
       if (config.truncates() && !isOrdered(record)) {
@@ -182,6 +199,13 @@ public final class PostgresSinkTask extends SinkTask {
         && reset != null
         && (reset.equals("truncate") || record.kafkaOffset() > 0)
         && isOrdered(record);
+  }
+
+  private boolean wouldRepeatSnapshot(SinkRecord record) {
+    return config.key().isEmpty()
+        && !settings.containsKey("truncate.enabled")
+        && "snapshot".equals(header(record, TableRows.RESET))
+        && record.kafkaOffset() > 0;
   }
 
   /** Whether this task gets all changes of the table, in their order. */
@@ -265,6 +289,7 @@ public final class PostgresSinkTask extends SinkTask {
     Utils.closeQuietly(connection, "the connection to the database");
     connection = null;
     writer = null;
+    replays = null;
   }
 
   @Override

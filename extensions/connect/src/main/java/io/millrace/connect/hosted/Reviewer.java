@@ -4,6 +4,7 @@ import io.millrace.connect.ConnectFailure;
 import io.millrace.connect.api.ConfigCheck;
 import io.millrace.connect.api.Presets;
 import io.millrace.connect.api.Review;
+import io.millrace.connect.postgres.OffsetTable;
 import io.millrace.connect.postgres.SinkCheck;
 import io.millrace.connect.postgres.SinkConfig;
 import io.millrace.connect.postgres.SourceCheck;
@@ -65,6 +66,7 @@ final class Reviewer {
   private void checkSink() throws SQLException {
     Set<String> existing = topics.names();
     Set<String> expected = new HashSet<>(existing);
+    boolean isShared = checkOtherWriters();
     if (is(Presets.POSTGRES_SINK, config)) {
       review
           .additions()
@@ -74,7 +76,11 @@ final class Reviewer {
         if (found.isPresent()) {
           SinkCheck table = found.get();
           table.checkKey();
-          checkTruncation(table);
+          checkTruncation(table, isShared);
+          Optional<OffsetTable> offsets = OffsetTable.of(connection, SinkConfig.of(config));
+          if (offsets.isPresent()) {
+            offsets.get().problem().ifPresent(review.warnings()::add);
+          }
           for (String topic : Topics.of(config)) {
             boolean hasOrigin = checkOrigin(table, topic);
             if (isNew && existing.contains(topic)) {
@@ -95,31 +101,45 @@ final class Reviewer {
                     .add("there is no topic " + topic + Review.suggestion(topic, existing)));
   }
 
-  /** A sink may empty its table only if all rows in it have come from that sink. */
-  private void checkTruncation(SinkCheck table) throws SQLException {
-    boolean isShared = Topics.of(config).size() != 1;
-    for (Map<String, String> other : others) {
-      if (is(Presets.POSTGRES_SINK, other)
-          && Objects.equals(other.get("connection.url"), config.get("connection.url"))
-          && table.isSharedWith(SinkConfig.of(other))) {
-        isShared = true;
-        if (SinkConfig.of(other).truncates()) {
-          review
-              .warnings()
-              .add(
-                  other.get("name")
-                      + " writes to the same table, and empties it when its source starts again. To prevent that, update it with --set truncate.enabled=false");
-        }
+  /** Returns whether other sinks write to the table. If so, none of them may empty it. */
+  private boolean checkOtherWriters() {
+    List<Map<String, String>> writers = SharedTables.writers(config, others, review);
+    for (Map<String, String> other : writers) {
+      String name = other.getOrDefault("name", "");
+      if (truncates(config)) {
+        review
+            .refusals()
+            .add(
+                "truncate.enabled=true would delete the rows of "
+                    + name
+                    + ", which writes to the same table. Set it to false");
+      } else if (truncates(other)) {
+        review.truncatingSinks().add(name);
+        review
+            .warnings()
+            .add(
+                name
+                    + " writes to the same table, so it gets truncate.enabled=false and will no longer apply a TRUNCATE of its source");
       }
     }
+    return !writers.isEmpty();
+  }
+
+  private static boolean truncates(Map<String, String> sink) {
+    return is(Presets.POSTGRES_SINK, sink) && SinkConfig.of(sink).truncates();
+  }
+
+  /** A sink may empty its table only if all rows in it have come from that sink. */
+  private void checkTruncation(SinkCheck table, boolean isShared) throws SQLException {
     if (SinkConfig.of(config).deletes() && !config.containsKey("truncate.enabled")) {
-      boolean ownsRows = !isShared && table.isEmpty();
+      boolean ownsRows = !isShared && Topics.of(config).size() == 1 && table.isEmpty();
       review.additions().put("truncate.enabled", Boolean.toString(ownsRows));
       if (!ownsRows) {
         review
             .warnings()
             .add(
-                "the table may have rows from elsewhere, so a TRUNCATE of the source is not applied to it. To apply it: --set truncate.enabled=true");
+                "the table may have rows from elsewhere, so a TRUNCATE of the source is not applied to it"
+                    + (isShared ? "" : ". To apply it: --set truncate.enabled=true"));
       }
     }
   }

@@ -50,6 +50,15 @@ final class Topics implements AutoCloseable {
     return await(admin.listTopics().names());
   }
 
+  String id(String topic) {
+    return await(admin.describeTopics(List.of(topic)).allTopicNames())
+        .values()
+        .iterator()
+        .next()
+        .topicId()
+        .toString();
+  }
+
   /** Whether a reader gets every record, in the order in which they were written. */
   boolean isOrdered(String topic) {
     return await(admin.describeTopics(List.of(topic)).allTopicNames()).values().stream()
@@ -134,7 +143,7 @@ final class Topics implements AutoCloseable {
     }
   }
 
-  private static <T> T await(Future<T> result) {
+  static <T> T await(Future<T> result) {
     try {
       return result.get();
     } catch (ExecutionException e) {

@@ -171,15 +171,26 @@ final class Catalog {
 
   <T> List<T> query(String sql, RowReader<T> reader, Object... parameters) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      statement.setQueryTimeout(TIMEOUT_SECONDS);
-      for (int i = 0; i < parameters.length; i++) {
-        statement.setObject(i + 1, parameters[i]);
-      }
+      bind(statement, parameters);
       List<T> rows = new ArrayList<>();
       for (ResultSet result = statement.executeQuery(); result.next(); ) {
         rows.add(reader.read(result));
       }
       return rows;
+    }
+  }
+
+  void execute(String sql, Object... parameters) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      bind(statement, parameters);
+      statement.execute();
+    }
+  }
+
+  private static void bind(PreparedStatement statement, Object... parameters) throws SQLException {
+    statement.setQueryTimeout(TIMEOUT_SECONDS);
+    for (int i = 0; i < parameters.length; i++) {
+      statement.setObject(i + 1, parameters[i]);
     }
   }
 }

@@ -68,9 +68,11 @@ public final class SinkCheck {
     }
   }
 
-  /** Whether another sink in the same database writes to this table. */
-  public boolean isSharedWith(SinkConfig other) throws SQLException {
-    return catalog.find(other.table()).equals(Optional.of(table));
+  /** Tells a table from all others, in any database. Empty if it does not exist. */
+  public static Optional<String> tableId(Connection connection, String name) throws SQLException {
+    Catalog catalog = new Catalog(connection);
+    List<String> database = identity(catalog);
+    return catalog.find(name).map(table -> database + "/" + table.oid());
   }
 
   /** Whether the table is known to have no rows. */

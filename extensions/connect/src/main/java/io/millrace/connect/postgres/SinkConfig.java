@@ -11,9 +11,15 @@ import java.util.Map;
  * @param deletes whether a tombstone deletes a row
  * @param truncates whether the table is emptied when the source's table starts again
  * @param checksTypes whether a copy is refused if its values could differ
+ * @param offsetTable the name of its {@link OffsetTable}; empty for none
  */
 public record SinkConfig(
-    String table, List<String> key, boolean deletes, boolean truncates, boolean checksTypes) {
+    String table,
+    List<String> key,
+    boolean deletes,
+    boolean truncates,
+    boolean checksTypes,
+    String offsetTable) {
   public static SinkConfig of(Map<String, String> settings) {
     return new SinkConfig(
         settings.getOrDefault("collection.name.format", ""),
@@ -22,6 +28,11 @@ public record SinkConfig(
             : List.of(),
         Boolean.parseBoolean(settings.get("delete.enabled")),
         Boolean.parseBoolean(settings.get("truncate.enabled")),
-        Boolean.parseBoolean(settings.getOrDefault("check.types", "true")));
+        Boolean.parseBoolean(settings.getOrDefault("check.types", "true")),
+        settings.getOrDefault(OffsetTable.SETTING, OffsetTable.DEFAULT_NAME));
+  }
+
+  public boolean keepsOffsets() {
+    return key.isEmpty() && !offsetTable.isEmpty();
   }
 }

@@ -60,9 +60,14 @@ public final class TableWriter {
     return new Catalog(connection).version(table).equals(version);
   }
 
+  public boolean hasRows() throws SQLException {
+    flush();
+    return new Catalog(connection).hasRows(table);
+  }
+
   /** Unlike DELETE, this fails instead of cascading to other tables. */
   public void truncate() throws SQLException {
-    if (new Catalog(connection).hasRows(table)) {
+    if (hasRows()) {
       add("TRUNCATE " + table.sql(), List.of());
     }
   }
