@@ -17,6 +17,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -145,6 +146,7 @@ class TableFaultsIT {
   }
 
   @Test
+  @Tag("thorough")
   void sinkWithoutAKey_writesRecordsOnce_unlessItsOffsetsAreReset() throws IOException {
     createWithCopy("once");
     shop.sql("ALTER TABLE once_copy DROP CONSTRAINT once_copy_pkey");
@@ -179,6 +181,7 @@ class TableFaultsIT {
   }
 
   @Test
+  @Tag("thorough")
   void sink_neverEmptiesATableWithTheRowsOfOthers() throws IOException {
     createWithCopy("own");
     createWithCopy("theirs");
@@ -208,6 +211,7 @@ class TableFaultsIT {
   }
 
   @Test
+  @Tag("thorough")
   void laterTableWithoutAKey_isNotPublished() throws IOException {
     createWithCopy("day1");
     assertOk(shop.source("days", "day[0-9]", QUICK));
@@ -229,6 +233,7 @@ class TableFaultsIT {
   }
 
   @Test
+  @Tag("thorough")
   void floats_areExact_althoughTheSourcesUserRoundsThem() throws IOException {
     shop.sql(
         """
