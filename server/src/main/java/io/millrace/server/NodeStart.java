@@ -34,6 +34,7 @@ final class NodeStart {
     Exposure.warning(config).ifPresent(LOG::warn);
     // Before the first step, because that may be recorded in one of them.
     Node.checkDirectories(config);
+    ListenerHosts.check(config);
     var security = new NodeSecurity(config, context.auditLog(), context.clock());
     security.start(context.loops(), context.metrics());
     var directories = new DirectoryService(context);

@@ -1,0 +1,32 @@
+package io.millrace.server;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.server.config.NodeConfig;
+import java.nio.file.Path;
+import java.util.Properties;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ListenerHostsTest {
+
+  /** The JDK rejects this host without asking a name server. */
+  private static final String UNKNOWN = "[late";
+
+  @ParameterizedTest
+  @CsvSource({
+    "listeners, PLAINTEXT://HOST:9092",
+    "listeners, 'PLAINTEXT://localhost:0,CONTROLLER://HOST:9093'",
+    "http.listener, HOST:8092"
+  })
+  void unknownHost_isAFailedStartThatNamesIt(String key, String value, @TempDir Path data) {
+    Properties settings = new Properties();
+    settings.setProperty("log.dirs", data.toString());
+    settings.setProperty(key, value.replace("HOST", UNKNOWN));
+
+    assertThatThrownBy(() -> Node.start(NodeConfig.from(settings)).join())
+        .hasCauseInstanceOf(NodeStartException.class)
+        .hasMessageContainingAll(UNKNOWN + " is unknown", "correct " + key);
+  }
+}
