@@ -50,6 +50,8 @@ class DebianTest(unittest.TestCase):
         inside("apt-get install -y /millrace.deb")
         inside(". /usr/share/bash-completion/completions/millrace; complete -p millrace")
         self.assertEqual(inside("stat -c '%U %a' /etc/millrace/node.properties"), "millrace 640\n")
+        overrides = 'do "/etc/needrestart/conf.d/millrace.conf"; ($unit, $restart) = %{$nrconf{override_rc}};'
+        self.assertEqual(inside(f"""perl -e '{overrides} print $restart if "millrace.service" =~ $unit'"""), "0")
         (UNIT.parent / "sysinit.target").write_text("[Unit]\n")
         run("systemd-analyze", "verify", f"--root={ROOT}", "--recursive-errors=no", UNIT.name)
         run("systemd-analyze", "security", "--offline=true", "--threshold=20", UNIT)
