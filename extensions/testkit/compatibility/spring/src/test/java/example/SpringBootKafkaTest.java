@@ -18,7 +18,7 @@ import org.springframework.kafka.core.KafkaTemplate;
 
 @SpringBootTest(
     properties = {"spring.kafka.consumer.auto-offset-reset=earliest", "logging.level.root=WARN"})
-@EmbeddedMillrace(topics = "orders")
+@EmbeddedMillrace(topics = "${shop.topic:orders}")
 class SpringBootKafkaTest {
 
   @SpringBootApplication

@@ -1,5 +1,6 @@
 package io.millrace.testkit;
 
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -38,7 +39,7 @@ final class ClusterExtension implements ParameterResolver, AfterEachCallback, Af
       ExtensionContext owner, EmbeddedMillrace annotation) {
     MillraceCluster cluster = store(owner).get(owner.getUniqueId(), MillraceCluster.class);
     if (cluster == null) {
-      cluster = MillraceClusterBuilder.of(annotation).start();
+      cluster = MillraceClusterBuilder.of(annotation, UnaryOperator.identity()).start();
       store(owner).put(owner.getUniqueId(), cluster);
     }
     return cluster;
@@ -66,7 +67,7 @@ final class ClusterExtension implements ParameterResolver, AfterEachCallback, Af
   }
 
   /** By name, because Spring may be absent. */
-  private static boolean isSpringTest(ExtensionContext context) {
+  static boolean isSpringTest(ExtensionContext context) {
     return AnnotationSupport.findRepeatableAnnotations(context.getTestClass(), ExtendWith.class)
             .stream()
             .flatMap(annotation -> Stream.of(annotation.value()))

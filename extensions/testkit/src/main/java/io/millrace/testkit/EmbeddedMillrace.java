@@ -13,7 +13,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * that type. On a class, its tests share one cluster. On a method, the test gets its own.
  *
  * <p>On the class of a Spring test, the cluster is a bean that lives as long as the application
- * context, and {@code spring.kafka.bootstrap-servers} names it.
+ * context, and {@code spring.kafka.bootstrap-servers} names it. The names of topics can have
+ * placeholders.
  */
 @Documented
 @Inherited
@@ -28,7 +29,10 @@ public @interface EmbeddedMillrace {
   /** Topics that exist from the start. */
   String[] topics() default {};
 
-  /** The number of partitions of each of these topics. */
+  /**
+   * The number of partitions of each of these topics. If none is named, that of the topics that are
+   * created automatically.
+   */
   int partitions() default 1;
 
   /** Settings of all nodes, each as {@code KEY=VALUE}. */

@@ -39,11 +39,11 @@ public final class MillraceCluster implements AutoCloseable {
   private final EmbeddedCluster nodes;
   private final ClusterControl control;
 
-  MillraceCluster(int size, Map<String, String> settings) {
+  MillraceCluster(int size, List<Integer> ports, Map<String, String> settings) {
     var environment =
         new NodeEnvironment(Map.of(), NodeEnvironment.embedded().onFatal(), List.of(faults));
     try {
-      nodes = EmbeddedCluster.start(directory.path(), size, settings, environment);
+      nodes = EmbeddedCluster.start(directory.path(), size, ports, settings, environment);
     } catch (RuntimeException e) {
       directory.delete();
       // Callers cannot name the node's exceptions, because they are relocated.

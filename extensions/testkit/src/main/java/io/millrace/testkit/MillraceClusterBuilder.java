@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /** The size, settings and topics of a {@link MillraceCluster}. */
 public final class MillraceClusterBuilder {
@@ -42,6 +43,7 @@ public final class MillraceClusterBuilder {
   private final Map<String, String> settings = new HashMap<>(DEFAULTS);
   private final List<Topic> topics = new ArrayList<>();
   private int nodes = 1;
+  private List<Integer> ports = List.of();
 
   MillraceClusterBuilder() {}
 
@@ -53,6 +55,15 @@ public final class MillraceClusterBuilder {
     }
     nodes = count;
     return this;
+  }
+
+  /** The port of each node, or 0 for a free one. */
+  void ports(List<Integer> fixed) {
+    if (fixed.size() != nodes) {
+      throw new IllegalArgumentException(
+          "the ports are " + fixed + ", expected one for each of " + nodes + " nodes");
+    }
+    ports = fixed;
   }
 
   /** A setting of all nodes, such as {@code auto.create.topics.enable}. */
@@ -82,7 +93,7 @@ public final class MillraceClusterBuilder {
    * @throws IllegalArgumentException if a setting or a topic is invalid
    */
   public MillraceCluster start() {
-    MillraceCluster cluster = new MillraceCluster(nodes, settings);
+    MillraceCluster cluster = new MillraceCluster(nodes, ports, settings);
     try {
       cluster.awaitSettled();
       topics.forEach(
@@ -94,10 +105,14 @@ public final class MillraceClusterBuilder {
     }
   }
 
-  static MillraceClusterBuilder of(EmbeddedMillrace annotation) {
+  static MillraceClusterBuilder of(
+      EmbeddedMillrace annotation, UnaryOperator<String> placeholders) {
     MillraceClusterBuilder builder = new MillraceClusterBuilder().nodes(annotation.nodes());
+    if (annotation.topics().length == 0 && annotation.partitions() > 1) {
+      builder.setting("num.partitions", Integer.toString(annotation.partitions()));
+    }
     for (String topic : annotation.topics()) {
-      builder.topic(topic, annotation.partitions());
+      builder.topic(placeholders.apply(topic), annotation.partitions());
     }
     for (String setting : annotation.settings()) {
       String[] parts = setting.split("=", 2);

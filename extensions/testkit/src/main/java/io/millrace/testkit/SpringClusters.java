@@ -34,6 +34,10 @@ final class SpringClusters implements ContextCustomizerFactory {
   @Override
   public @Nullable ContextCustomizer createContextCustomizer(
       Class<?> test, List<ContextConfigurationAttributes> attributes) {
+    var kafka = TestContextAnnotationUtils.findMergedAnnotation(test, EmbeddedKafka.class);
+    if (kafka != null) {
+      return new BrokerCustomizer(kafka);
+    }
     var annotation = TestContextAnnotationUtils.findMergedAnnotation(test, EmbeddedMillrace.class);
     return annotation == null ? null : new Customizer(annotation);
   }
@@ -43,17 +47,35 @@ final class SpringClusters implements ContextCustomizerFactory {
     @Override
     public void customizeContext(
         ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
-      MillraceCluster cluster = MillraceClusterBuilder.of(annotation).start();
+      var environment = context.getEnvironment();
+      MillraceCluster cluster =
+          MillraceClusterBuilder.of(annotation, environment::resolvePlaceholders).start();
       var beans = (DefaultSingletonBeanRegistry) context.getBeanFactory();
       beans.registerSingleton(NAME, cluster);
       // The first bean is destroyed last, after the clients.
       beans.registerDisposableBean(NAME, cluster::close);
       Map<String, Object> properties =
           Map.of("spring.kafka.bootstrap-servers", cluster.bootstrapServers());
-      context
-          .getEnvironment()
+      environment.getPropertySources().addFirst(new MapPropertySource(NAME, properties));
+      // Last, because the test may run Spring's broker too.
+      environment
           .getPropertySources()
-          .addFirst(new MapPropertySource(NAME, properties));
+          .addLast(
+              new MapPropertySource(
+                  NAME + "Defaults",
+                  Map.of("spring.embedded.kafka.brokers", cluster.bootstrapServers())));
+    }
+  }
+
+  private record BrokerCustomizer(EmbeddedKafka annotation) implements ContextCustomizer {
+    @Override
+    public void customizeContext(
+        ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
+      var broker = new SpringBroker(annotation, context.getEnvironment()::resolvePlaceholders);
+      var beans = (DefaultSingletonBeanRegistry) context.getBeanFactory();
+      beans.registerSingleton(NAME, broker.cluster());
+      beans.registerSingleton(SpringBroker.BEAN_NAME, broker);
+      beans.registerDisposableBean(NAME, broker);
     }
   }
 }

@@ -78,9 +78,23 @@ public final class EmbeddedCluster implements AutoCloseable {
    */
   public static EmbeddedCluster start(
       Path directory, int nodes, Map<String, String> settings, NodeEnvironment environment) {
+    return start(directory, nodes, List.of(), settings, environment);
+  }
+
+  /** The same with the client ports of the first nodes, where 0 stands for a free one. */
+  public static EmbeddedCluster start(
+      Path directory,
+      int nodes,
+      List<Integer> clientPorts,
+      Map<String, String> settings,
+      NodeEnvironment environment) {
     for (int attempt = 1; ; attempt++) {
-      List<Properties> plan =
-          plan(attempt == 1 ? directory : directory.resolve("attempt-" + attempt), nodes);
+      List<Integer> ports = new ArrayList<>(FreePorts.find(2 * nodes));
+      IntStream.range(0, clientPorts.size())
+          .filter(i -> clientPorts.get(i) != 0)
+          .forEach(i -> ports.set(i, clientPorts.get(i)));
+      Path home = attempt == 1 ? directory : directory.resolve("attempt-" + attempt);
+      List<Properties> plan = plan(home, ports.subList(0, nodes), ports.subList(nodes, 2 * nodes));
       plan.forEach(node -> node.putAll(settings));
       var cluster = new EmbeddedCluster(plan.stream().map(NodeConfig::from).toList(), environment);
       try {
