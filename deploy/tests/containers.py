@@ -8,6 +8,7 @@ import signal
 import threading
 from collections.abc import Mapping, Sequence
 from pathlib import Path
+from subprocess import Popen
 from typing import Any
 
 from support import CLONE, DEBIAN, PATIENCE_SECONDS, WORK, new_directory, run, spawn, wait_for
@@ -20,7 +21,7 @@ _hosts_lock = threading.Lock()
 @functools.cache
 def image() -> tuple[Path, Any]:
     """The file system and the configuration of the image. The clone's build replaces the Dockerfile's first stage."""
-    buildah = ["buildah", "--root", WORK / "images", "--runroot", WORK / "run", "--storage-driver", "vfs"]
+    buildah = ["buildah", "--root", WORK / "images", "--runroot", WORK / "run", "--storage-driver", "overlay"]
     base = run(*buildah, "from", "scratch").strip()
     run("tar", "-xf", DEBIAN, "--exclude=./dev/*", "-C", run(*buildah, "mount", base).strip())
     run(*buildah, "commit", "--rm", base, "base")
@@ -29,6 +30,12 @@ def image() -> tuple[Path, Any]:
     run(*buildah, "bud", *options, f"--build-context=build={WORK}/stage", "-t", "millrace", CLONE / "deploy/image")
     root = run(*buildah, "mount", run(*buildah, "from", "--pull-never", "millrace").strip()).strip()
     return Path(root), json.loads(run(*buildah, "inspect", "--type=image", "millrace"))["Docker"]["config"]
+
+
+def _overlay(lower: Path) -> Path:
+    merged = new_directory()
+    run("mount", "-t", "overlay", "none", "-o", f"lowerdir={lower},upperdir={new_directory()},workdir={new_directory()}", merged)
+    return merged
 
 
 class Host:
@@ -44,6 +51,12 @@ class Host:
         with _hosts_lock, (WORK / "hosts").open("a") as hosts:
             hosts.write(f" {self.address} {name} {name.split('.')[0]}\n")
 
+    def start_zookeeper(self) -> Popen[bytes]:
+        data = new_directory()
+        java = ["java", "-XX:TieredStopAtLevel=1", "-Dzookeeper.admin.enableServer=false", "-cp", "/usr/share/java/zookeeper.jar"]
+        server = ["org.apache.zookeeper.server.ZooKeeperServerMain", "2181", data]
+        return spawn(data / "output", "nsenter", f"--net=/run/netns/{self.namespace}", *java, *server)
+
     def remove(self) -> None:
         # Turns the line into a comment, so that readers never see a file that is half written.
         with _hosts_lock, (WORK / "hosts").open("r+") as hosts:
@@ -53,12 +66,20 @@ class Host:
 
 
 class Container:
-    """Runs as the image's user and as process 1, on a read-only root and without capabilities."""
+    """Runs as the image's user and as process 1, without capabilities, and by default on a read-only root."""
 
     def __init__(
-        self, host: Host, variables: Mapping[str, str], mounts: Mapping[str, Path], command: Sequence[str] = (), user: str = ""
+        self,
+        host: Host,
+        variables: Mapping[str, str],
+        mounts: Mapping[str, Path],
+        command: Sequence[str] = (),
+        user: str = "",
+        writable: bool = False,
     ) -> None:
         root, config = image()
+        if writable:
+            root = _overlay(root)
         uid, gid = (user or config["User"]).split(":")
         self.host = host
         self.was_stopped = False
@@ -68,13 +89,14 @@ class Container:
         self._as_user += ["env", "-i", "-C", config["WorkingDir"], *config["Env"], "MILLRACE_JVM_OPTS=-XX:TieredStopAtLevel=1"]
         self._as_user += [f"{name}={value}" for name, value in variables.items()]
 
-        sandbox = ["bwrap", "--ro-bind", root, "/", "--proc", "/proc", "--dev", "/dev", "--unshare-pid", "--as-pid-1"]
-        sandbox += ["--unshare-uts", "--hostname", host.name.split(".")[0]]
+        sandbox = ["bwrap", "--bind" if writable else "--ro-bind", root, "/", "--proc", "/proc", "--dev", "/dev"]
+        sandbox += ["--unshare-pid", "--as-pid-1", "--unshare-uts", "--hostname", host.name.split(".")[0]]
         for file in "hosts", "nsswitch.conf":
             (root / "etc" / file).touch()
             sandbox += ["--ro-bind", WORK / file, f"/etc/{file}"]
         for target, source in {**{volume: new_directory() for volume in config["Volumes"]}, **mounts}.items():
-            (root / target[1:]).mkdir(parents=True, exist_ok=True)
+            if source.is_dir():
+                (root / target[1:]).mkdir(parents=True, exist_ok=True)
             sandbox += ["--bind", source, target]
         network = ["nsenter", f"--net=/run/netns/{host.namespace}"]
         self._process = spawn(self._log, *network, *sandbox, *self._as_user, *(command or config["Cmd"]))

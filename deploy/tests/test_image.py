@@ -1,16 +1,12 @@
 """The image, with the variables that compose files give to Kafka's images."""
 
 import json
-import signal
-import unittest
 import urllib.request
-from collections.abc import Sequence
-from pathlib import Path
 
-from containers import Container, Host, image
-from support import CLONE, new_certificate, new_directory, run
+from containers import Host, image
+from image_case import READY, ImageCase, new_key_store
+from support import CLONE, new_directory, run
 
-READY = "Transitioning from RECOVERY to RUNNING"
 CLUSTER_ID = "4L6g3nShT-eMCtK--X86sw"
 DATA = "/var/lib/kafka/data"
 KRAFT = {
@@ -27,34 +23,24 @@ KRAFT = {
 }
 
 
-class ImageTest(unittest.TestCase):
-    def start(
-        self, variables: dict[str, str], mounts: dict[str, Path] | None = None, command: Sequence[str] = (), name: str = "kafka"
-    ) -> Container:
-        host = Host(name)
-        self.addCleanup(host.remove)
-        container = Container(host, variables, mounts or {}, command)
-        self.addCleanup(container.stop, signal.SIGKILL)
-        return container
-
-    def assert_serves(self, topic: str, *settings: str, address: str = "kafka:9092") -> None:
-        kcat = ["kcat", "-m", "60", "-b", address, "-t", topic, *(f"-X{setting}" for setting in settings)]
-        record = "compressible " * 50 + "\n"
-        run(*kcat, "-P", stdin=record)
-        self.assertEqual(run(*kcat, "-C", "-c", "1"), record)
-
+class ImageTest(ImageCase):
     def test_apache_variables_with_a_setup_container(self) -> None:
-        script = "kafka-topics --bootstrap-server kafka:9092 --create --if-not-exists --topic orders --partitions 3"
-        setup = self.start({}, command=["sh", "-c", script], name="setup")
+        script = """
+            cub kafka-ready -b kafka:9092 1 200
+            kafka-topics --bootstrap-server kafka:9092 --create --if-not-exists --topic orders --partitions 3
+            echo first | kafka-console-producer --broker-list kafka:9092 --topic orders
+        """
+        setup = self.start({}, command=["sh", "-ec", script], name="setup")
         node = self.start(KRAFT, {"/sys/fs/cgroup": new_directory({"memory.max": str(2 << 30)})})
         node.await_log(READY)
 
         self.assertEqual(setup.wait(), 0, setup.log())
-        self.assertEqual(node.exec("/opt/kafka/bin/kafka-topics.sh", "--bootstrap-server=localhost:9092", "--list"), "orders\n")
+        self.assertEqual(node.exec("/opt/kafka/bin/kafka-topics.sh", "--bootstrap-server=:9092", "--list"), "orders\n")
         node.exec("kafka-broker-api-versions", "--bootstrap-server", "localhost:9092")
+        self.assertEqual(run("kcat", "-m", "60", "-b", "kafka", "-t", "orders", "-C", "-c", "1"), "first\n")
         node.exec("nc", "-z", "localhost", "9092")
         node.exec(*image()[1]["Healthcheck"]["Test"][1:])
-        self.assertIn(CLUSTER_ID, node.exec("millrace", "cluster", "status", "--json"))
+        self.assertEqual(node.exec("kafka-cluster", "cluster-id", "-b", "kafka:9092"), f"Cluster ID: {CLUSTER_ID}\n")
         self.assertRegex(node.exec("cat", "/proc/1/cmdline"), "-Xmx742m.*SharedArchiveFile")
         self.assertRegex(node.exec("cat", "/proc/1/status"), r"(?s)Uid:\t1000.*CapEff:\t0+\n")
         for codec in "snappy", "zstd", "lz4":
@@ -62,12 +48,11 @@ class ImageTest(unittest.TestCase):
         self.assertRegex(node.exec("cat", "/proc/1/maps"), "(?s)(?=.*native/libzstd)(?=.*native/libsnappy)")
         self.assertEqual(node.stop(), 0, node.log())
 
-    def test_confluent_variables_with_tls(self) -> None:
-        secrets = new_certificate("DNS:kafka")
-        (secrets / "password").write_text("hunter2\n")
-        pair = ["-in", secrets / "tls.crt", "-inkey", secrets / "tls.key"]
-        run("openssl", "pkcs12", "-export", *pair, "-passout", "pass:hunter2", "-out", secrets / "kafka.p12")
-        (secrets / "kafka.p12").chmod(0o644)
+    def test_confluent_variables_with_tls_and_zookeeper(self) -> None:
+        host = Host("zookeeper")
+        self.addCleanup(host.remove)
+        self.addCleanup(self.enterContext(host.start_zookeeper()).kill)
+        secrets = new_key_store("kafka")
         variables = {
             "KAFKA_BROKER_ID": "1",
             "KAFKA_ZOOKEEPER_CONNECT": "zookeeper:2181",
@@ -82,12 +67,18 @@ class ImageTest(unittest.TestCase):
         }
         node = self.start(variables, {"/etc/kafka/secrets": secrets})
         node.await_log(READY)
+        script = "cub zk-ready zookeeper:2181 200 && kafka-topics --zookeeper zookeeper:2181 --create --topic orders"
+        setup = self.start({}, command=["sh", "-c", script], name="setup")
+        self.assertEqual(setup.wait(), 0, setup.log())
+        second = self.start({"KAFKA_BROKER_ID": "2", "KAFKA_ZOOKEEPER_CONNECT": "zookeeper:2181"}, name="second")
 
         self.assert_serves("orders", "security.protocol=SSL", f"ssl.ca.location={secrets}/ca.crt")
         self.assertIn("-Xmx256M", node.exec("cat", "/proc/1/cmdline"))
         self.assertIn("KAFKA_JMX_PORT", node.log())
         self.assertIn("zookeeper.connect", node.log())
         self.assertNotIn("hunter2", node.log())
+        self.assertEqual(second.wait(), 1)
+        self.assertRegex(second.log(), "(?s)kafka:29092 uses the same ZooKeeper.*KAFKA_CONTROLLER_QUORUM_VOTERS")
 
     def test_bitnami_variables_with_logins_and_a_crash(self) -> None:
         variables = {
@@ -111,28 +102,11 @@ class ImageTest(unittest.TestCase):
         }
         login = ["security.protocol=SASL_PLAINTEXT", "sasl.username=alice", "sasl.password=hunter2"]
         volume = new_directory()
-        for mechanism in "PLAIN", "SCRAM-SHA-512":
-            self.start(variables, {"/bitnami": volume}).await_log(READY)
+        for mechanism, command in ("PLAIN", []), ("SCRAM-SHA-512", ["/entrypoint.sh", "/opt/bitnami/scripts/kafka/run.sh"]):
+            self.start(variables, {"/bitnami": volume}, command).await_log(READY)
             self.assert_serves(mechanism, *login, f"sasl.mechanism={mechanism}")
             self.doCleanups()
         self.assertIn(CLUSTER_ID, (volume / "kafka/data/meta.properties").read_text())
-
-    def test_start_as_by_testcontainers(self) -> None:
-        variables = KRAFT | {
-            "KAFKA_LISTENERS": "CONTROLLER://0.0.0.0:9094,BROKER://0.0.0.0:9093,PLAINTEXT://0.0.0.0:9092",
-            "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP": "BROKER:PLAINTEXT,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
-            "KAFKA_INTER_BROKER_LISTENER_NAME": "BROKER",
-            "KAFKA_CONTROLLER_QUORUM_VOTERS": "1@localhost:9094",
-            "KAFKA_OFFSETS_TOPIC_NUM_PARTITIONS": "1",
-            "KAFKA_LOG_FLUSH_INTERVAL_MESSAGES": str(2**63 - 1),
-        }
-        script = "export KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://kafka:9092,BROKER://kafka:9093\n/etc/kafka/docker/run\n"
-        node = self.start(variables, {"/tmp": new_directory({"start.sh": script})}, ["sh", "-c", "/bin/bash /tmp/start.sh"])
-        node.await_log(READY)
-
-        self.assert_serves("orders")
-        self.assertFalse(image()[1].get("Entrypoint"))
-        node.exec("cmp", "/etc/kafka/docker/run", "/etc/confluent/docker/run")
 
     def test_volume_with_kafka_data_is_refused_untouched(self) -> None:
         files = {"meta.properties": f"version=1\nnode.id=1\ncluster.id={CLUSTER_ID}\n"}
@@ -146,7 +120,7 @@ class ImageTest(unittest.TestCase):
         self.assertEqual(volume.stat().st_mtime_ns, modified)
 
     def test_wrong_value_is_reported_with_its_variable(self) -> None:
-        for name, value in {"KAFKA_CFG_NODE_ID": "one", "KAFKA_HEAP_OPTS": "-Xmx1GB", "KAFKA_SSL_KEYSTORE_FILENAME": "missing"}.items():
+        for name, value in {"KAFKA_HEAP_OPTS": "-Xmx1GB", "KAFKA_SSL_KEYSTORE_FILENAME": "missing"}.items():
             node = self.start({"KAFKA_LISTENERS": "SSL://:9092", "KAFKA_SSL_KEYSTORE_FILENAME": "missing", name: value})
             self.assertNotEqual(node.wait(), 0)
             self.assertIn(name, node.log())

@@ -12,6 +12,7 @@ import io.millrace.tools.logging.LogSettings;
 import io.millrace.tools.output.CommandNameWriter;
 import io.millrace.tools.output.MessageWriter;
 import io.millrace.tools.output.TerminalSafeWriter;
+import io.millrace.tools.scripts.KafkaScripts;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -46,8 +47,12 @@ public final class Main {
       StopSignal.exit(ExitCode.USAGE);
       return;
     }
-    int code = commandLineFor(args).execute(args);
-    StopSignal.exit(code);
+    boolean isScript = args.length > 0 && args[0].equals(KafkaScripts.COMMAND);
+    StopSignal.exit(isScript ? KafkaScripts.run(args, Main::run) : run(args));
+  }
+
+  private static int run(String[] args) {
+    return commandLineFor(args).execute(args);
   }
 
   private static int execute(CommandLine.ParseResult parsed) {

@@ -151,11 +151,13 @@ public record ListenerConfig(
   }
 
   private static String interBroker(ConfigValues values, List<Endpoint> client) {
-    ConfigKey<String> key =
-        values.isGiven(INTER_BROKER) || client.isEmpty() ? INTER_BROKER : INTER_BROKER_PROTOCOL;
+    if (client.isEmpty()) {
+      return ""; // controllers often share their settings with the brokers
+    }
+    ConfigKey<String> key = values.isGiven(INTER_BROKER) ? INTER_BROKER : INTER_BROKER_PROTOCOL;
     String name = Endpoint.listenerName(values.get(key));
     if (name.isEmpty()) {
-      return client.isEmpty() ? "" : client.get(0).listener();
+      return client.get(0).listener();
     }
     if (client.stream().noneMatch(endpoint -> endpoint.listener().equals(name))) {
       throw ConfigValues.bad(

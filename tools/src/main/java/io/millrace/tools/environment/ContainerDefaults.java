@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -28,14 +29,18 @@ final class ContainerDefaults {
     if (settings.has(advertised)) {
       String everyInterface = settings.get(advertised).replaceAll("://[^,]*:", "://:");
       settings.set("listeners", new Value(settings.variableOf(advertised), everyInterface));
-    } else if (!settings.has("controller.quorum.voters")
-        && !settings.has("controller.quorum.bootstrap.servers")) {
+    } else if (!settings.namesQuorum() && !isForBitnami(settings)) {
       // For clients on the host, through a published port.
       settings.setDefault("listeners", "PLAINTEXT://:9092");
       settings.setDefault(advertised, "PLAINTEXT://localhost:9092");
     } else {
       settings.setDefault("listeners", "PLAINTEXT://:9092");
     }
+  }
+
+  /** That image advertises the container's name, so the clients are in other containers. */
+  private static boolean isForBitnami(Settings settings) {
+    return settings.variableOf(ZooKeeperCheck.KEY).startsWith("KAFKA_CFG_");
   }
 
   /** The mounts decide, so that renaming a variable never makes a node miss its data. */
@@ -53,6 +58,14 @@ final class ContainerDefaults {
     } else if (Files.isDirectory(usual)) {
       settings.setDefault("log.dirs", usual.toString());
     }
+  }
+
+  /** A file that is mounted in one of Bitnami's two configuration directories. */
+  static Optional<Path> bitnamiFile(Path root, String name) {
+    return Stream.of("bitnami/kafka/config", "opt/bitnami/kafka/config")
+        .map(directory -> root.resolve(directory).resolve(name))
+        .filter(Files::exists)
+        .findFirst();
   }
 
   /** Whether the node has never been part of a cluster. */

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** A node's configuration from {@code MILLRACE_*} and the variables of Kafka's images. */
@@ -47,12 +48,16 @@ public final class EnvironmentConfig {
     cleanDirectories();
     ContainerDefaults.applyDataDirectory(settings, root);
     new TlsVariables(variables, settings, root).apply();
-    LoginVariables logins = new LoginVariables(variables, settings);
+    LoginVariables logins = new LoginVariables(variables, settings, root);
     if (logins.applyJaasFile()) {
       warnings.add(
           "The JVM options in KAFKA_OPTS are ignored. To use them, set MILLRACE_JVM_OPTS.");
     }
     logins.applyBitnami(ContainerDefaults.isNewNode(settings));
+    logins.applyBitnamiJaasFile();
+    if (ContainerDefaults.isNewNode(settings)) {
+      logins.applyFormattedUsers();
+    }
     List<String> ignored = keys.ignored();
     if (!ignored.isEmpty()) {
       warnings.add("Ignored variables: " + String.join(", ", ignored));
@@ -93,6 +98,15 @@ public final class EnvironmentConfig {
     return logLevel;
   }
 
+  /**
+   * If a variable names a ZooKeeper, leaves the node's address there for as long as it runs.
+   *
+   * @throws ConfigException if the node is new, and would form a cluster without the other brokers
+   */
+  public void checkZooKeeper(Consumer<String> progress) {
+    ZooKeeperCheck.run(settings, config, progress);
+  }
+
   /** Says which variables set the keys that an error message mentions; empty if none did. */
   public String sourcesOf(String message) {
     return settings.sourcesOf(message);
@@ -126,10 +140,19 @@ public final class EnvironmentConfig {
     boolean isForKafka =
         settings.variableOf("listeners").startsWith("KAFKA_")
             && !settings.variableOf("listener.security.protocol.map").startsWith("MILLRACE_");
-    if (!isForKafka
-        || !parsed.acls().enabled()
-        || !settings.get(AUTHORIZER).isEmpty()
-        || settings.has("super.users")) {
+    if (!isForKafka || !parsed.acls().enabled() || !settings.get(AUTHORIZER).isEmpty()) {
+      return parsed;
+    }
+    if (settings.has("super.users")) {
+      // Nodes with these variables have always enforced ACLs, and an upgrade must not open them.
+      String variable = settings.variableOf("super.users");
+      if (variable.startsWith("KAFKA_")) {
+        warnings.add(
+            "ACLs are enforced because "
+                + variable
+                + " is set, although Kafka would ignore it without an authorizer. Other users, and clients without a login, need an ACL."
+                + " To allow them everything as in Kafka, set MILLRACE_AUTHORIZER_CLASS_NAME=none. To keep ACLs, set it to standard.");
+      }
       return parsed;
     }
     settings.properties().setProperty(AUTHORIZER, "none");

@@ -15,10 +15,11 @@ import java.util.function.Function;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.Configuration;
 
-/** Takes users from a JAAS file that {@code KAFKA_OPTS} names, and from Bitnami's variables. */
+/** Takes users from a JAAS file, from Bitnami's variables, and from the format step. */
 final class LoginVariables {
   private static final String JAAS_OPTION = "-Djava.security.auth.login.config=";
   private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule";
+  private static final String BITNAMI_MECHANISMS = "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512";
   private static final Map<String, List<String>> MECHANISMS_BY_MODULE =
       Map.of(
           PLAIN,
@@ -28,10 +29,12 @@ final class LoginVariables {
 
   private final Variables variables;
   private final Settings settings;
+  private final Path root;
 
-  LoginVariables(Variables variables, Settings settings) {
+  LoginVariables(Variables variables, Settings settings, Path root) {
     this.variables = variables;
     this.settings = settings;
+    this.root = root;
   }
 
   /** Returns whether {@code KAFKA_OPTS} also has other options, which are ignored. */
@@ -40,8 +43,7 @@ final class LoginVariables {
     for (String option :
         variables.take("KAFKA_OPTS").map(Value::text).orElse("").split("[\\s\"']+")) {
       if (option.startsWith(JAAS_OPTION)) {
-        Configuration file = parse(Path.of(option.substring(JAAS_OPTION.length())));
-        settings.listeners().forEach(listener -> applySection(file, listener));
+        applySections("KAFKA_OPTS", Path.of(option.substring(JAAS_OPTION.length())));
       } else {
         hasOthers |= !option.isEmpty();
       }
@@ -49,14 +51,45 @@ final class LoginVariables {
     return hasOthers;
   }
 
+  /** The image's {@code kafka-storage format --add-scram} writes a line for each user. */
+  void applyFormattedUsers() {
+    Path file = root.resolve("etc/kafka/initial-users");
+    if (Files.exists(file)) {
+      Value lines = Variables.read("kafka-storage format", file);
+      settings.setDefault("sasl.initial.users", lines.withText(lines.text().replace('\n', ',')));
+    }
+  }
+
+  /** Bitnami's image finds a mounted file by itself. All other logins take precedence. */
+  void applyBitnamiJaasFile() {
+    String protocols = settings.get("listeners") + settings.get("listener.security.protocol.map");
+    if (!protocols.contains("SASL_")
+        || settings.properties().stringPropertyNames().stream()
+            .anyMatch(key -> key.endsWith("sasl.jaas.config"))) {
+      return;
+    }
+    ContainerDefaults.bitnamiFile(root, "kafka_jaas.conf")
+        .ifPresent(
+            file -> {
+              applySections("kafka_jaas.conf", file);
+              settings.setDefault("sasl.enabled.mechanisms", BITNAMI_MECHANISMS);
+            });
+  }
+
+  private void applySections(String source, Path path) {
+    Configuration file = parse(source, path);
+    settings.listeners().forEach(listener -> applySection(source, file, listener));
+  }
+
   /** Parsing loads no login module. */
-  private static Configuration parse(Path file) {
+  private static Configuration parse(String source, Path file) {
     try {
       return Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri()));
     } catch (GeneralSecurityException e) {
       // The parser's message can quote a password.
       throw new ConfigException(
-          "KAFKA_OPTS: "
+          source
+              + ": "
               + file
               + (Files.isReadable(file)
                   ? " is not a valid JAAS file"
@@ -64,7 +97,7 @@ final class LoginVariables {
     }
   }
 
-  private void applySection(Configuration file, String listener) {
+  private void applySection(String source, Configuration file, String listener) {
     AppConfigurationEntry[] own = file.getAppConfigurationEntry(listener + ".KafkaServer");
     AppConfigurationEntry[] entries =
         own != null ? own : file.getAppConfigurationEntry("KafkaServer");
@@ -76,14 +109,15 @@ final class LoginVariables {
       List<String> mechanisms = MECHANISMS_BY_MODULE.get(module);
       if (mechanisms == null) {
         throw new ConfigException(
-            "KAFKA_OPTS: the JAAS file uses "
+            source
+                + ": the JAAS file uses "
                 + module
                 + ", but only the modules for PLAIN and SCRAM are supported");
       }
       for (String mechanism : mechanisms) {
         settings.setDefault(
             "listener.name." + listener + "." + mechanism + ".sasl.jaas.config",
-            new Value("KAFKA_OPTS", jaasText(module, entry.getOptions())));
+            new Value(source, jaasText(module, entry.getOptions())));
       }
     }
   }
@@ -116,7 +150,7 @@ final class LoginVariables {
       return;
     }
     settings.setDefault("sasl.jaas.config", new Value(variable, plainText(broker, users)));
-    settings.setDefault("sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512");
+    settings.setDefault("sasl.enabled.mechanisms", BITNAMI_MECHANISMS);
     if (isNewNode) {
       StringJoiner entries = new StringJoiner(",");
       try {

@@ -60,6 +60,11 @@ final class Settings {
     properties.putIfAbsent(key, text);
   }
 
+  /** Whether the node is told where the voters are. If not, it is the only one. */
+  boolean namesQuorum() {
+    return has("controller.quorum.voters") || has("controller.quorum.bootstrap.servers");
+  }
+
   /** The names of the listeners, in lower case. */
   List<String> listeners() {
     return Stream.of("listeners", "advertised.listeners", "controller.listener.names")

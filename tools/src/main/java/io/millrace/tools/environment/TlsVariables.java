@@ -1,7 +1,6 @@
 package io.millrace.tools.environment;
 
 import io.millrace.config.ConfigException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -10,9 +9,6 @@ import java.util.stream.Stream;
 
 /** Finds key stores and their passwords where Kafka's images expect them. */
 final class TlsVariables {
-  private static final List<String> BITNAMI_DIRECTORIES =
-      List.of("bitnami/kafka/config/certs", "opt/bitnami/kafka/config/certs");
-
   private final Variables variables;
   private final Settings settings;
   private final Path root;
@@ -83,9 +79,6 @@ final class TlsVariables {
   }
 
   private Optional<Path> bitnamiFile(String name) {
-    return BITNAMI_DIRECTORIES.stream()
-        .map(directory -> root.resolve(directory).resolve(name))
-        .filter(Files::exists)
-        .findFirst();
+    return ContainerDefaults.bitnamiFile(root, "certs/" + name);
   }
 }

@@ -67,6 +67,8 @@ public final class LogbackSetup extends ContextAwareBase implements Configurator
     context
         .getLogger("org.apache.ratis")
         .setLevel(Level.toLevel(System.getProperty("millrace.log.ratis"), Level.OFF));
+    // So does ZooKeeper's client, although a node works without ZooKeeper.
+    context.getLogger("org.apache.zookeeper").setLevel(Level.OFF);
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 

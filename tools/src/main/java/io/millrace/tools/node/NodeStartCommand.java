@@ -110,8 +110,9 @@ final class NodeStartCommand implements Callable<Integer> {
       Security.setProperty("networkaddress.cache.negative.ttl", "1");
     }
     LogSettings.node(logLevel(), logFile).apply();
+    config.environment().ifPresent(environment -> environment.checkZooKeeper(this::tell));
     try {
-      return NodeProcess.run(node, stateFile, ready -> tellReady(news, ready));
+      return NodeProcess.run(node, stateFile, ready -> tellReady(node, news, ready));
     } catch (CompletionException e) {
       throw withVariables(e);
     }
@@ -123,13 +124,15 @@ final class NodeStartCommand implements Callable<Integer> {
         : config.environment().flatMap(EnvironmentConfig::logLevel).orElse("INFO");
   }
 
-  private void tellReady(@Nullable String news, String ready) {
+  private void tellReady(NodeConfig node, @Nullable String news, String ready) {
     tell(news);
     console.say(ready);
     if (config.environment().isPresent()) {
-      // Testcontainers waits for the first text, and many scripts for the second.
+      // Scripts and the modules of Testcontainers each wait for one of these texts.
       console.say(
-          "For tools that watch Kafka's log: Transitioning from RECOVERY to RUNNING, Kafka Server started");
+          "For tools that watch Kafka's log: Transitioning from RECOVERY to RUNNING, Kafka Server started, [KafkaServer id="
+              + node.quorum().nodeId()
+              + "] started (kafka.server.KafkaServer)");
     }
   }
 

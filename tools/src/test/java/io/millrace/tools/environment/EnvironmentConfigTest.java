@@ -195,6 +195,45 @@ final class EnvironmentConfigTest {
         .containsEntry("ssl.client.auth", "none");
   }
 
+  @Test
+  void superUsersWithoutAuthorizer_keepAclsOnAndSayHowToTurnThemOff() {
+    String off = "MILLRACE_AUTHORIZER_CLASS_NAME=none";
+    EnvironmentConfig environment = read(SASL, "KAFKA_SUPER_USERS=User:a");
+
+    assertThat(environment.config().acls().enabled()).isTrue();
+    assertThat(environment.warnings().toString()).contains("KAFKA_SUPER_USERS", off);
+    assertThat(read(SASL, "KAFKA_SUPER_USERS=User:a", off).config().acls().enabled()).isFalse();
+  }
+
+  @Test
+  void bitnamiJaasFile_isUsedUnlessVariablesNameUsers() throws IOException {
+    write(
+        "opt/bitnami/kafka/config/kafka_jaas.conf",
+        "KafkaServer { org.apache.kafka.common.security.plain.PlainLoginModule required user_a=x; };");
+
+    assertThat(plainUsers(read(SASL))).isEqualTo(Map.of("a", "x"));
+    assertThat(plainUsers(read(SASL, "KAFKA_CLIENT_USERS=b", "KAFKA_CLIENT_PASSWORDS=y")))
+        .isEqualTo(Map.of("b", "y"));
+  }
+
+  @Test
+  void bitnamiWithoutListeners_advertisesTheContainer() {
+    assertThat(read("KAFKA_CFG_ZOOKEEPER_CONNECT=zookeeper:2181").config().settings())
+        .containsEntry("listeners", "PLAINTEXT://:9092")
+        .doesNotContainKey("advertised.listeners");
+  }
+
+  @Test
+  void controller_ignoresTheListenerOfTheBrokers() {
+    EnvironmentConfig environment =
+        read(
+            "KAFKA_PROCESS_ROLES=controller",
+            "KAFKA_LISTENERS=CONTROLLER://:9093",
+            "KAFKA_INTER_BROKER_LISTENER_NAME=PLAINTEXT");
+
+    assertThat(environment.config().listeners().interBroker()).isEmpty();
+  }
+
   private static Map<String, String> plainUsers(EnvironmentConfig environment) {
     return environment.config().sasl().listeners().values().iterator().next().plainUsers();
   }
