@@ -80,6 +80,29 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     return failed ? 0 : internalBuffer().readableBytes();
   }
 
+  /**
+   * Ends the buffer of a gathered frame with that frame. If the next one began in it, a busy
+   * connection would keep and enlarge it, up to many times the bytes that its requests count for.
+   */
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
+    long missing = (long) arrivingFrameBytes() + LENGTH_BYTES - arrivedBytes();
+    try {
+      if (arrivingFrameBytes() > 0
+          && message instanceof ByteBuf in
+          && missing > 0
+          && missing < in.readableBytes()) {
+        super.channelRead(ctx, in.readRetainedSlice((int) missing));
+      }
+    } finally {
+      if (ctx.isRemoved()) {
+        ctx.fireChannelRead(message);
+      } else {
+        super.channelRead(ctx, message);
+      }
+    }
+  }
+
   @Override
   protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
     if (failed) {

@@ -7,6 +7,7 @@ import io.millrace.protocol.codec.FrameLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -66,6 +67,23 @@ class FrameDecoderTest {
     channel.writeInbound(Unpooled.buffer().writeInt(1).writeByte(1));
     assertThat(channel.inboundMessages()).isEmpty();
     channel.finishAndReleaseAll();
+  }
+
+  @Test
+  void startOfTheNextFrame_doesNotKeepTheMemoryOfALargeOne() {
+    int size = 500_000;
+    var memory = new UnpooledByteBufAllocator(false);
+    EmbeddedChannel busy = new EmbeddedChannel(new FrameDecoder(size));
+    busy.config().setAllocator(memory);
+
+    busy.writeInbound(memory.heapBuffer().writeInt(size).writeZero(size - 1));
+    busy.writeInbound(memory.heapBuffer().writeByte(7).writeInt(size));
+
+    ByteBuf frame = busy.readInbound();
+    assertThat(frame.getByte(size - 1)).isEqualTo((byte) 7);
+    frame.release();
+    assertThat(memory.metric().usedHeapMemory()).isLessThan(1_000);
+    busy.finishAndReleaseAll();
   }
 
   @Test
