@@ -31,7 +31,7 @@ class ImageTest(ImageCase):
             echo first | kafka-console-producer --broker-list kafka:9092 --topic orders
         """
         setup = self.start({}, command=["sh", "-ec", script], name="setup")
-        node = self.start(KRAFT, {"/sys/fs/cgroup": new_directory({"memory.max": str(2 << 30)})})
+        node = self.start(KRAFT, {"/sys/fs/cgroup": new_directory({"memory.max": str(512 << 20)})})
         node.await_log(READY)
 
         self.assertEqual(setup.wait(), 0, setup.log())
@@ -41,7 +41,8 @@ class ImageTest(ImageCase):
         node.exec("nc", "-z", "localhost", "9092")
         node.exec(*image()[1]["Healthcheck"]["Test"][1:])
         self.assertEqual(node.exec("kafka-cluster", "cluster-id", "-b", "kafka:9092"), f"Cluster ID: {CLUSTER_ID}\n")
-        self.assertRegex(node.exec("cat", "/proc/1/cmdline"), "-Xmx742m.*SharedArchiveFile")
+        self.assertRegex(node.exec("cat", "/proc/1/cmdline"), "CICompilerCount=2.*-Xmx128m.*MaxDirectMemorySize=192m.*SharedArchiveFile")
+        self.assertIn("MALLOC_ARENA_MAX=2", node.exec("cat", "/proc/1/environ"))
         self.assertRegex(node.exec("cat", "/proc/1/status"), r"(?s)Uid:\t1000.*CapEff:\t0+\n")
         for codec in "snappy", "zstd", "lz4":
             self.assert_serves(codec, f"compression.codec={codec}")

@@ -31,7 +31,7 @@ public record LogManagerConfig(
   public static final LogManagerConfig DEFAULT =
       new LogManagerConfig(
           LogConfig.DEFAULT,
-          64L << 20,
+          Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8),
           ProducerExpiration.DEFAULT,
           300_000L,
           5_000L,

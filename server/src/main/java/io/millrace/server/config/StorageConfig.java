@@ -186,7 +186,12 @@ public record StorageConfig(
 
   private static CleanerConfig cleaner(ConfigValues values) {
     int threads = Math.max(1, values.get(CLEANER_THREADS));
-    long buffer = Math.max(values.get(CLEANER_DEDUPE_BUFFER), threads * MIN_BUFFER_PER_THREAD);
+    long wanted = values.get(CLEANER_DEDUPE_BUFFER);
+    if (!values.isGiven(CLEANER_DEDUPE_BUFFER)) {
+      // The default would be the whole heap of a small container.
+      wanted = Math.min(wanted, Runtime.getRuntime().maxMemory() / 4);
+    }
+    long buffer = Math.max(wanted, threads * MIN_BUFFER_PER_THREAD);
     return new CleanerConfig(
         threads,
         buffer,
