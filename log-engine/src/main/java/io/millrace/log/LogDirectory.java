@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param appendLoop owns every log of the directory
  * @param flushLoops where flushing waits for the disk, each on a thread of its own in production:
- *     flushes of several files at once cost the disk hardly more than one (docs/decisions/020). The
+ *     flushes of several files at once cost the disk hardly more than one (docs/design/log.md). The
  *     first is for background work, such as deletions and checkpoints, and the second for the
  *     journal
  * @param cleanerLoops where compaction reads and writes; directories may share them, and without

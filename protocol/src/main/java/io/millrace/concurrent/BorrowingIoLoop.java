@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A Netty loop whose thread borrows a sleeping loop instead of waking it. So one thread reads,
- * appends, flushes and answers small requests (decision 165).
+ * appends, flushes and answers small requests (docs/design/requests.md).
  *
  * <p>The borrowed loop can wait for a disk. The thread therefore leaves its own loop meanwhile, and
  * a {@link Standby} serves the connections if it stays away too long.

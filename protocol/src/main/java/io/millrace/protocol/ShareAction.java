@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the leader of a partition is to do with a share partition. Millrace adds this to
- * AlterShareGroupOffsets; see {@code docs/decisions/206}.
+ * AlterShareGroupOffsets; see {@code docs/design/queues.md}.
  */
 public enum ShareAction {
   /** Stores the start offset that the first fetch would choose, unless there is one. */

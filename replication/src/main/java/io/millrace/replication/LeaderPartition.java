@@ -150,7 +150,8 @@ final class LeaderPartition implements PartitionRole {
   /**
    * Whether this broker may continue as the leader. The controller confirms it by answering
    * heartbeats. If the controller is silent, fetches under this leader epoch confirm it instead: a
-   * replica that still follows this leader does not lead itself. See decision 152. Any thread.
+   * replica that still follows this leader does not lead itself. See docs/design/replication.md.
+   * Any thread.
    */
   boolean isConfirmed() {
     return switch (context.standing().get()) {

@@ -32,7 +32,7 @@ final class MovePace implements CopyLimit {
 
   private static final long LONGEST_REST_NANOS = 1_000_000_000L;
 
-  /** Decision 172 shows what each speed costs producers. */
+  /** A faster copy delays producers more; see docs/design/controller.md. */
   enum Speed {
     /** Producers hardly notice the copy. */
     GENTLE(256 << 10, 3),

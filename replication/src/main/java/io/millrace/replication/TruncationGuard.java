@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a leader that lacks committed records, as after a restore from a snapshot, from making its
- * followers delete them. See decision 260. Any thread.
+ * followers delete them. See docs/design/replication.md. Any thread.
  */
 final class TruncationGuard {
   private static final Logger LOG = LoggerFactory.getLogger(TruncationGuard.class);

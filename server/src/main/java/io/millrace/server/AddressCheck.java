@@ -11,8 +11,8 @@ import java.util.Objects;
 
 /**
  * Refuses a new broker that lacks a listener, a security protocol, a public address or a rack that
- * all others have. It would get partitions at once, and their clients could not reach it (decision
- * 174). Pure.
+ * all others have. It would get partitions at once, and their clients could not reach it
+ * (docs/design/controller.md). Pure.
  */
 final class AddressCheck {
 

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Refuses a new broker that lacks a data-protection setting that the other brokers have. The broker
  * would get partitions at once and apply the default to them. For example, it would delete records
- * after seven days although the others keep them forever (decision 174).
+ * after seven days although the others keep them forever (docs/design/controller.md).
  */
 final class FileSettingsCheck {
 

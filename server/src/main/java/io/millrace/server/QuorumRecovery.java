@@ -39,8 +39,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a stopped node the only voter of a new metadata quorum. See decision 390. The node cannot
- * start until this is closed. A refusal is a {@link NodeStartException}.
+ * Makes a stopped node the only voter of a new metadata quorum. See docs/design/quorum.md. The node
+ * cannot start until this is closed. A refusal is a {@link NodeStartException}.
  *
  * <p>Blocks. Not thread-safe.
  */

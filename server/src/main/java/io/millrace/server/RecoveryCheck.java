@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a broker from registering with a recovered quorum before the controller has compared its
- * logs with those of the others. See decision 390.
+ * logs with those of the others. See docs/design/quorum.md.
  */
 final class RecoveryCheck implements NodeService {
   private static final Logger LOG = LoggerFactory.getLogger(RecoveryCheck.class);

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a broker whose logs were restored from an older backup from registering while it could be
  * elected. A clean stop leaves the broker's registration beside the logs. If the metadata have a
- * later one, the broker has run since. See decision 260.
+ * later one, the broker has run since. See docs/design/replication.md.
  */
 final class RestoreCheck implements NodeService {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreCheck.class);

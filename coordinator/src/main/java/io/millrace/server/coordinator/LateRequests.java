@@ -5,7 +5,7 @@ import io.millrace.concurrent.ConfinedTo;
 /**
  * Detects requests from one client that the network may have delivered long after they were sent.
  * TCP still delivers the data of a connection that the client has replaced, for example when a
- * network outage ends ({@code docs/decisions/097}).
+ * network outage ends ({@code docs/design/transactions.md}).
  *
  * <p>A request may be late if the client has used a newer connection since, or if its connection is
  * older than the coordinator. It must be rejected with a retriable error. The retry proves that the

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Truncates large files step by step before they are deleted. Some file systems hold up all other
- * writes while they free the blocks of a file (decision 141).
+ * writes while they free the blocks of a file (docs/design/log.md).
  *
  * <p>One file shrinks at a time. Invariant: a file is truncated only when the rename that took it
  * out of its log is durable, so a crash cannot bring it back with records missing.

@@ -1,6 +1,6 @@
 /**
  * The journal of a log directory. It makes small writes to many logs durable with one flush; see
- * decision 162.
+ * docs/design/log.md.
  */
 @NullMarked
 package io.millrace.log.journal;

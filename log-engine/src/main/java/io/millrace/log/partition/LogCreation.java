@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The directory and files of a new log, as an entry of the journal. With it, the first records of a
  * log need no flush of their own. The entry has only the topic id: if the file of the leader epochs
- * is missing, recovery reads them from the batches. See decision 162.
+ * is missing, recovery reads them from the batches. See docs/design/log.md.
  *
  * <p>Invariant: it is flushed before any later version of the epochs file, and before the log
  * relies on a flush of its own.

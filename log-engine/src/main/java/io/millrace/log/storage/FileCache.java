@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits how many segments of a log directory are open. See decision 370.
+ * Limits how many segments of a log directory are open. See docs/design/log.md.
  *
  * <p>Invariant: a written file keeps its descriptor until it is flushed, because the kernel may
  * forget a failed write of a closed file. Such files fill at most three quarters of the cache, so a

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Mutual TLS between the nodes of a cluster, on the controller port and on the port that brokers
- * fetch from. See decision 220. Thread-safe.
+ * fetch from. See docs/design/security.md. Thread-safe.
  */
 public final class NodeTrust {
   /**

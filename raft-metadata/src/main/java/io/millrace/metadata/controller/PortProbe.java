@@ -4,7 +4,7 @@ import io.millrace.metadata.image.Endpoint;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Finds out whether the process of a broker has ended. See decision 041. */
+/** Finds out whether the process of a broker has ended. See docs/design/controller.md. */
 @FunctionalInterface
 public interface PortProbe {
 

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Marks brokers as slow when their peers agree, keeps leadership away from them, and removes the
  * mark after a {@link Probation}. The leaders of partitions change the in-sync sets, because only
- * they know {@code min.insync.replicas}. See decision 360.
+ * they know {@code min.insync.replicas}. See docs/design/controller.md.
  *
  * <p>One instance serves one term of the active controller, and makes one change at a time.
  */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * level in force is in the metadata, as a default of all brokers.
  *
  * <p>Whatever an earlier release cannot read or would wrongly ignore gets a feature whose name
- * begins with {@code millrace.} and whose initial level is 0. See decision 245.
+ * begins with {@code millrace.} and whose initial level is 0. See docs/design/quorum.md.
  */
 public enum Feature {
   /** At level 1, groups can use the consumer protocol (KIP-848). */

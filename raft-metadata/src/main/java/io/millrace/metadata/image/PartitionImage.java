@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param reassignment the move in progress, or null
  * @param eligible the eligible leader replicas (KIP-966): former members of the ISR that still have
  *     all committed records, because the high watermark waits for them. There are none while the
- *     ISR is a majority of the replicas. See decision 151.
+ *     ISR is a majority of the replicas. See docs/design/replication.md.
  * @param wiped the replicas that may have lost their records, and have not been in sync since.
  *     Excludes ISR members and brokers without a replica
  * @param remote what is in remote storage. It changes without a new partition epoch, so that

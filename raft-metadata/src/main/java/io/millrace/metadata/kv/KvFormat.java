@@ -2,7 +2,7 @@ package io.millrace.metadata.kv;
 
 import io.millrace.metadata.kv.proto.KvCommand;
 
-/** The format of log entries and snapshots. See {@code docs/decisions/042}. */
+/** The format of log entries and snapshots. See {@code docs/design/quorum.md}. */
 public final class KvFormat {
 
   /** The format that this version writes. It also reads {@link FormatZero}. */

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * How this node introduces itself on controller ports, and what it requires of the other end. See
- * decision 246. Thread-safe.
+ * docs/design/quorum.md. Thread-safe.
  */
 public final class LocalNode {
   private static final Logger LOG = LoggerFactory.getLogger(LocalNode.class);

@@ -4,7 +4,9 @@ import io.millrace.metadata.quorum.VoterAddress;
 import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
 
-/** Both sides of the password login on controller ports. See decision 247. Thread-safe. */
+/**
+ * Both sides of the password login on controller ports. See docs/design/security.md. Thread-safe.
+ */
 public interface NodeLogin {
   /** Carries one message to the voter, and returns its answer. */
   interface Transport {

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The newest quorum of its cluster that this node has heard of. The first quorum has generation 0,
- * and a recovered one has its first revision as the generation. See decision 390.
+ * and a recovered one has its first revision as the generation. See docs/design/quorum.md.
  *
  * <p>Thread-safe. The file is written on the calling thread, once for each recovery.
  */

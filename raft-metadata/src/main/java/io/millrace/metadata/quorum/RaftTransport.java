@@ -48,7 +48,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 
 /**
  * Sends the requests of Ratis to the controller ports of the other voters, where {@link
- * RaftReceiver} answers them. See decision 030.
+ * RaftReceiver} answers them. See docs/design/quorum.md.
  *
  * <p>Each voter gets two connections, so that heartbeats and votes never wait behind entries and
  * snapshots. If a request times out, both are opened again: after a network failure, TCP could take

@@ -144,7 +144,7 @@ final class Invariants {
 
   /**
    * A leader has told a client where a partition ends. A former leader that does not know of its
-   * successor may be behind, but not for longer than decision 152 allows.
+   * successor may be behind, but not for longer than its lease allows (docs/design/replication.md).
    */
   void endTold(Place partition, long end, long toldNanos) {
     Map.Entry<Long, Long> due =

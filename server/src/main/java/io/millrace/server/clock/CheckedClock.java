@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The clock of a node, and the one rule for when it is believed. The trusted time is the last wall
  * time that was believed, continued by the monotonic clock. While the two differ, data expires by
- * the earlier one. See decision 400.
+ * the earlier one. See docs/design/log.md.
  *
  * <p>Each time is held as its offset from the monotonic clock, which only changes when a clock is
  * set. Thread-safe; reading the time takes no lock.

@@ -534,7 +534,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
 
   /**
    * A few small requests behind a barrier do not pause reading. Only a read shows that the client
-   * has closed the connection, and its change must not be retried after that (decision 097).
+   * has closed the connection, and its change must not be retried after that
+   * (docs/design/controller.md).
    */
   private boolean mayHoldMore() {
     return held.isEmpty()

@@ -1,5 +1,6 @@
 /**
- * Measures what clients use, and computes how long they must wait. Any thread; see decision 235.
+ * Measures what clients use, and computes how long they must wait. Any thread; see
+ * docs/design/security.md.
  */
 @NullMarked
 package io.millrace.server.quota;

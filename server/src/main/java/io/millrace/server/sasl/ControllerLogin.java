@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** SCRAM between nodes, with the passwords in their files. See decision 247. Thread-safe. */
+/**
+ * SCRAM between nodes, with the passwords in their files. See docs/design/security.md. Thread-safe.
+ */
 public final class ControllerLogin implements NodeLogin {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerLogin.class);
   private static final ScramMechanism SCRAM = ScramMechanism.SHA_256;

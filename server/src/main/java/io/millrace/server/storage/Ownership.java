@@ -22,7 +22,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps two clusters from writing under one prefix, without conditional writes (decision 330).
+ * Keeps two clusters from writing under one prefix, without conditional writes
+ * (docs/design/tiered-storage.md).
  *
  * <p>A cluster writes a marker and then lists all markers. If no other cluster has one of the same
  * or a later generation, it records the marker in its metadata and is the owner. Of two clusters

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Groups read newly added partitions from the beginning (decision 094). */
+/** Groups read newly added partitions from the beginning (docs/design/groups.md). */
 class AddedPartitionsTest {
   private final GroupFixture fixture = new GroupFixture();
 

@@ -13,8 +13,8 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /**
- * Stale requests, which arrive on a connection that the member has replaced, are ignored (decision
- * 097).
+ * Stale requests, which arrive on a connection that the member has replaced, are ignored
+ * (docs/design/groups.md).
  */
 class StaleRequestsTest {
   private static final short STALE = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code();

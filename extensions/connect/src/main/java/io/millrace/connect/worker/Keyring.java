@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Ids are hashes of the keys, so workers that start at the same time cannot overwrite each
  * other. Reading the topic reveals no secret; anyone who can write to it can join as a worker
- * (decision 341).
+ * (docs/design/connect.md).
  */
 public final class Keyring {
   private static final Logger LOG = LoggerFactory.getLogger(Keyring.class);

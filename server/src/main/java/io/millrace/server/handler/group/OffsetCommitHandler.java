@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Commits offsets. A new coordinator rejects the first commits on an older connection, and expects
- * a retry ({@code docs/decisions/097}). This handler retries for clients that do not.
+ * a retry ({@code docs/design/groups.md}). This handler retries for clients that do not.
  */
 final class OffsetCommitHandler implements RequestHandler<OffsetCommitRequest> {
 

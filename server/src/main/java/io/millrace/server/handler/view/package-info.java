@@ -1,5 +1,5 @@
 /**
- * Queues for clients without KIP-932 (decision 210). A fetch from a {@link
+ * Queues for clients without KIP-932 (docs/design/queues.md). A fetch from a {@link
  * io.millrace.server.handler.QueueView} acquires messages for a share group, and a record that is
  * produced to it acknowledges one. A view stores nothing.
  */

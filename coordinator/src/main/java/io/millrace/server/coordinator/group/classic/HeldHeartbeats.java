@@ -13,7 +13,7 @@ import io.millrace.server.coordinator.group.record.GroupRecord;
 
 /**
  * Holds heartbeats of a stable classic group that have nothing to report, so that all members learn
- * of a rebalance when it starts and not with their next heartbeats ({@code docs/decisions/096}).
+ * of a rebalance when it starts and not with their next heartbeats ({@code docs/design/groups.md}).
  * Stateless.
  *
  * <p>A member that has just joined sends its first heartbeat an interval later, and cannot be

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles members of a consumer group that use the classic protocol (KIP-848, {@code
- * docs/decisions/093}). Stateless except for member ids.
+ * docs/design/groups.md}). Stateless except for member ids.
  *
  * <p>Their generation is their member epoch. JoinGroup reports the partitions that the member owns,
  * and takes it one step towards its target; it waits for no other member, and there is no leader.

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Converts groups between the classic and the consumer protocol while their members continue to
- * read (KIP-848, {@code docs/decisions/093}). Only this class knows both types. Stateless.
+ * read (KIP-848, {@code docs/design/groups.md}). Only this class knows both types. Stateless.
  *
  * <p>Upgrade: each member keeps its assignment, and its generation becomes its member epoch, so
  * that its heartbeats and commits stay valid. {@link EmulatedMembers} handles its requests from

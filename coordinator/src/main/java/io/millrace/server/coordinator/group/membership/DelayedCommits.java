@@ -9,7 +9,7 @@ import java.util.Map;
  * Detects OffsetCommits that the network may have delivered long after they were sent. TCP still
  * delivers the data of a connection that the client has closed, for example when a network outage
  * ends. If this broker has become the coordinator meanwhile, such a commit would replace a newer
- * one ({@code docs/decisions/097}).
+ * one ({@code docs/design/groups.md}).
  *
  * <p>Only connections that are older than the shard can contain such requests. The first commits on
  * such a connection are rejected with a retriable error. The retry proves that the client still

@@ -8,7 +8,7 @@ import java.util.Map;
  * The connection on which each member last reported its partitions: in a heartbeat of the consumer
  * protocol, or in JoinGroup. A request that arrives on an older connection is stale and must be
  * ignored: it may have been delayed in the socket of a connection that the client has replaced
- * ({@code docs/decisions/097}).
+ * ({@code docs/design/groups.md}).
  *
  * <p>Kept in memory only, until the member leaves.
  */

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds members that are lost, before their sessions end: their connection broke, and they did not
- * send the next heartbeat on another one in time ({@code docs/decisions/095}). Kafka waits for the
- * session timeout.
+ * send the next heartbeat on another one in time ({@code docs/design/groups.md}). Kafka waits for
+ * the session timeout.
  *
  * <pre>
  *   connected --its connection breaks--> disconnected --no request until Departure--> removed

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes groups read newly added partitions from the beginning, regardless of their members' reset
- * policy ({@code docs/decisions/094}).
+ * policy ({@code docs/design/groups.md}).
  *
  * <p>For each group and topic with committed offsets, the log has the number of partitions that the
  * group knows. When the topic has more, offset 0 is committed for the new ones, and the number is

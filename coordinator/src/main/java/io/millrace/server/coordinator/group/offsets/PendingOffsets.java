@@ -17,7 +17,7 @@ import java.util.TreeMap;
 
 /**
  * Offsets that were committed in transactions which have not ended. Each is a record of its own, so
- * that one append can contain the offsets of many producers ({@code docs/decisions/178}).
+ * that one append can contain the offsets of many producers ({@code docs/design/transactions.md}).
  */
 @ConfinedTo("the shard's loop")
 final class PendingOffsets {

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes records exactly as Kafka does in {@code __consumer_offsets}. A key is its type in 16 bits
- * and its fields, a value its version in 16 bits and its fields; {@code docs/decisions/080} has the
- * table. Records of unknown types are ignored.
+ * and its fields, a value its version in 16 bits and its fields; {@code docs/design/groups.md} has
+ * the table. Records of unknown types are ignored.
  */
 public final class GroupRecordCodec implements RecordCodec<GroupRecord> {
   private static final short OFFSET_LEGACY = 0;

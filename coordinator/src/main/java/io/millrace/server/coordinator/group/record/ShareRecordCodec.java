@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the records of share groups in Kafka's formats. Target assignments (types 12 and 13) are
- * not stored; see {@code docs/decisions/205}.
+ * not stored; see {@code docs/design/queues.md}.
  */
 final class ShareRecordCodec {
   private static final short MEMBER = 10;
