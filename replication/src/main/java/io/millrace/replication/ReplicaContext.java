@@ -77,7 +77,7 @@ public record ReplicaContext(
         TierContext.NONE);
   }
 
-  /** Kept for compatibility with release bea99cb. */
+  /** Kept for compatibility with release 0.2. */
   public ReplicaContext(
       int nodeId,
       Clock clock,

@@ -363,7 +363,7 @@ final class DataDirectories {
     return ids;
   }
 
-  /** Whether release 292c6e8 was the last to join a cluster with one of these directories. */
+  /** Whether release 0.1 was the last to join a cluster with one of these directories. */
   boolean areOfFirstRelease() {
     return usable.stream().anyMatch(directory -> directory.identity().version().equals("1"));
   }

@@ -82,7 +82,7 @@ final class QuorumService implements NodeService {
     if (directories.ofLogs().areOfFirstRelease()) {
       awaitUpgradedController();
       LOG.warn(
-          "upgrading the data of release 292c6e8, which cannot open it afterwards, node={}",
+          "upgrading the data of release 0.1, which cannot open it afterwards, node={}",
           context.nodeId());
     }
   }
@@ -97,14 +97,14 @@ final class QuorumService implements NodeService {
   }
 
   /**
-   * Opening the logs and joining write files that release 292c6e8 cannot read. So a node keeps its
+   * Opening the logs and joining write files that release 0.1 cannot read. So a node keeps its
    * way back until it is sure to join.
    */
   private void awaitUpgradedController() throws InterruptedException {
     awaitQuorum();
     await(
         metadata().client().send(new DescribeQuorum(), TimeUnit.DAYS.toNanos(1)),
-        "a majority of the voters to run this version (to upgrade from 292c6e8, stop all nodes first)");
+        "a majority of the voters to run this version (to upgrade from 0.1, stop all nodes first)");
     directories.ofLogs().requireCluster(awaitCluster());
   }
 

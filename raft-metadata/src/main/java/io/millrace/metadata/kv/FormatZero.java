@@ -10,7 +10,7 @@ import io.millrace.metadata.kv.proto.KvSnapshotHead;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Reads the log entries and snapshots of release 292c6e8. See {@code docs/design/quorum.md}. */
+/** Reads the log entries and snapshots of release 0.1. See {@code docs/design/quorum.md}. */
 public final class FormatZero {
 
   /** The log entries of that release have no format number, but its snapshots have this one. */

@@ -188,7 +188,7 @@ public final class VoterConnection implements AutoCloseable {
     }
     if (!greeting.hasSender() && greeting.getConnectionAgeNanos() == 0) {
       // Its metadata events would be misread, not rejected.
-      return "it runs release 292c6e8, which has another protocol. Stop all nodes for this upgrade";
+      return "it runs release 0.1, which has another protocol. Stop all nodes for this upgrade";
     }
     String wrong =
         peer.getNodeId() != voter.nodeId()
@@ -199,7 +199,7 @@ public final class VoterConnection implements AutoCloseable {
         : self.compareGenerations(peer, greeting.getProbe().getFormation() == Formation.MEMBER);
   }
 
-  /** Release bea99cb has its ids only in the status. */
+  /** Release 0.2 has its ids only in the status. */
   private static NodeInfo senderOf(Response answer) {
     return answer.hasSender()
         ? answer.getSender()
