@@ -78,6 +78,13 @@
       <artifactId>re2j</artifactId>
     </dependency>
     <dependency>
+      <!-- Parses the manual for ManualTest. -->
+      <groupId>org.commonmark</groupId>
+      <artifactId>commonmark-ext-gfm-tables</artifactId>
+      <version>0.21.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

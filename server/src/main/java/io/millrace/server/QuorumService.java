@@ -97,8 +97,8 @@ final class QuorumService implements NodeService {
   }
 
   /**
-   * Opening the logs and joining write files that release 0.1 cannot read. So a node keeps its
-   * way back until it is sure to join.
+   * Opening the logs and joining write files that release 0.1 cannot read. So a node keeps its way
+   * back until it is sure to join.
    */
   private void awaitUpgradedController() throws InterruptedException {
     awaitQuorum();
