@@ -35,10 +35,14 @@ class ArchitectureTest {
   static final ArchRule optionalLibrariesStayInTheirAdapters =
       noClasses()
           .that()
-          .resideOutsideOfPackages("io.millrace.client.kafka", "io.millrace.client.micrometer")
+          .resideOutsideOfPackages(
+              "io.millrace.client.kafka",
+              "io.millrace.client.micrometer",
+              "io.millrace.client.search")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("..kafka..", "..micrometer..");
+          .resideInAnyPackage(
+              "..kafka..", "..micrometer..", "..jackson..", "io.millrace.client.search");
 
   /**
    * The root package is the public API, which uses all others and is used by them. There are no

@@ -43,6 +43,7 @@ import picocli.CommandLine.Option;
       "  millrace consume orders --from-time 2026-11-22T08:00:00Z --exit-at-end --json",
       "  millrace consume orders --from-time 15m",
       "  millrace consume orders refunds --from-time 2h --until-time 1h --grep customer-42",
+      "  millrace consume orders --exit-at-end --field customer.city=Bern --field 'total>100'",
       "  millrace consume --pattern 'orders-.*' --format '%%t [%%p] %%o %%k: %%s\\n'",
       "  millrace consume orders --group billing --from-beginning",
       "",
@@ -184,7 +185,7 @@ public final class ConsumeCommand implements Callable<Integer> {
   private void checkFlags() {
     if (group != null && (search.isGiven() || range.hasEndTime())) {
       throw CommandFailure.usage(
-          "--group cannot be combined with --grep or --until-time, because the group would skip the records that are not printed");
+          "--group cannot be combined with --grep, --field or --until-time, because the group would skip the records that are not printed");
     }
     if (group != null && (range.hasPosition() || topics.hasPartitions())) {
       throw new CommandFailure(

@@ -3,8 +3,11 @@ package io.millrace.tools.records;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.millrace.client.ConsumerRecord;
+import io.millrace.client.search.FieldCondition;
+import io.millrace.client.search.TextSearch;
 import io.millrace.tools.cli.CommandFailure;
-import java.util.Objects;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -17,7 +20,7 @@ final class RecordSearch {
       names = "--grep",
       paramLabel = "REGEX",
       description =
-          "Print only records with a match in the key, the value or a header (as name=value).")
+          "Print only records with a match in the key, the value or a header (as name=value). JSON is also searched with its escapes decoded.")
   private @Nullable String expression;
 
   @Option(
@@ -30,35 +33,38 @@ final class RecordSearch {
       description = "With --grep: search for plain text, not a regular expression.")
   private boolean isFixed;
 
+  @Option(
+      names = "--field",
+      paramLabel = "CONDITION",
+      description =
+          "Print only records whose JSON value has such a field, as in customer.city=Bern or 'total>100'. The operators are = != < <= > >= and ~ (contains). Can be repeated.")
+  private List<String> fields = new ArrayList<>();
+
   boolean isGiven() {
-    return expression != null;
+    return expression != null || !fields.isEmpty();
   }
 
   Predicate<ConsumerRecord<byte[], byte[]>> filter() {
-    if (expression == null) {
-      if (ignoresCase || isFixed) {
-        throw CommandFailure.usage("--ignore-case and --fixed-string need --grep");
-      }
-      return record -> true;
+    if (expression == null && (ignoresCase || isFixed)) {
+      throw CommandFailure.usage("--ignore-case and --fixed-string need --grep");
     }
-    Predicate<String> finds = finder(expression);
-    return record ->
-        (record.key() != null && finds.test(RecordText.text(record.key())))
-            || (record.value() != null && finds.test(RecordText.text(record.value())))
-            || record.headers().stream()
-                .anyMatch(
-                    header ->
-                        finds.test(
-                            header.key() + "=" + Objects.requireNonNullElse(header.text(), "")));
+    return expression == null ? byFields() : byFields().and(search(expression)::inRecord);
   }
 
-  private Predicate<String> finder(String wanted) {
-    String quoted = Pattern.quote(wanted);
-    if (!ignoresCase && (isFixed || quoted.equals(wanted))) {
-      return text -> text.contains(wanted);
+  private Predicate<ConsumerRecord<byte[], byte[]>> byFields() {
+    try {
+      return FieldCondition.allOf(fields);
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.usage("--field: " + e.getMessage());
     }
-    Pattern pattern = compile("--grep", (ignoresCase ? "(?i)" : "") + (isFixed ? quoted : wanted));
-    return text -> pattern.matcher(text).find();
+  }
+
+  private TextSearch search(String wanted) {
+    if (isFixed || Pattern.quote(wanted).equals(wanted)) {
+      return TextSearch.literal(wanted, ignoresCase);
+    }
+    Pattern pattern = compile("--grep", (ignoresCase ? "(?i)" : "") + wanted);
+    return TextSearch.pattern(text -> pattern.matcher(text).find());
   }
 
   static Pattern compile(String flag, String expression) {

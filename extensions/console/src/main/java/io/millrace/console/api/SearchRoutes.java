@@ -78,11 +78,20 @@ final class SearchRoutes {
 
   private static RecordQuery query(Request request) {
     request.allowOnly(
-        "search", "in", "order", "partition", "offset", "time", "limit", "maxBytes", "cursor");
+        "search",
+        "in",
+        "field",
+        "order",
+        "partition",
+        "offset",
+        "time",
+        "limit",
+        "maxBytes",
+        "cursor");
     RecordFilter.Part part =
         Inputs.choiceOr("in", request.query("in").orElse(null), RecordFilter.Part.ALL);
     return new RecordQuery(
-        new RecordFilter(request.query("search").orElse(""), part),
+        new RecordFilter(request.query("search").orElse(""), part, request.queries("field")),
         Inputs.choiceOr("order", request.query("order").orElse(null), RecordQuery.Order.NEWEST),
         request.intQuery("limit", 50, 1, 1_000),
         RecordRoutes.maxBytes(request));

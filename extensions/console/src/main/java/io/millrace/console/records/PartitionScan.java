@@ -4,6 +4,7 @@ import io.millrace.client.ConsumerRecord;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Finds the matches in one partition, in the order of the query. A log can only be read forward, so
@@ -17,6 +18,7 @@ final class PartitionScan {
   private static final int RECORD_OVERHEAD = 32;
 
   private final RecordQuery query;
+  private final Predicate<ConsumerRecord<byte[], byte[]>> filter;
   private final int memory;
 
   /** By rising offset. While a window is incomplete, newer ones can follow. */
@@ -40,7 +42,13 @@ final class PartitionScan {
   /**
    * @param memory for matches that wait; one match is kept in any case
    */
-  PartitionScan(OffsetRange range, RecordQuery query, int firstWindow, int memory) {
+  PartitionScan(
+      OffsetRange range,
+      RecordQuery query,
+      Predicate<ConsumerRecord<byte[], byte[]>> filter,
+      int firstWindow,
+      int memory) {
+    this.filter = filter;
     this.query = query;
     this.memory = memory;
     this.unread = range;
@@ -147,7 +155,7 @@ final class PartitionScan {
 
   private void examine(ConsumerRecord<byte[], byte[]> record) {
     windowBytes += RECORD_OVERHEAD + record.serializedKeySize() + record.serializedValueSize();
-    if (query.filter().matches(record)) {
+    if (filter.test(record)) {
       RecordView match = RecordView.of(record, Math.min(query.maxBytes(), memory));
       matches.addLast(match);
       matchBytes += match.length();

@@ -1,19 +1,22 @@
 package io.millrace.console.records;
 
 import io.millrace.client.ConsumerRecord;
-import java.nio.charset.StandardCharsets;
-import java.util.Locale;
-import org.jspecify.annotations.Nullable;
+import io.millrace.client.search.FieldCondition;
+import io.millrace.client.search.TextSearch;
+import java.util.List;
+import java.util.function.Predicate;
 
-/** Selects the records that contain a text, ignoring case. An empty text selects all. */
-public record RecordFilter(String text, Part part) {
+/**
+ * Selects the records that contain a text, ignoring case, and meet conditions on their fields. An
+ * empty text selects all.
+ */
+public record RecordFilter(String text, Part part, List<String> fields) {
   /** Bounds the comparisons for each byte of a record. */
   private static final int MAX_LENGTH = 256;
 
-  private static final int CHUNK_BYTES = 64 << 10;
-  private static final int OVERLAP_BYTES = 4 * MAX_LENGTH;
+  private static final int MAX_FIELDS = 8;
 
-  /** Where to look. */
+  /** Where to look for the text. */
   public enum Part {
     ALL,
     KEY,
@@ -26,39 +29,30 @@ public record RecordFilter(String text, Part part) {
       throw new IllegalArgumentException(
           "the search text has " + text.length() + " characters, expected at most " + MAX_LENGTH);
     }
-    text = text.toLowerCase(Locale.ROOT);
-  }
-
-  boolean matches(ConsumerRecord<byte[], byte[]> record) {
-    return text.isEmpty()
-        || (covers(Part.KEY) && occursIn("", record.key()))
-        || (covers(Part.VALUE) && occursIn("", record.value()))
-        || (covers(Part.HEADERS)
-            && record.headers().stream()
-                .anyMatch(header -> occursIn(header.key() + "=", header.value())));
-  }
-
-  private boolean covers(Part wanted) {
-    return part == Part.ALL || part == wanted;
-  }
-
-  private boolean occursIn(String content) {
-    return content.toLowerCase(Locale.ROOT).contains(text);
-  }
-
-  /** Decodes in overlapping chunks, so that a large value is not copied whole. */
-  private boolean occursIn(String prefix, byte @Nullable [] bytes) {
-    for (int at = 0; bytes != null && at < bytes.length; at += CHUNK_BYTES) {
-      String chunk =
-          new String(
-              bytes,
-              at,
-              Math.min(CHUNK_BYTES + OVERLAP_BYTES, bytes.length - at),
-              StandardCharsets.UTF_8);
-      if (occursIn(at == 0 ? prefix + chunk : chunk)) {
-        return true;
-      }
+    if (fields.size() > MAX_FIELDS) {
+      throw new IllegalArgumentException(
+          "the search has " + fields.size() + " field conditions, expected at most " + MAX_FIELDS);
     }
-    return occursIn(prefix);
+  }
+
+  public RecordFilter(String text, Part part) {
+    this(text, part, List.of());
+  }
+
+  /**
+   * @throws IllegalArgumentException if a field condition is malformed
+   */
+  Predicate<ConsumerRecord<byte[], byte[]>> compile() {
+    TextSearch search = TextSearch.literal(text, true);
+    return FieldCondition.allOf(fields).and(record -> text.isEmpty() || finds(search, record));
+  }
+
+  private boolean finds(TextSearch search, ConsumerRecord<byte[], byte[]> record) {
+    return switch (part) {
+      case ALL -> search.inRecord(record);
+      case KEY -> search.in(record.key());
+      case VALUE -> search.in(record.value());
+      case HEADERS -> search.inHeaders(record.headers());
+    };
   }
 }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -41,6 +42,7 @@ public final class TopicScan {
 
   private final Reader reader;
   private final RecordQuery query;
+  private final Predicate<ConsumerRecord<byte[], byte[]>> filter;
   private final PriorityQueue<PartitionScan> scans;
   private final long total;
 
@@ -48,6 +50,7 @@ public final class TopicScan {
   public TopicScan(Reader reader, RecordQuery query, List<OffsetRange> ranges) {
     this.reader = reader;
     this.query = query;
+    this.filter = query.filter().compile();
     this.total = ranges.stream().mapToLong(OffsetRange::size).sum();
     Comparator<PartitionScan> byTime =
         Comparator.comparingLong(PartitionScan::time).thenComparingInt(PartitionScan::partition);
@@ -70,7 +73,7 @@ public final class TopicScan {
               .map(
                   range ->
                       new PartitionScan(
-                          range, query, query.limit() / count + 1, WAITING_BYTES / count))
+                          range, query, filter, query.limit() / count + 1, WAITING_BYTES / count))
               .toList());
     }
   }

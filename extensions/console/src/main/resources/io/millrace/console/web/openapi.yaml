@@ -265,6 +265,7 @@ paths:
       parameters:
         - { $ref: "#/components/parameters/text" }
         - { $ref: "#/components/parameters/part" }
+        - { $ref: "#/components/parameters/field" }
         - { $ref: "#/components/parameters/order" }
         - { $ref: "#/components/parameters/partitions" }
         - { $ref: "#/components/parameters/offset" }
@@ -298,6 +299,7 @@ paths:
       parameters:
         - { $ref: "#/components/parameters/text" }
         - { $ref: "#/components/parameters/part" }
+        - { $ref: "#/components/parameters/field" }
         - { $ref: "#/components/parameters/order" }
         - { $ref: "#/components/parameters/partitions" }
         - { $ref: "#/components/parameters/offset" }
@@ -918,6 +920,11 @@ components:
       name: in
       in: query
       schema: { type: string, enum: [all, key, value, headers], default: all }
+    field:
+      name: field
+      in: query
+      description: "Conditions on a JSON value, such as customer.city=Bern. The operators are = != < <= > >= and ~ (contains)"
+      schema: { type: array, maxItems: 8, items: { type: string } }
     order:
       name: order
       in: query

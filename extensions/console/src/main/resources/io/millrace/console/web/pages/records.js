@@ -59,7 +59,7 @@ export function recordsPage(view, topic) {
 function progress({ records, scanned, remaining, running, live, query }) {
   const shown = plural(records.length, "record");
   if (running && live) return [badge("Live", "good"), shown];
-  if (!query.search) return remaining > 0 ? `${shown}, up to ${count(remaining)} more` : shown;
+  if (!query.search && !query.field) return remaining > 0 ? `${shown}, up to ${count(remaining)} more` : shown;
   const total = scanned + remaining;
   return html`${running ? html`<progress value=${scanned} max=${total} aria-label="Progress of the search"></progress>` : null}
     Found ${shown}. Searched ${count(scanned)} of ${count(total)}.`;
@@ -74,7 +74,7 @@ function whenEmpty({ running, live, error, query, canContinue }) {
       : empty("search", "Searching…", "Records appear as they are found.");
   }
   if (canContinue) return empty("stop", "The search was stopped", "Nothing has matched so far.");
-  return query.search || query.partition || query.offset || query.time
+  return query.search || query.field || query.partition || query.offset || query.time
     ? empty("search", "No matching records", "Try another text, partition or starting point.")
     : empty("topics", "No records", "Send a record, or follow the topic to see new ones arrive.");
 }

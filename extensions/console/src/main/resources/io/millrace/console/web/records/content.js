@@ -1,5 +1,5 @@
 import { bytes } from "../lib/format.js";
-import { isJson, prettyJson } from "../ui/json.js";
+import { isJson, prettyJson, readable } from "../ui/json.js";
 import { badge } from "../ui/parts.js";
 import { html } from "../vendor/lit-html.js";
 
@@ -14,8 +14,9 @@ const HEX_ROW_BYTES = 16;
  */
 export function preview(content, search = "") {
   if (content === null || content.size === 0) return html`<i class="muted">${content ? "empty" : "null"}</i>`;
-  const { text } = content;
-  if (text === undefined) return [badge(`binary, ${bytes(content.size)}`), " ", hex(bytesOf(content).slice(0, 32))];
+  if (content.text === undefined)
+    return [badge(`binary, ${bytes(content.size)}`), " ", hex(bytesOf(content).slice(0, 32))];
+  const text = readable(content.text);
   const at = search ? text.toLowerCase().indexOf(search.toLowerCase()) : -1;
   if (at < 0) return text.slice(0, PREVIEW_CHARACTERS);
   const end = at + search.length;
@@ -40,7 +41,7 @@ export function formatsOf({ text, truncated }) {
 export function formatted(content, format) {
   if (format === "hex") return html`<pre class="hex">${hexDump(bytesOf(content))}</pre>`;
   const text = content.text ?? new TextDecoder().decode(bytesOf(content));
-  return html`<pre>${format === "json" ? prettyJson(text) : text}</pre>`;
+  return html`<pre>${format === "json" ? prettyJson(readable(text)) : text}</pre>`;
 }
 
 /** @param {Api["Content"]} content */

@@ -47,6 +47,7 @@ export function recordFilters(view, apply) {
     return html`<form class="fields" role="search" @submit=${onSubmit} @change=${onChange}>
       ${input("Contains", "search", { type: "search", value: query.search, placeholder: "Any text" })}
       ${select("In", "in", { "": "Anywhere", key: "Key", value: "Value", headers: "Headers" }, query.in)}
+      ${input("JSON field", "field", { type: "search", value: query.field, placeholder: "customer.city=Bern" })}
       ${select("Partition", "partition", partitions, query.partition)}
       ${select("Order", "order", { "": "Newest first", oldest: "Oldest first" }, query.order ?? "")}
       ${select("Start at", "start", starts, start)}

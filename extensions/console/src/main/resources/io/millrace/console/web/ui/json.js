@@ -15,6 +15,18 @@ export function isJson(text) {
 }
 
 /**
+ * Decodes the escapes of visible non-ASCII characters in JSON, which may be cut off. The result means the same.
+ * @param {string} text
+ */
+export function readable(text) {
+  if (!/^\s*[{["]/.test(text)) return text;
+  return text.replace(/\\ud[89ab][\da-f]{2}\\u[\da-f]{4}|\\u[\da-f]{4}|\\./gi, (escaped) => {
+    const character = isJson(`"${escaped}"`) ? JSON.parse(`"${escaped}"`) : "";
+    return /^[^\p{ASCII}\p{C}\p{Z}]$/u.test(character) ? character : escaped;
+  });
+}
+
+/**
  * Indents and colors JSON. It works on the text, because parsing would round numbers above 2^53 and drop repeated keys.
  * @param {string} text
  */
