@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Bytes that are not UTF-8 are written as base64 in {@code keyBase64} and {@code valueBase64}.
  * An unknown field is an error, so that a misspelt one does not lose data.
+ *
+ * <p>The records of the HTTP API, which the console downloads, are read as well.
  */
 public final class RecordText {
 
@@ -127,7 +129,8 @@ public final class RecordText {
       switch (name) {
         case "topic", "offset" -> json.skipChildren();
         case "partition" -> partition = hasWholeNumber(json) ? json.getIntValue() : null;
-        case "timestamp" -> timestamp = hasWholeNumber(json) ? json.getLongValue() : null;
+        case "timestamp" -> timestamp = timestamp(json);
+        case "truncated" -> requireComplete(json);
         case "key", "keyBase64" -> key = bytes(json, name, key);
         case "value", "valueBase64" -> value = bytes(json, name, value);
         case "headers" -> headers = headers(json);
@@ -161,7 +164,8 @@ public final class RecordText {
         String name = json.currentName();
         json.nextToken();
         switch (name) {
-          case "key" -> key = json.currentToken().isScalarValue() ? json.getValueAsString() : null;
+          case "key", "name" ->
+              key = json.currentToken().isScalarValue() ? json.getValueAsString() : null;
           case "value", "valueBase64" -> value = bytes(json, name, value);
           default ->
               throw new IllegalArgumentException(
@@ -185,8 +189,50 @@ public final class RecordText {
       throw new IllegalArgumentException(
           "field '" + name + "' is given both as text and as base64");
     }
+    if (json.currentToken() == JsonToken.START_OBJECT) {
+      return content(json, name);
+    }
     expect(json.currentToken(), JsonToken.VALUE_STRING, "field '" + name + "'");
     return name.endsWith("Base64") ? json.getBinaryValue() : utf8(json.getText(), name);
+  }
+
+  /** Reads a key or value of the HTTP API. Its size tells it from a user's own object. */
+  private static byte[] content(JsonParser json, String name) throws IOException {
+    String mistake = "field '" + name + "' must be a string, not an object";
+    byte[] bytes = null;
+    boolean hasSize = false;
+    while (json.nextToken() == JsonToken.FIELD_NAME) {
+      String part = json.currentName();
+      if (!json.nextToken().isScalarValue()) {
+        throw new IllegalArgumentException(mistake);
+      }
+      switch (part) {
+        case "text" -> bytes = bytes(json, name, bytes);
+        case "base64" -> bytes = bytes(json, name + "Base64", bytes);
+        case "size" -> hasSize = true;
+        case "truncated" -> requireComplete(json);
+        default -> throw new IllegalArgumentException(mistake);
+      }
+    }
+    if (bytes == null || !hasSize) {
+      throw new IllegalArgumentException(mistake);
+    }
+    return bytes;
+  }
+
+  private static void requireComplete(JsonParser json) throws IOException {
+    if (json.getBooleanValue()) {
+      throw new IllegalArgumentException(
+          "the download has only the beginning of this record; export it with millrace consume --json");
+    }
+  }
+
+  /** The HTTP API puts 64-bit numbers in quotes. */
+  private static @Nullable Long timestamp(JsonParser json) throws IOException {
+    if (json.currentToken() == JsonToken.VALUE_STRING && json.getText().matches("-?\\d{1,19}")) {
+      return Long.valueOf(json.getText());
+    }
+    return hasWholeNumber(json) ? json.getLongValue() : null;
   }
 
   /** An escape can give half of a surrogate pair, which would become a question mark. */

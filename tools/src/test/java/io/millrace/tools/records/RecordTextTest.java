@@ -62,6 +62,7 @@ class RecordTextTest {
         "",
         "hello",
         "[1]",
+        "{\"value\":{\"text\":\"a message of my own\"}}",
         "{\"value\":\"a\",\"value\":\"b\"}",
         "{\"value\":\"a\",\"valueBase64\":\"YQ==\"}",
         "{\"partition\":1.5}",
@@ -77,5 +78,27 @@ class RecordTextTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> RecordText.parse("t", line))
         .withMessageMatching("(?s).{10,}");
+  }
+
+  @Test
+  void downloadOfTheConsole_isRead_unlessItWasCutOff() {
+    String line =
+        """
+        {"partition":2,"offset":"7","timestamp":"1700000000000",
+         "key":{"text":"k","size":1,"truncated":false},
+         "value":{"base64":"AP8=","size":2,"truncated":false},
+         "headers":[{"name":"h","value":null}],"truncated":CUT}
+        """;
+
+    var read = RecordText.parse("copy", line.replace("CUT", "false"));
+
+    assertThat(read.partition()).isEqualTo(2);
+    assertThat(read.timestamp()).isEqualTo(1_700_000_000_000L);
+    assertThat(read.key()).isEqualTo(utf8("k"));
+    assertThat(read.value()).containsExactly(0, -1);
+    assertThat(read.headers()).extracting(RecordHeader::key).containsExactly("h");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> RecordText.parse("copy", line.replace("CUT", "true")))
+        .withMessageContaining("only the beginning");
   }
 }

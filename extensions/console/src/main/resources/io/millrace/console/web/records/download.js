@@ -8,16 +8,21 @@ import { recordRoute } from "./details.js";
 const MAX_BYTES = 1 << 20;
 
 /**
- * Saves records as JSON Lines. The list has only the beginning of large records, so these are read again.
+ * Saves records as JSON Lines, which `millrace produce --json` loads.
+ * The list has only the beginning of large records, so these are read again.
  * @param {View} view
  * @param {string} topic
  * @param {Api["Record"][]} records
  */
 export async function downloadRecords(view, topic, records) {
+  // Loading the file must keep the order of each partition, also if the page shows the newest first.
+  const inLogOrder = [...records].sort(
+    (a, b) => a.partition - b.partition || Number(BigInt(a.offset) - BigInt(b.offset)),
+  );
   const lines = [];
   let cut = 0;
   try {
-    for (const listed of records) {
+    for (const listed of inLogOrder) {
       /** @type {Api["Record"]} */
       const record = listed.truncated
         ? await get(recordRoute(topic, listed), view.signal, { maxBytes: MAX_BYTES })
