@@ -92,7 +92,11 @@ final class Dispatcher {
     Route route = router.resolve(request);
     if (route.kind() != Kind.PROBE) {
       listener.check(request.remote());
-      sites.check(request);
+      if (route.isFile()) {
+        sites.checkHost(request);
+      } else {
+        sites.check(request);
+      }
     }
     if (!route.needsLogin()) {
       return on(route.kind(), request, () -> call(route, request))
@@ -100,10 +104,18 @@ final class Dispatcher {
           .thenApply(Dispatcher::response);
     }
     cluster.checkOnController(route.kind(), request.remote());
+    return authentication
+        .session(request)
+        .thenCompose(
+            found ->
+                found.map(CompletableFuture::completedFuture).orElseGet(() -> identify(request)))
+        .thenCompose(user -> callAs(user, route, request));
+  }
+
+  private CompletableFuture<Identity> identify(Request request) {
     return authentication.hasCredentials(request)
         ? on(Kind.LOGIN, request, () -> authentication.require(request))
-            .thenCompose(user -> callAs(user, route, request))
-        : callAs(authentication.require(request), route, request);
+        : CompletableFuture.completedFuture(authentication.require(request));
   }
 
   private CompletableFuture<Response> callAs(Identity user, Route route, Request request) {

@@ -28,10 +28,12 @@ import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** HTTP is never more open than the client listener, however that is secured. */
+@Tag("thorough")
 class HttpAccessIT {
   private static final String PROTOCOLS = "listener.security.protocol.map";
   private static final String API = "/api/v1/decisions";
@@ -74,6 +76,17 @@ class HttpAccessIT {
       assertThat(http.with("Origin", "http://other.test").send("OPTIONS", API, "").head())
           .contains("403")
           .doesNotContainIgnoringCase("Access-Control");
+
+      RawHttp proxied = http.with("Origin", "http://console.test:8080");
+      RawHttp ownPage = proxied.with("X-Requested-With", "millrace-console");
+      assertThat(proxied.get("/app.js").status()).isEqualTo(200);
+      assertThat(proxied.get(API).body())
+          .contains("Origin is 'http://console.test:8080'", "Host is 'localhost:");
+      assertThat(ownPage.get(API).status()).isEqualTo(200);
+      assertThat(ownPage.with("Origin", "http://other.test").get(API).body())
+          .contains("'other.test'", "http.allowed.hosts");
+      assertThat(ownPage.with("Sec-Fetch-Site", "cross-site").get(API).status()).isEqualTo(403);
+
       assertThat(
               List.of(
                   "/../pom.xml",

@@ -39,6 +39,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,7 @@ import org.slf4j.LoggerFactory;
 
 /** A node with TLS, logins and ACLs. The names of its topic and its groups are confidential. */
 @SuppressWarnings("NullAway.Init")
+@Tag("thorough")
 class SecuredHttpIT {
   private static final TestAuthority AUTHORITY = new TestAuthority("ca");
   private static final String PASSWORD = "pass:wörd";

@@ -11,18 +11,15 @@ import io.millrace.server.NodeContext;
 import io.millrace.server.identity.Identity;
 import io.millrace.server.sasl.DirectLogins;
 import io.millrace.server.sasl.ProvenUser;
-import io.netty.handler.codec.http.cookie.Cookie;
-import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the user of a request: by certificate, Authorization header or session cookie. Any thread.
+ * Finds the user of a request: by certificate, session cookie or Authorization header. Any thread.
  */
 public final class Authentication {
   /** The answer of the session routes. */
@@ -39,17 +36,13 @@ public final class Authentication {
   private final NodeContext context;
   private final ClusterAccess cluster;
   private final ListenerRules listener;
-  private final Sessions sessions;
-
-  /** Has the node's id, because browsers share cookies between the ports of a host. */
-  private final String cookieName;
+  private final SharedSessions sessions;
 
   public Authentication(NodeContext context, ClusterAccess cluster, ListenerRules listener) {
     this.context = context;
     this.cluster = cluster;
     this.listener = listener;
-    this.sessions = new Sessions(context.clock());
-    this.cookieName = "millrace-session-" + context.nodeId();
+    this.sessions = new SharedSessions(context, cluster, listener.name());
   }
 
   /** Whether {@link #require} has to check a password or a token, which is slow. */
@@ -57,48 +50,69 @@ public final class Authentication {
     return listener.usesSasl() && request.header("Authorization") != null;
   }
 
+  /** The user of a request that has no session. */
   public Identity require(Request request) {
     cluster.node();
-    if (hasCredentials(request)) {
-      return prove(
-              request.remote(), secretOf(Objects.requireNonNull(request.header("Authorization"))))
-          .at(request.remote().address());
+    if (!listener.usesSasl()) {
+      return listener.identify(request.remote());
     }
-    return known(request)
-        .orElseThrow(() -> new HttpException(401, "Log in first. With curl, add --user NAME."));
+    String header = request.header("Authorization");
+    if (header == null) {
+      throw new HttpException(
+          401,
+          SessionCookie.of(request).isEmpty()
+              ? "Log in first. With curl, add --user NAME."
+              : "The session has ended, or the node that began it does not answer. Log in again.");
+    }
+    return prove(request.remote(), secretOf(header)).at(request.remote().address());
   }
 
-  private Optional<Identity> known(Request request) {
-    return listener.usesSasl()
-        ? token(request).flatMap(sessions::find).map(user -> user.at(request.remote().address()))
-        : Optional.of(listener.identify(request.remote()));
-  }
-
-  public SessionState describe(Request request) {
+  /**
+   * The user of the request's session. Ask this first, because the Authorization header of a
+   * browser may be meant for a proxy.
+   */
+  public CompletableFuture<Optional<Identity>> session(Request request) {
     cluster.node();
-    return state(
-        known(request)
-            .filter(user -> !user.isAnonymous())
-            .map(user -> user.principal().name())
-            .orElse(null));
+    return sessions.find(cookiesOf(request), request.remote().address());
   }
 
-  public Response logIn(Request request) {
+  public CompletableFuture<SessionState> describe(Request request) {
+    return session(request)
+        .thenApply(
+            found ->
+                state(
+                    (listener.usesSasl() ? found : Optional.of(require(request)))
+                        .filter(user -> !user.isAnonymous())
+                        .map(user -> user.principal().name())
+                        .orElse(null)));
+  }
+
+  public CompletableFuture<Response> logIn(Request request) {
     cluster.node();
     if (!listener.usesSasl()) {
       throw new HttpException(409, "This node takes no passwords or tokens.");
     }
     ProvenUser user = prove(request.remote(), request.body(Secret.class));
-    token(request).ifPresent(sessions::end);
-    return withCookie(
-        Response.json(200, state(user.principal().name())),
-        sessions.begin(user),
-        Sessions.LIFETIME);
+    List<SessionCookie> earlier = cookiesOf(request);
+    SessionCookie next = sessions.begin(user);
+    List<String> cookies = new ArrayList<>(List.of(next.set(request)));
+    earlier.stream()
+        .filter(one -> one.node() != next.node())
+        .forEach(one -> cookies.add(one.clear(request)));
+    return sessions
+        .end(earlier)
+        .thenApply(
+            ended -> Response.json(200, state(user.principal().name())).withCookies(cookies));
   }
 
-  public Response logOut(Request request) {
-    token(request).ifPresent(sessions::end);
-    return withCookie(Response.empty(204), "", Duration.ZERO);
+  public CompletableFuture<Response> logOut(Request request) {
+    List<SessionCookie> cookies = cookiesOf(request);
+    List<String> cleared = cookies.stream().map(one -> one.clear(request)).toList();
+    return sessions.end(cookies).thenApply(ended -> Response.empty(204).withCookies(cleared));
+  }
+
+  private List<SessionCookie> cookiesOf(Request request) {
+    return listener.usesSasl() ? SessionCookie.of(request) : List.of();
   }
 
   private SessionState state(@Nullable String user) {
@@ -166,26 +180,5 @@ public final class Authentication {
     } catch (IllegalArgumentException notBase64) {
       throw malformed;
     }
-  }
-
-  private Optional<String> token(Request request) {
-    return ServerCookieDecoder.LAX
-        .decodeAll(Objects.requireNonNullElse(request.header("Cookie"), ""))
-        .stream()
-        .filter(cookie -> cookie.name().equals(cookieName))
-        .map(Cookie::value)
-        .findFirst();
-  }
-
-  private Response withCookie(Response response, String token, Duration lifetime) {
-    return response.withHeader(
-        "Set-Cookie",
-        cookieName
-            + "="
-            + token
-            + "; Max-Age="
-            + lifetime.toSeconds()
-            + "; Path=/; HttpOnly; SameSite=Strict"
-            + (listener.usesTls() ? "; Secure" : ""));
   }
 }

@@ -1,7 +1,11 @@
 package io.millrace.console.access;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.millrace.concurrent.Clock;
 import io.millrace.server.sasl.ProvenUser;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -43,18 +47,28 @@ final class Sessions {
     byte[] bytes = new byte[32];
     random.nextBytes(bytes);
     String token = HexFormat.of().formatHex(bytes);
-    oldestFirst.put(token, new Session(user, clock.monotonicNanos()));
+    oldestFirst.put(idOf(token), new Session(user, clock.monotonicNanos()));
     return token;
   }
 
-  synchronized Optional<ProvenUser> find(String token) {
-    return Optional.ofNullable(oldestFirst.get(token))
+  /** What nodes call a session among themselves. Nobody can log in with it. */
+  static String idOf(String token) {
+    try {
+      return HexFormat.of()
+          .formatHex(MessageDigest.getInstance("SHA-256").digest(token.getBytes(UTF_8)));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JVM has SHA-256", e);
+    }
+  }
+
+  synchronized Optional<ProvenUser> find(String id) {
+    return Optional.ofNullable(oldestFirst.get(id))
         .filter(session -> clock.monotonicNanos() - session.beganNanos < LIFETIME.toNanos())
         .map(Session::user)
         .filter(user -> user.isValid().getAsBoolean());
   }
 
-  synchronized void end(String token) {
-    oldestFirst.remove(token);
+  synchronized void end(String id) {
+    oldestFirst.remove(id);
   }
 }

@@ -30,13 +30,11 @@ public final class SiteRules {
   }
 
   public void check(Request request) {
-    String authority = Objects.requireNonNullElse(request.header("Host"), "localhost");
-    checkHost(authority.replaceFirst(":\\d{1,5}$", ""));
+    checkHost(request);
     boolean reads = request.method().equals("GET");
     boolean followsLink = reads && "navigate".equals(request.header("Sec-Fetch-Mode"));
-    if (!followsLink && !isOwnOrigin(request, authority)) {
-      throw new HttpException(
-          403, "Requests from other sites are refused. A proxy must pass on the Host header.");
+    if (!followsLink) {
+      checkOrigin(request);
     }
     // A form cannot send this type, and a script of another site would have to ask first.
     String type =
@@ -49,7 +47,17 @@ public final class SiteRules {
     }
   }
 
-  private void checkHost(String host) {
+  /** Refuses a site that has pointed its own name at this node, or at a proxy in front of it. */
+  public void checkHost(Request request) {
+    checkName(authorityOf(request));
+  }
+
+  private static String authorityOf(Request request) {
+    return Objects.requireNonNullElse(request.header("Host"), "localhost");
+  }
+
+  private void checkName(String authority) {
+    String host = authority.replaceFirst(":\\d{1,5}$", "");
     if (!anyHost
         && !hosts.contains(host)
         && !NetUtil.isValidIpV4Address(host)
@@ -73,14 +81,33 @@ public final class SiteRules {
   /**
    * Browsers send Sec-Fetch-Site only over TLS and to localhost. Other clients send neither header.
    */
-  private static boolean isOwnOrigin(Request request, String authority) {
+  private void checkOrigin(Request request) {
     String site = request.header("Sec-Fetch-Site");
     if (site != null) {
-      return site.equals("same-origin") || site.equals("none");
+      if (!site.equals("same-origin") && !site.equals("none")) {
+        throw new HttpException(
+            403,
+            "Requests from other sites are refused, and the browser says that this one is "
+                + site
+                + ".");
+      }
+      return;
     }
     String origin = request.header("Origin");
-    return origin == null
+    String authority = authorityOf(request);
+    if (origin == null
         || origin.equalsIgnoreCase("https://" + authority)
-        || (!request.remote().usesTls() && origin.equalsIgnoreCase("http://" + authority));
+        || (!request.remote().usesTls() && origin.equalsIgnoreCase("http://" + authority))) {
+      return;
+    }
+    // A proxy may have changed Host. Only our own pages can add this header, because the
+    // browser would first ask on behalf of another site, and that request is refused here.
+    if (!"millrace-console".equals(request.header("X-Requested-With"))) {
+      throw new HttpException(
+          403,
+          "Requests from other sites are refused: Origin is '%s', but Host is '%s'. A proxy must pass on Host with its port; in nginx: proxy_set_header Host $http_host;"
+              .formatted(origin, authority));
+    }
+    checkName(origin.replaceFirst("^https?://", ""));
   }
 }

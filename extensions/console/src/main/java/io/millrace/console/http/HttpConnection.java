@@ -223,6 +223,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()));
     DEFAULT_HEADERS.forEach(start.headers()::set);
     response.headers().forEach(start.headers()::set);
+    start.headers().add("Set-Cookie", response.cookies());
     if (response.status() != 304) {
       HttpUtil.setContentLength(start, bytes);
     }

@@ -3,10 +3,15 @@ package io.millrace.console.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** A complete answer. */
-public record Response(int status, Map<String, String> headers, byte[] body) {
+public record Response(int status, Map<String, String> headers, byte[] body, List<String> cookies) {
+  public Response(int status, Map<String, String> headers, byte[] body) {
+    this(status, headers, body, List.of());
+  }
+
   public static Response json(int status, Object value) {
     return bytes(status, "application/json", Json.write(value));
   }
@@ -26,7 +31,12 @@ public record Response(int status, Map<String, String> headers, byte[] body) {
   public Response withHeader(String name, String value) {
     Map<String, String> more = new HashMap<>(headers);
     more.put(name, value);
-    return new Response(status, more, body);
+    return new Response(status, more, body, cookies);
+  }
+
+  /** Each value becomes a Set-Cookie header. */
+  public Response withCookies(List<String> values) {
+    return new Response(status, headers, body, values);
   }
 
   /** Makes a browser save the body instead of showing it. The name may come from a user. */

@@ -23,6 +23,11 @@ public record Route(String method, String pattern, Kind kind, Handler handler) {
     API
   }
 
+  /** Whether it serves a file that is the same in every cluster. */
+  public boolean isFile() {
+    return handler instanceof StaticFile;
+  }
+
   public boolean needsLogin() {
     return kind == Kind.API || kind == Kind.SCRAPE;
   }

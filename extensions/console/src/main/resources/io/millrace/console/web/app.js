@@ -119,4 +119,5 @@ addEventListener("keydown", (event) => {
     search.focus();
   }
 });
+document.getElementById("starting")?.remove();
 loadSession();

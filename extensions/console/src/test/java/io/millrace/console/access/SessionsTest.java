@@ -14,7 +14,7 @@ class SessionsTest {
   private final Sessions sessions = new Sessions(clock);
 
   private String logIn(String user) {
-    return sessions.begin(new ProvenUser(Principal.user(user), 1, () -> true));
+    return Sessions.idOf(sessions.begin(new ProvenUser(Principal.user(user), 1, () -> true)));
   }
 
   @Test

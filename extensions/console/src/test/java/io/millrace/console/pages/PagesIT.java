@@ -11,11 +11,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** What a user does in the console, in Chromium against three nodes. */
+@Tag("thorough")
 class PagesIT extends SamplePages {
   private static final String MARKUP = "<b id=markup>a/b</b>?#%";
 

@@ -15,9 +15,11 @@ import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.kstream.Named;
 import org.apache.kafka.streams.state.BuiltInDslStoreSuppliers;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The pages and the API for Kafka Streams applications and connectors. */
+@Tag("thorough")
 class StreamsPagesIT extends SamplePages {
   @BeforeAll
   void createOrders() {

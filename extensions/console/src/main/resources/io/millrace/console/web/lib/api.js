@@ -52,7 +52,8 @@ export async function send(method, route, body, signal) {
       "A name that is empty, “.” or “..” cannot be part of a URL. Use the millrace command for it.",
     );
   }
-  const headers = body && { "Content-Type": "application/json" };
+  // The first header tells the node that this is its own page, whatever a proxy does to Host.
+  const headers = { "X-Requested-With": "millrace-console", ...(body && { "Content-Type": "application/json" }) };
   const response = await fetch(`api/v1${route}`, { method, headers, body: JSON.stringify(body), signal }).catch(() => {
     throw new Error("This node does not answer. Check that it runs, or open the console of another node.");
   });
@@ -65,5 +66,8 @@ export async function send(method, route, body, signal) {
   const failure = await response.json().catch(() => ({}));
   // The explanation follows the name of the call and the error code.
   const explanation = failure.message?.split(`${failure.error}: `).at(-1);
-  throw new ApiError(response.status, explanation ?? `The request failed with HTTP status ${response.status}.`);
+  throw new ApiError(
+    response.status,
+    explanation ?? `A proxy in front of the node answered with HTTP status ${response.status}.`,
+  );
 }

@@ -5,6 +5,9 @@ import { input, valuesOf } from "../ui/forms.js";
 import { button, heading, notice } from "../ui/parts.js";
 import { html } from "../vendor/lit-html.js";
 
+const SESSION_LOST =
+  "The login was right, but the next request had no session. Allow cookies, and use HTTPS if the nodes do. Behind a load balancer, all nodes must be newer than 1.0.0.";
+
 /**
  * @param {View} view
  * @param {Api["Session"]} session
@@ -19,6 +22,9 @@ export function loginPage(view, session, onLogin) {
     event.preventDefault();
     try {
       await send("POST", "/session", valuesOf(event.currentTarget));
+      /** @type {Api["Session"]} */
+      const { user } = await send("GET", "/session");
+      if (!user) throw new Error(SESSION_LOST);
       onLogin();
     } catch (error) {
       failure = asError(error).message;
