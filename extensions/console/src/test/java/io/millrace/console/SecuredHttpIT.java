@@ -27,7 +27,9 @@ import io.millrace.protocol.acl.ResourcePattern;
 import io.millrace.protocol.acl.ResourceType;
 import io.millrace.protocol.tls.TestAuthority;
 import io.millrace.protocol.tls.TlsKeys;
+import io.millrace.server.network.ConsoleRequests;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -327,5 +329,49 @@ class SecuredHttpIT {
     assertThat(nodes.http(1).get("/health/ready").status()).isEqualTo(200);
     assertThat(nodes.http(1).as("admin", ADMIN_PASSWORD).get("/metrics").body())
         .contains("Use https://");
+  }
+
+  @Test
+  void lookupsForAPage_areNotTheUsersRefusals() {
+    RawHttp watcher = sessionOf("watcher");
+    var acls = nodes.context(1).broker().orElseThrow().acls();
+    long before = acls.refusals();
+
+    // Describe on the cluster lists all groups, but describes none of them.
+    for (ResourceType type :
+        List.of(ResourceType.CLUSTER, ResourceType.GROUP, ResourceType.TOPIC)) {
+      assertThat(watcher.get("/api/v1/groups").json().findValuesAsText("lag")).doesNotContain("0");
+      mayDescribe("watcher", type);
+      assertThat(LISTS)
+          .allMatch(list -> watcher.get(list.replace("GET ", "/api/v1")).status() == 200);
+    }
+
+    assertThat(watcher.get("/api/v1/groups/" + GROUP).json().path("lagMs").asLong()).isPositive();
+    assertThat(acls.refusals()).isEqualTo(before);
+    assertThat(watcher.get("/api/v1/topics/" + TOPIC + "/configs").status()).isEqualTo(403);
+    assertThat(acls.refusals()).isEqualTo(before + 1);
+  }
+
+  @Test
+  void clientWithTheIdOfLookups_isStillAudited() {
+    admin.setPassword("namesake", PASSWORD).join();
+    var acls = nodes.context(1).broker().orElseThrow().acls();
+    long before = acls.refusals();
+
+    try (Admin client =
+        Admin.builder()
+            .properties(
+                Map.of(
+                    TlsKeys.AUTHORITIES,
+                    AUTHORITY.root().certificatePem(),
+                    "bootstrap.servers",
+                    nodes.address(1)))
+            .clientId(ConsoleRequests.LOOKUP_CLIENT_ID)
+            .login("namesake", PASSWORD)
+            .build()) {
+      assertThat(client.describeTopic(TOPIC)).failsWithin(Duration.ofMinutes(1));
+    }
+
+    assertThat(acls.refusals()).isGreaterThan(before);
   }
 }

@@ -32,7 +32,14 @@ public final class AccessControl {
 
   /** The results for the same client and API are equal. */
   public Permissions permissions(Identity who, ApiKey api) {
-    return authorizer.isSuperUser(who) ? Permissions.all() : new OfClient(this, who, api);
+    return authorizer.isSuperUser(who) ? Permissions.all() : new OfClient(this, who, api, true);
+  }
+
+  /**
+   * The same permissions for a request that the user did not make, so refusals are not recorded.
+   */
+  public Permissions unaudited(Identity who, ApiKey api) {
+    return authorizer.isSuperUser(who) ? Permissions.all() : new OfClient(this, who, api, false);
   }
 
   /**
@@ -54,17 +61,24 @@ public final class AccessControl {
   }
 
   private Result refuse(Identity who, ApiKey api, AclOperation operation, Resource resource) {
-    String name = resource.toString();
-    String shown =
-        name.length() > MAX_SHOWN_LENGTH ? name.substring(0, MAX_SHOWN_LENGTH) + "..." : name;
     refusals.increment();
-    audit.refused(who, api.apiName(), operation.title(), shown);
-    return Result.of(
-        resource.type().error(),
-        who.principal() + " has no " + operation.title() + " permission on " + shown);
+    audit.refused(who, api.apiName(), operation.title(), shown(resource));
+    return refusal(who, operation, resource);
   }
 
-  private record OfClient(AccessControl control, Identity who, ApiKey api) implements Permissions {
+  private static Result refusal(Identity who, AclOperation operation, Resource resource) {
+    return Result.of(
+        resource.type().error(),
+        who.principal() + " has no " + operation.title() + " permission on " + shown(resource));
+  }
+
+  private static String shown(Resource resource) {
+    String name = resource.toString();
+    return name.length() > MAX_SHOWN_LENGTH ? name.substring(0, MAX_SHOWN_LENGTH) + "..." : name;
+  }
+
+  private record OfClient(AccessControl control, Identity who, ApiKey api, boolean audited)
+      implements Permissions {
     @Override
     public boolean allows(AclOperation operation, Resource resource) {
       return control.authorizer.decide(control.acls.get(), who, operation, resource).allowed();
@@ -77,7 +91,12 @@ public final class AccessControl {
 
     @Override
     public @Nullable Result check(AclOperation operation, Resource resource) {
-      return allows(operation, resource) ? null : control.refuse(who, api, operation, resource);
+      if (allows(operation, resource)) {
+        return null;
+      }
+      return audited
+          ? control.refuse(who, api, operation, resource)
+          : refusal(who, operation, resource);
     }
   }
 }

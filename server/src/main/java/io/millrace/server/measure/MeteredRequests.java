@@ -14,6 +14,7 @@ import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.RecordBatch;
 import io.millrace.server.acl.Permissions;
 import io.millrace.server.metrics.ServerMetrics;
+import io.millrace.server.network.ConsoleRequests;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import io.millrace.server.network.RequestProcessor;
@@ -64,12 +65,13 @@ public final class MeteredRequests implements RequestProcessor {
     boolean byReplica =
         request instanceof FetchRequest fetch
             && (fetch.replicaId() >= 0 || fetch.replicaState().replicaId() >= 0);
+    boolean byConsumer = !byReplica && !ConsoleRequests.isFromConsole(context);
     return next.process(context, request)
-        .thenApply(reply -> count(context, reply, answered(reply.message(), byReplica)));
+        .thenApply(reply -> count(context, reply, answered(reply.message(), byConsumer)));
   }
 
   private Reply count(RequestContext context, Reply reply, short error) {
-    if (error != 0) {
+    if (error != 0 && !ConsoleRequests.isLookup(context)) {
       metrics.api(context.apiKey()).failed(ErrorCode.forCode(error));
     }
     return reply;
@@ -134,13 +136,13 @@ public final class MeteredRequests implements RequestProcessor {
   }
 
   /** Returns the first error. */
-  private short answered(@Nullable ResponseMessage message, boolean byReplica) {
+  private short answered(@Nullable ResponseMessage message, boolean byConsumer) {
     if (message instanceof FetchResponse fetch) {
       short first = fetch.errorCode();
       for (var topic : fetch.responses()) {
         for (var partition : topic.partitions()) {
           first = first == 0 ? partition.errorCode() : first;
-          topics.consumed(topic.topic(), topic.topicId(), byReplica ? null : partition.records());
+          topics.consumed(topic.topic(), topic.topicId(), byConsumer ? partition.records() : null);
         }
       }
       return first;

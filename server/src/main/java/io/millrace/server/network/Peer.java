@@ -110,6 +110,10 @@ public final class Peer {
     isDelegated = true;
   }
 
+  boolean isDelegated() {
+    return isDelegated;
+  }
+
   public ClientSoftware software() {
     return software;
   }

@@ -14,6 +14,7 @@ import io.millrace.metadata.image.MetadataImage;
 import io.millrace.server.acl.Permissions;
 import io.millrace.server.health.Visibility;
 import io.millrace.server.identity.Identity;
+import io.millrace.server.network.ConsoleRequests;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ final class UserClient implements Caller {
   private final ClusterAccess cluster;
   private final Identity user;
   private @Nullable Admin admin;
+  private @Nullable Admin lookups;
   private @Nullable Producer<byte[], byte[]> producer;
 
   UserClient(ClusterAccess cluster, Identity user) {
@@ -42,19 +44,34 @@ final class UserClient implements Caller {
   @Override
   public synchronized Admin admin() {
     if (admin == null) {
-      UserLinks links = links();
-      ClientConfig config = config(links).client();
-      ClientRuntime runtime = ClientRuntime.start(config, links, false);
-      runtime.cluster().limitDecompression(MAX_DECOMPRESSED_BYTES);
-      admin = ClusterAdmin.start(config, runtime);
+      admin = startAdmin(ConsoleRequests.CLIENT_ID);
     }
     return admin;
   }
 
   @Override
+  public synchronized Admin lookups() {
+    if (permissions().equals(Permissions.all())) {
+      return admin();
+    }
+    if (lookups == null) {
+      lookups = startAdmin(ConsoleRequests.LOOKUP_CLIENT_ID);
+    }
+    return lookups;
+  }
+
+  private Admin startAdmin(String clientId) {
+    UserLinks links = links(clientId);
+    ClientConfig config = config(links).client();
+    ClientRuntime runtime = ClientRuntime.start(config, links, false);
+    runtime.cluster().limitDecompression(MAX_DECOMPRESSED_BYTES);
+    return ClusterAdmin.start(config, runtime);
+  }
+
+  @Override
   public synchronized Producer<byte[], byte[]> producer() {
     if (producer == null) {
-      UserLinks links = links();
+      UserLinks links = links(ConsoleRequests.CLIENT_ID);
       ProducerConfig config = config(links);
       producer =
           BatchingProducer.start(
@@ -66,14 +83,15 @@ final class UserClient implements Caller {
     return producer;
   }
 
-  private UserLinks links() {
-    return new UserLinks(cluster.dialer(), user, cluster.enforcesAcls() || !user.isAnonymous());
+  private UserLinks links(String clientId) {
+    return new UserLinks(
+        cluster.dialer(), user, cluster.enforcesAcls() || !user.isAnonymous(), clientId);
   }
 
   private static ProducerConfig config(UserLinks links) {
     return Producer.builder()
         .bootstrapServers(links.bootstrapServers())
-        .clientId(UserLinks.CLIENT_ID)
+        .clientId(links.clientId())
         .requestTimeout(REQUEST_TIMEOUT)
         .apiTimeout(TIMEOUT)
         .deliveryTimeout(TIMEOUT)
@@ -104,6 +122,9 @@ final class UserClient implements Caller {
     }
     if (admin != null) {
       admin.close(Duration.ZERO);
+    }
+    if (lookups != null) {
+      lookups.close(Duration.ZERO);
     }
   }
 }

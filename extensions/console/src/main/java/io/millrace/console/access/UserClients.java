@@ -14,7 +14,7 @@ import java.util.function.Function;
 /** Keeps the clients of recent users, and closes the others. Any thread. */
 public final class UserClients implements AutoCloseable {
   /**
-   * Each has up to two threads and a few connections to every broker. Clients in use are kept
+   * Each has up to three threads and a few connections to every broker. Clients in use are kept
    * beyond this.
    */
   private static final int MAX_KEPT = 16;

@@ -23,11 +23,10 @@ import java.util.concurrent.CompletionException;
  *
  * @param required whether a broker that refuses this must not be used
  */
-record UserLinks(BrokerDialer brokers, Identity user, boolean required) implements BrokerLinks {
-  static final String CLIENT_ID = "millrace-console";
+record UserLinks(BrokerDialer brokers, Identity user, boolean required, String clientId)
+    implements BrokerLinks {
+
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
-  private static final ConnectionConfig CONFIG =
-      ConnectionConfig.withClientId(CLIENT_ID).withConnectTimeout(TIMEOUT).withMaxInFlight(1024);
 
   /** This broker, or all brokers for a node that is none. */
   String[] bootstrapServers() {
@@ -49,9 +48,11 @@ record UserLinks(BrokerDialer brokers, Identity user, boolean required) implemen
 
   @Override
   public CompletableFuture<BrokerLink> connect(String host, int port) {
+    var config =
+        ConnectionConfig.withClientId(clientId).withConnectTimeout(TIMEOUT).withMaxInFlight(1024);
     for (var broker : addresses().entrySet()) {
       if (broker.getValue().equals(host + ":" + port)) {
-        return brokers.connect(broker.getKey(), CONFIG).thenCompose(this::delegate);
+        return brokers.connect(broker.getKey(), config).thenCompose(this::delegate);
       }
     }
     return CompletableFuture.failedFuture(

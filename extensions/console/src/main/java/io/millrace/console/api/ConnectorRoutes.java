@@ -31,6 +31,13 @@ final class ConnectorRoutes {
     List<Connector> all = new ArrayList<>();
     List<String> warnings = new ArrayList<>();
     for (String group : connectors.groups(request.caller())) {
+      if (!connectors.mayList(request.caller(), group)) {
+        warnings.add(
+            "The connectors of "
+                + group
+                + " are missing: you have no Read permission on its status topic.");
+        continue;
+      }
       try {
         all.addAll(connectors.of(request.caller(), group));
       } catch (HttpException | MillraceException | CompletionException e) {

@@ -68,7 +68,7 @@ final class GroupRoutes {
   }
 
   private static Page<Group> list(Request request) {
-    Admin admin = request.caller().admin();
+    Admin admin = request.caller().lookups();
     GroupListings all = admin.listGroups().join();
     Page<GroupListing> page =
         Page.search(
@@ -103,7 +103,7 @@ final class GroupRoutes {
             group.state(),
             group.protocolType(),
             group.coordinator().id());
-    return summary(listing, group, lag(request.caller().admin(), group));
+    return summary(listing, group, lag(request.caller().lookups(), group));
   }
 
   private static Group summary(

@@ -55,7 +55,7 @@ final class OffsetRoutes {
   }
 
   private static Page<Position> list(Request request) {
-    return Page.of(request, GroupRoutes.lag(request.caller().admin(), GroupRoutes.named(request)))
+    return Page.of(request, GroupRoutes.lag(request.caller().lookups(), GroupRoutes.named(request)))
         .map(OffsetRoutes::position);
   }
 

@@ -22,6 +22,7 @@ import io.millrace.console.records.RecordView;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.protocol.acl.AclOperation;
 import io.millrace.protocol.acl.Resource;
+import io.millrace.server.acl.Permissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +53,12 @@ final class QueueRoutes {
       @Nullable Long receivers,
       List<String> problems) {}
 
-  record Details(Queue queue, List<Depth> partitions, @Nullable String deadLetterTopic) {}
+  record Details(
+      Queue queue,
+      List<Depth> partitions,
+      @Nullable String deadLetterTopic,
+      boolean mayReadMessages,
+      boolean mayReadDeadLetters) {}
 
   record Depth(int partition, long depth) {}
 
@@ -82,7 +88,7 @@ final class QueueRoutes {
 
   /** Pages count groups, because finding the topics of a group takes a request. */
   private static Page<Queue> list(Request request) {
-    Admin admin = request.caller().admin();
+    Admin admin = request.caller().lookups();
     GroupListings all = admin.listGroups(Set.of(), Set.of(GroupType.SHARE)).join();
     Page<String> page =
         Page.search(request, all.groups().stream().map(GroupListing::groupId), id -> id);
@@ -114,15 +120,17 @@ final class QueueRoutes {
       throw new HttpException(
           404, "group '" + report.group() + "' has no queue on topic '" + report.topic() + "'");
     }
-    boolean seesConfigs =
-        request
-            .caller()
-            .permissions()
-            .allows(AclOperation.DESCRIBE_CONFIGS, Resource.group(report.group()));
+    Permissions permissions = request.caller().permissions();
+    String letters =
+        permissions.allows(AclOperation.DESCRIBE_CONFIGS, Resource.group(report.group()))
+            ? DeadLetters.topicOf(admin, report.group()).join().orElse(null)
+            : null;
     return new Details(
         summary(report, group),
         report.partitions().stream().map(one -> new Depth(one.partition(), one.depth())).toList(),
-        seesConfigs ? DeadLetters.topicOf(admin, report.group()).join().orElse(null) : null);
+        letters,
+        permissions.allows(AclOperation.READ, Resource.topic(report.topic())),
+        letters != null && permissions.allows(AclOperation.READ, Resource.topic(letters)));
   }
 
   private static Queue summary(QueueReport report, @Nullable GroupDescription group) {

@@ -22,7 +22,7 @@ final class StreamsRoutes {
   }
 
   private static Page<StreamsReport.Summary> list(Request request) {
-    Admin admin = request.caller().admin();
+    Admin admin = request.caller().lookups();
     var all = StreamsApplication.list(admin).join();
     var page = Page.search(request, all.applications().stream(), StreamsApplication::id);
     return page.withItems(reports(admin, page.items()))
@@ -35,7 +35,7 @@ final class StreamsRoutes {
   private static StreamsReport describe(Request request) {
     Admin admin = request.caller().admin();
     var application = StreamsApplication.read(admin, request.path("application")).join();
-    return reports(admin, List.of(application)).get(0);
+    return reports(request.caller().lookups(), List.of(application)).get(0);
   }
 
   private static Topology topology(Request request) {

@@ -35,7 +35,7 @@ final class TransactionRoutes {
   }
 
   private static Page<Transaction> list(Request request) {
-    Admin admin = request.caller().admin();
+    Admin admin = request.caller().lookups();
     TransactionListings all = admin.listTransactions().join();
     Page<String> page =
         Page.search(

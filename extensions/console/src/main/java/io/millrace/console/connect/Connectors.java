@@ -54,6 +54,10 @@ public final class Connectors {
         : null;
   }
 
+  public boolean mayList(Caller caller, String group) {
+    return caller.permissions().allows(AclOperation.READ, Resource.topic(group + STATUS));
+  }
+
   public List<Connector> of(Caller caller, String group) {
     var statuses = read(caller, group + STATUS, ConnectorRecords::status);
     return ConnectorRecords.connectors(group, hasWorkers(caller, group), statuses);
@@ -67,7 +71,7 @@ public final class Connectors {
 
   private static boolean hasWorkers(Caller caller, String group) {
     try {
-      return !caller.admin().describeGroup(group).join().members().isEmpty();
+      return !caller.lookups().describeGroup(group).join().members().isEmpty();
     } catch (CompletionException e) {
       if (e.getCause() instanceof MillraceException refusal
           && refusal.error() == ErrorCode.GROUP_ID_NOT_FOUND) {

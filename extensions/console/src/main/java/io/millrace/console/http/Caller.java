@@ -17,6 +17,14 @@ public interface Caller {
   /** A client with the user's permissions and quotas. It is shared: do not close it. */
   Admin admin();
 
+  /**
+   * Like {@link #admin}, for details that the user did not ask for by name. Its refusals are not in
+   * the audit log.
+   */
+  default Admin lookups() {
+    return admin();
+  }
+
   /** Like {@link #admin}. It does not create topics. */
   Producer<byte[], byte[]> producer();
 

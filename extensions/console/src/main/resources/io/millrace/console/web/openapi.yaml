@@ -1269,8 +1269,10 @@ components:
         problems: { type: array, items: { type: string } }
     QueueDetails:
       type: object
-      required: [queue, partitions, deadLetterTopic]
+      required: [queue, partitions, deadLetterTopic, mayReadMessages, mayReadDeadLetters]
       properties:
+        mayReadMessages: { type: boolean }
+        mayReadDeadLetters: { type: boolean }
         queue: { $ref: "#/components/schemas/Queue" }
         partitions: { type: array, items: { $ref: "#/components/schemas/QueuePartition" } }
         deadLetterTopic: { type: [string, "null"], description: Needs DescribeConfigs on the group }

@@ -11,6 +11,7 @@ import io.millrace.protocol.message.ResponseMessage;
 import io.millrace.server.acl.AccessControl;
 import io.millrace.server.acl.Permissions;
 import io.millrace.server.handler.Route;
+import io.millrace.server.network.ConsoleRequests;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import java.util.HashMap;
@@ -83,9 +84,12 @@ public final class Guards {
   }
 
   Permissions permissionsOf(RequestContext context) {
-    return aclsEnabled
-        ? control.permissions(context.identity(), context.apiKey())
-        : Permissions.all();
+    if (!aclsEnabled) {
+      return Permissions.all();
+    }
+    return ConsoleRequests.isLookup(context)
+        ? control.unaudited(context.identity(), context.apiKey())
+        : control.permissions(context.identity(), context.apiKey());
   }
 
   private <Q extends RequestMessage> Route<Q> protectPrivate(Route<Q> route) {

@@ -1,4 +1,4 @@
-import { asError } from "./api.js";
+import { ApiError, asError } from "./api.js";
 import { withQuery } from "./urls.js";
 
 const REFRESH_MS = 5000;
@@ -55,7 +55,9 @@ export class View {
       );
       if (!signal.aborted) {
         Object.assign(resource, result);
-        setTimeout(() => signal.aborted || document.hidden || run(), result.error ? REFRESH_MS : pause);
+        // Each further attempt would be another refusal in the audit log.
+        const refused = result.error instanceof ApiError && result.error.status === 403;
+        if (!refused) setTimeout(() => signal.aborted || document.hidden || run(), result.error ? REFRESH_MS : pause);
         this.redraw();
       }
     };

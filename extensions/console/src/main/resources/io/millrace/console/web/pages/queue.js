@@ -16,13 +16,19 @@ export function queuePage(view, group, topic) {
   const route = path`/queues/${group}/${topic}`;
   /** @type {Resource<Api["QueueDetails"]>} */
   const details = view.poll((signal) => get(route, signal));
-  /** @type {Resource<Api["Message"][]>} */
-  const messages = view.poll((signal) => get(`${route}/messages`, signal, view.query));
+  /** @type {Resource<Api["Message"][]> | undefined} */
+  let messages;
   /** @type {Resource<Api["Records"]> | undefined} */
   let letters;
 
+  function oldestMessages() {
+    messages ??= view.poll((signal) => get(`${route}/messages`, signal, view.query));
+    return loaded(messages, (all) => messageTable(view, topic, all));
+  }
+
   /** @param {string} source */
   function deadLetters(source) {
+    if (!details.data?.mayReadDeadLetters) return card("Dead letters", needsRead(source));
     letters ??= view.poll((signal) =>
       get(path`/topics/${details.data?.deadLetterTopic ?? source}/records`, signal, { limit: 10, maxBytes: 1024 }),
     );
@@ -45,7 +51,7 @@ export function queuePage(view, group, topic) {
       about: html`Group ${group} on topic ${topicLink(topic)}`,
       actions: details.data && actions,
     }),
-    loaded(details, ({ queue, partitions, deadLetterTopic }) => [
+    loaded(details, ({ queue, partitions, deadLetterTopic, mayReadMessages }) => [
       queue.problems.map((problem) => notice("bad", "The queue is stalled", sentence(problem))),
       stats({
         Depth: count(queue.depth),
@@ -55,14 +61,15 @@ export function queuePage(view, group, topic) {
         "Blocked by key": count(queue.blocked),
         Receivers: count(queue.receivers),
       }),
-      card(
-        "Oldest messages",
-        loaded(messages, (all) => messageTable(view, topic, all)),
-        partitionChoice(view, partitions),
-      ),
+      card("Oldest messages", mayReadMessages ? oldestMessages() : needsRead(topic), partitionChoice(view, partitions)),
       deadLetterTopic ? deadLetters(deadLetterTopic) : card("Dead letters", NO_DEAD_LETTER_TOPIC),
     ]),
   ];
+}
+
+/** @param {string} topic */
+function needsRead(topic) {
+  return empty("access", "Permission needed", `You have no Read permission on topic ${topic}.`);
 }
 
 const NO_DEAD_LETTER_TOPIC = empty(
