@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
@@ -41,7 +43,7 @@ public record StreamsApplication(
    */
   public record Listing(List<StreamsApplication> applications, boolean isComplete) {}
 
-  private record Names(GroupListings listings, List<String> groups, List<String> topics) {
+  private record Names(GroupListings listings, SortedSet<String> groups, SortedSet<String> topics) {
     static CompletableFuture<Names> read(Admin admin) {
       return admin
           .listGroups()
@@ -50,8 +52,8 @@ public record StreamsApplication(
               (groups, topics) ->
                   new Names(
                       groups,
-                      groups.groups().stream().map(GroupListing::groupId).toList(),
-                      topics.stream().map(TopicListing::name).toList()));
+                      new TreeSet<>(groups.groups().stream().map(GroupListing::groupId).toList()),
+                      new TreeSet<>(topics.stream().map(TopicListing::name).toList())));
     }
   }
 
@@ -132,10 +134,14 @@ public record StreamsApplication(
     Set<String> read = new HashSet<>();
     committed.keySet().forEach(partition -> read.add(partition.topic()));
     description.group().members().forEach(member -> read.addAll(member.topics()));
+    // Comparing each application with every name would take quadratic time.
+    String afterId = id + Character.MAX_VALUE;
+    Set<String> topics = new HashSet<>(names.topics().subSet(id, afterId));
+    read.stream().filter(names.topics()::contains).forEach(topics::add);
     return new StreamsApplication(
         description,
         committed,
-        StreamsTopics.ofNames(id, read, names.topics(), names.groups()),
+        StreamsTopics.ofNames(id, read, topics, names.groups().subSet(id, afterId)),
         names.listings().isComplete());
   }
 }

@@ -247,6 +247,9 @@ class SecuredHttpIT {
         .credentials()
         .of("admin")
         .forEach(keys -> secrets.addAll(List.of(keys.storedKey(), keys.serverKey())));
+    assertThat(root.get("/api/v1/nodes/1/configs").body())
+        .contains("ssl.keystore")
+        .doesNotContain(secrets);
 
     assertThat(Routes.table())
         .filteredOn(

@@ -11,6 +11,7 @@ public final class ApiRoutes {
     ClusterRoutes.addTo(router);
     TopicRoutes.addTo(router);
     TopicConfigRoutes.addTo(router);
+    BrokerConfigRoutes.addTo(router);
     RecordRoutes.addTo(router);
     SearchRoutes.addTo(router);
     GroupRoutes.addTo(router);

@@ -70,13 +70,24 @@ final class GroupRoutes {
   private static Page<Group> list(Request request) {
     Admin admin = request.caller().lookups();
     GroupListings all = admin.listGroups().join();
-    Page<GroupListing> page =
-        Page.search(
+    List<GroupListing> shown =
+        Page.matching(
             request,
             all.groups().stream().filter(group -> group.type() != GroupType.SHARE),
             GroupListing::groupId);
+    return Page.described(request, shown, some -> summarize(admin, some), order(request))
+        .warnIf(!all.isComplete(), INCOMPLETE);
+  }
 
-    List<String> ids = page.map(GroupListing::groupId).items();
+  static SortOrder<Group> order(Request request) {
+    return new SortOrder<Group>(request)
+        .by("members", Group::members)
+        .by("lag", Group::lag)
+        .by("lagMs", Group::lagMs);
+  }
+
+  private static List<Group> summarize(Admin admin, List<GroupListing> groups) {
+    List<String> ids = groups.stream().map(GroupListing::groupId).toList();
     var commits = PartialAnswers.of(admin.committedOffsets(ids));
     Map<String, GroupDescription> described = PartialAnswers.of(admin.describeGroups(ids)).join();
     var committed = commits.join();
@@ -85,13 +96,14 @@ final class GroupRoutes {
             .filter(group -> committed.containsKey(group.groupId()))
             .toList();
     var rows = GroupLag.read(admin, known, committed, Clock.system()::wallMillis).join().rows();
-    return page.map(
+    return groups.stream()
+        .map(
             group ->
                 summary(
                     group,
                     described.get(group.groupId()),
                     rows.getOrDefault(group.groupId(), List.of())))
-        .warnIf(!all.isComplete(), INCOMPLETE);
+        .toList();
   }
 
   private static Group describe(Request request) {
@@ -106,7 +118,7 @@ final class GroupRoutes {
     return summary(listing, group, lag(request.caller().lookups(), group));
   }
 
-  private static Group summary(
+  static Group summary(
       GroupListing group, @Nullable GroupDescription description, List<GroupLag.Row> rows) {
     GroupLag.Total total = GroupLag.Total.of(rows);
     // The sum of only some partitions would look like a group that is catching up.

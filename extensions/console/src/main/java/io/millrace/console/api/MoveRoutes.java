@@ -6,6 +6,7 @@ import io.millrace.client.TopicPartition;
 import io.millrace.client.report.ByteText;
 import io.millrace.client.report.DiskReport;
 import io.millrace.client.report.MoveProgress;
+import io.millrace.client.report.ReplicaSizes;
 import io.millrace.console.http.HttpException;
 import io.millrace.console.http.Request;
 import io.millrace.console.http.Router;
@@ -24,8 +25,8 @@ final class MoveRoutes {
       int partition,
       List<Integer> adding,
       List<Integer> removing,
-      long bytesCopied,
-      long bytesToCopy,
+      @Nullable Long bytesCopied,
+      @Nullable Long bytesToCopy,
       List<String> waitsFor,
       String reason) {}
 
@@ -41,21 +42,37 @@ final class MoveRoutes {
   }
 
   private static Page<Move> list(Request request) {
+    var moving = request.caller().admin().listPartitionReassignments().join();
+    if (moving.isEmpty()) {
+      return Page.of(request, List.of());
+    }
+    ReplicaSizes sizes =
+        ReplicaSizes.read(
+                request.caller().lookups(),
+                moving.keySet().stream().map(TopicPartition::topic).distinct().toList())
+            .join();
     return Page.search(
-            request,
-            MoveProgress.read(request.caller().admin()).join().stream(),
-            one -> one.partition().topic())
-        .map(
-            one ->
-                new Move(
-                    one.partition().topic(),
-                    one.partition().partition(),
-                    one.move().addingReplicas(),
-                    one.move().removingReplicas(),
-                    one.bytesCopied(),
-                    one.bytesToCopy(),
-                    one.waitsFor(),
-                    one.reason()));
+            request, MoveProgress.of(moving, sizes).stream(), one -> one.partition().topic())
+        .map(one -> move(one, sizes.sizes()));
+  }
+
+  private static Move move(MoveProgress one, Map<Integer, Map<TopicPartition, Long>> sizes) {
+    List<Integer> adding = one.move().addingReplicas();
+    boolean hasTotal =
+        sizes.entrySet().stream()
+            .anyMatch(
+                broker ->
+                    !adding.contains(broker.getKey())
+                        && broker.getValue().containsKey(one.partition()));
+    return new Move(
+        one.partition().topic(),
+        one.partition().partition(),
+        adding,
+        one.move().removingReplicas(),
+        sizes.keySet().containsAll(adding) ? one.bytesCopied() : null,
+        hasTotal ? one.bytesToCopy() : null,
+        one.waitsFor(),
+        one.reason());
   }
 
   private static Void start(Request request) {

@@ -55,8 +55,12 @@ final class OffsetRoutes {
   }
 
   private static Page<Position> list(Request request) {
-    return Page.of(request, GroupRoutes.lag(request.caller().lookups(), GroupRoutes.named(request)))
-        .map(OffsetRoutes::position);
+    var order =
+        new SortOrder<GroupLag.Row>(request)
+            .by("lag", GroupLag.Row::lag)
+            .by("lagMs", GroupLag.Row::lagMillis);
+    var rows = GroupRoutes.lag(request.caller().lookups(), GroupRoutes.named(request));
+    return Page.of(request, order.apply(rows)).map(OffsetRoutes::position);
   }
 
   private static Position position(GroupLag.Row row) {

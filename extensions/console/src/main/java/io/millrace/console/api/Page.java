@@ -1,13 +1,15 @@
 package io.millrace.console.api;
 
 import io.millrace.console.http.Request;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * A part of a list. Routes cut the page first, and ask the cluster about its items only.
+ * A part of a list. Routes cut the page first, and ask the cluster about its items only, unless the
+ * order depends on the answers.
  *
  * @param page counts from 1
  * @param warnings why items may be missing
@@ -29,14 +31,37 @@ record Page<T>(List<T> items, int total, int page, int pageSize, List<String> wa
         List.of());
   }
 
-  /** A page of the items whose name contains the parameter {@code search}, ignoring case. */
+  /** A page of the {@link #matching} items. */
   static <T> Page<T> search(Request request, Stream<T> all, Function<T, String> name) {
+    return of(request, matching(request, all, name));
+  }
+
+  /** The items whose name contains the parameter {@code search}, ignoring case. */
+  static <T> List<T> matching(Request request, Stream<T> all, Function<T, String> name) {
     String text = request.query("search").orElse("").toLowerCase(Locale.ROOT);
-    return of(
-        request,
-        all.filter(
-                item -> text.isEmpty() || name.apply(item).toLowerCase(Locale.ROOT).contains(text))
-            .toList());
+    return all.filter(
+            item -> text.isEmpty() || name.apply(item).toLowerCase(Locale.ROOT).contains(text))
+        .toList();
+  }
+
+  /** A page of the rows that {@code describe} gets from the cluster. */
+  static <T, R> Page<R> described(
+      Request request, List<T> all, Function<List<T>, List<R>> describe, SortOrder<R> order) {
+    if (order.isGiven()) {
+      return of(request, order.apply(inBatches(request, all, describe)));
+    }
+    Page<T> page = of(request, all);
+    return page.withItems(describe.apply(page.items()));
+  }
+
+  /** Describes a whole list, but holds no more details in memory than the largest page needs. */
+  static <T, R> List<R> inBatches(
+      Request request, List<T> all, Function<List<T>, List<R>> describe) {
+    List<R> rows = new ArrayList<>();
+    for (int from = 0; from < all.size() && !request.isCancelled(); from += MAX_SIZE) {
+      rows.addAll(describe.apply(all.subList(from, Math.min(all.size(), from + MAX_SIZE))));
+    }
+    return rows;
   }
 
   <R> Page<R> map(Function<T, R> row) {

@@ -28,7 +28,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -86,30 +85,38 @@ final class QueueRoutes {
     router.post(QUEUE + "/redrive", QueueRoutes::redrive);
   }
 
-  /** Pages count groups, because finding the topics of a group takes a request. */
+  /** Unsorted pages count groups, because finding the topics of a group takes a request. */
   private static Page<Queue> list(Request request) {
     Admin admin = request.caller().lookups();
     GroupListings all = admin.listGroups(Set.of(), Set.of(GroupType.SHARE)).join();
-    Page<String> page =
-        Page.search(request, all.groups().stream().map(GroupListing::groupId), id -> id);
-    var groups = PartialAnswers.of(admin.describeGroups(page.items()));
-    Map<String, List<QueueReport>> reports =
-        PartialAnswers.of(
-                page.items().stream()
-                    .collect(Collectors.toMap(id -> id, id -> QueueReport.ofGroup(admin, id))))
-            .join();
-    List<Queue> queues =
-        new TreeMap<>(reports)
-            .values().stream()
-                .flatMap(List::stream)
-                .map(report -> summary(report, groups.join().get(report.group())))
-                .toList();
-    List<String> unread = page.items().stream().filter(id -> !reports.containsKey(id)).toList();
-    return page.withItems(queues)
-        .warnIf(!all.isComplete(), GroupRoutes.INCOMPLETE)
+    List<String> ids =
+        Page.matching(request, all.groups().stream().map(GroupListing::groupId), id -> id);
+    var order =
+        new SortOrder<Queue>(request)
+            .by("depth", Queue::depth)
+            .by("inFlight", Queue::inFlight)
+            .by("oldestAgeMs", Queue::oldestAgeMs);
+    List<String> unread = new ArrayList<>();
+    Page<Queue> page = Page.described(request, ids, some -> queuesOf(admin, some, unread), order);
+    return page.warnIf(!all.isComplete(), GroupRoutes.INCOMPLETE)
         .warnIf(
             !unread.isEmpty(),
             "The queues of these groups could not be read: " + String.join(", ", unread));
+  }
+
+  /** Adds the groups that cannot be read to {@code unread}. */
+  private static List<Queue> queuesOf(Admin admin, List<String> ids, List<String> unread) {
+    var groups = PartialAnswers.of(admin.describeGroups(ids));
+    Map<String, List<QueueReport>> reports =
+        PartialAnswers.of(
+                ids.stream()
+                    .collect(Collectors.toMap(id -> id, id -> QueueReport.ofGroup(admin, id))))
+            .join();
+    ids.stream().filter(id -> !reports.containsKey(id)).forEach(unread::add);
+    return ids.stream()
+        .flatMap(id -> reports.getOrDefault(id, List.of()).stream())
+        .map(report -> summary(report, groups.join().get(report.group())))
+        .toList();
   }
 
   private static Details describe(Request request) {

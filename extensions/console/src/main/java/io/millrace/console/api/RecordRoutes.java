@@ -1,12 +1,14 @@
 package io.millrace.console.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.client.Admin;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.MillraceException;
 import io.millrace.client.ProducerRecord;
 import io.millrace.client.RecordHeader;
 import io.millrace.client.RecordMetadata;
 import io.millrace.client.TopicPartition;
+import io.millrace.client.report.PartitionOffsets;
 import io.millrace.console.http.HttpException;
 import io.millrace.console.http.Request;
 import io.millrace.console.http.Response;
@@ -24,9 +26,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Sends, reads and downloads single records. */
+/** Sends, reads and downloads single records, and deletes all of a topic. */
 final class RecordRoutes {
   private static final String RECORD =
       "/api/v1/topics/{topic}/partitions/{partition}/records/{offset}";
@@ -39,6 +42,8 @@ final class RecordRoutes {
       @Nullable String encoding) {}
 
   record NewHeader(@Nullable String name, @Nullable String value) {}
+
+  record Destination(@Nullable String topic) {}
 
   record Sent(int partition, long offset, long timestamp) {}
 
@@ -68,6 +73,8 @@ final class RecordRoutes {
 
   static void addTo(Router router) {
     router.post("/api/v1/topics/{topic}/records", RecordRoutes::send);
+    router.delete("/api/v1/topics/{topic}/records", RecordRoutes::deleteAll);
+    router.post(RECORD + "/resend", request -> RecordReaders.inTurn(() -> resend(request)));
     router.get(
         RECORD,
         request -> RecordReaders.inTurn(() -> RecordView.of(read(request), maxBytes(request))));
@@ -107,8 +114,63 @@ final class RecordRoutes {
             encoding.decode("the key", body.key()),
             encoding.decode("the value", text),
             headers);
+    return produce(request, record);
+  }
+
+  /** In its own topic, the copy stays in its partition, whichever partitioner chose that. */
+  private static Response resend(Request request) {
+    String source = request.path("topic");
+    String target =
+        VisibleTopics.named(
+                request,
+                Objects.requireNonNullElse(request.body(Destination.class).topic(), source))
+            .name();
+    request.caller().require(AclOperation.WRITE, Resource.topic(target));
+    ConsumerRecord<byte[], byte[]> original = read(request);
+    Integer partition = target.equals(source) ? original.partition() : null;
+    return produce(
+        request,
+        new ProducerRecord<>(
+            target, partition, null, original.key(), original.value(), original.headers()));
+  }
+
+  private static Response produce(Request request, ProducerRecord<byte[], byte[]> record) {
     RecordMetadata sent = request.caller().producer().send(record).join();
     return Response.json(201, new Sent(sent.partition(), sent.offset(), sent.timestamp()));
+  }
+
+  private static Response deleteAll(Request request) {
+    // The filters of a search must not seem to select what is deleted.
+    request.allowOnly();
+    TopicImage topic = VisibleTopics.named(request);
+    request.caller().require(AclOperation.DELETE, Resource.topic(topic.name()));
+    Admin admin = request.caller().admin();
+    var logs =
+        PartitionOffsets.read(admin, VisibleTopics.withLeader(topic, topic.partitions()))
+            .join()
+            .values();
+    if (logs.size() < topic.partitions().size()) {
+      throw new HttpException(
+          503,
+          "nothing was deleted, because a leader of topic '" + topic.name() + "' does not answer");
+    }
+    try {
+      Calls.all(
+          admin.deleteRecords(
+              logs.stream()
+                  .collect(Collectors.toMap(PartitionOffsets::partition, PartitionOffsets::end))));
+      return Response.empty(204);
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof MillraceException refusal
+          && refusal.error() == ErrorCode.POLICY_VIOLATION) {
+        throw new HttpException(
+            409,
+            "topic '"
+                + topic.name()
+                + "' is only compacted; to empty it, set cleanup.policy to compact,delete for the moment");
+      }
+      throw e;
+    }
   }
 
   private static Response download(Request request, String part) {

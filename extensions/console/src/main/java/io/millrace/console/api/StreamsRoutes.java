@@ -24,9 +24,16 @@ final class StreamsRoutes {
   private static Page<StreamsReport.Summary> list(Request request) {
     Admin admin = request.caller().lookups();
     var all = StreamsApplication.list(admin).join();
-    var page = Page.search(request, all.applications().stream(), StreamsApplication::id);
-    return page.withItems(reports(admin, page.items()))
-        .map(StreamsReport::summary)
+    var shown = Page.matching(request, all.applications().stream(), StreamsApplication::id);
+    var order =
+        new SortOrder<StreamsReport.Summary>(request)
+            .by("lag", StreamsReport.Summary::lag)
+            .by("lagMs", StreamsReport.Summary::lagMs);
+    return Page.described(
+            request,
+            shown,
+            some -> reports(admin, some).stream().map(StreamsReport::summary).toList(),
+            order)
         .warnIf(
             !all.isComplete(),
             "Some applications may be missing, because their groups could not be described.");

@@ -5,19 +5,16 @@ import io.millrace.client.BrokerInfo;
 import io.millrace.client.NewTopic;
 import io.millrace.client.PartitionTiers;
 import io.millrace.client.TopicPartition;
-import io.millrace.client.report.DiskReport;
 import io.millrace.client.report.PartitionOffsets;
 import io.millrace.client.report.TierReport;
+import io.millrace.concurrent.Clock;
 import io.millrace.console.http.Request;
 import io.millrace.console.http.Response;
 import io.millrace.console.http.Router;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
-import io.millrace.protocol.acl.AclOperation;
-import io.millrace.protocol.acl.Resource;
 import io.millrace.server.handler.InternalTopics;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,7 +32,9 @@ final class TopicRoutes {
       int replicationFactor,
       int leaderless,
       int underReplicated,
-      @Nullable Long records) {}
+      @Nullable Long records,
+      @Nullable Long bytes,
+      @Nullable Double recordsPerSecond) {}
 
   record Partition(
       int partition,
@@ -62,14 +61,15 @@ final class TopicRoutes {
     UNHEALTHY
   }
 
+  private final TopicRates rates = new TopicRates(Clock.system());
+
   private TopicRoutes() {}
 
   static void addTo(Router router) {
-    router.get("/api/v1/topics", TopicRoutes::list);
+    TopicRoutes routes = new TopicRoutes();
+    router.get("/api/v1/topics", routes::list);
     router.post("/api/v1/topics", TopicRoutes::create);
-    router.get(
-        "/api/v1/topics/{topic}",
-        request -> summarize(request, List.of(VisibleTopics.named(request))).get(0));
+    router.get("/api/v1/topics/{topic}", routes::describe);
     router.patch("/api/v1/topics/{topic}", TopicRoutes::addPartitions);
     router.delete(
         "/api/v1/topics/{topic}",
@@ -77,9 +77,10 @@ final class TopicRoutes {
     router.get("/api/v1/topics/{topic}/partitions", TopicRoutes::partitions);
     router.get("/api/v1/topics/{topic}/tiers", TopicRoutes::tiers);
     router.get("/api/v1/topics/{topic}/brokers", TopicRoutes::brokers);
+    router.get("/api/v1/topics/{topic}/consumers", TopicConsumers::list);
   }
 
-  private static Page<Topic> list(Request request) {
+  private Page<Topic> list(Request request) {
     Predicate<TopicImage> shown =
         switch (Inputs.choiceOr("show", request.query("show").orElse(null), Show.USER)) {
           case USER -> topic -> !InternalTopics.isInternal(topic.name());
@@ -89,27 +90,41 @@ final class TopicRoutes {
                   topic.partitions().stream()
                       .anyMatch(one -> !one.hasLeader() || isUnderReplicated(one));
         };
-    Page<TopicImage> page =
-        Page.search(request, VisibleTopics.all(request).filter(shown), TopicImage::name);
-    return page.withItems(summarize(request, page.items()));
+    var order =
+        new SortOrder<Topic>(request)
+            .by("partitions", Topic::partitions)
+            .by("records", Topic::records)
+            .by("bytes", Topic::bytes)
+            .by("recordsPerSecond", Topic::recordsPerSecond);
+    TopicSizes sizes = TopicSizes.read(request.caller());
+    List<TopicImage> topics =
+        Page.matching(request, VisibleTopics.all(request).filter(shown), TopicImage::name);
+    return Page.described(request, topics, some -> summarize(request, some, sizes), order);
   }
 
-  private static List<Topic> summarize(Request request, List<TopicImage> topics) {
+  private Topic describe(Request request) {
+    return summarize(
+            request, List.of(VisibleTopics.named(request)), TopicSizes.read(request.caller()))
+        .get(0);
+  }
+
+  private List<Topic> summarize(Request request, List<TopicImage> topics, TopicSizes sizes) {
     List<TopicPartition> partitions =
         topics.stream()
             .flatMap(topic -> VisibleTopics.withLeader(topic, topic.partitions()).stream())
             .toList();
     var logs =
-        PartitionOffsets.read(request.caller().admin(), partitions).join().values().stream()
+        PartitionOffsets.read(request.caller().lookups(), partitions).join().values().stream()
             .collect(Collectors.groupingBy(log -> log.partition().topic()));
     return topics.stream()
-        .map(topic -> summary(topic, logs.getOrDefault(topic.name(), List.of())))
+        .map(topic -> summary(topic, logs.getOrDefault(topic.name(), List.of()), sizes))
         .toList();
   }
 
-  private static Topic summary(TopicImage topic, List<PartitionOffsets> logs) {
+  private Topic summary(TopicImage topic, List<PartitionOffsets> logs, TopicSizes sizes) {
     List<PartitionImage> partitions = topic.partitions();
     long records = logs.stream().mapToLong(log -> log.end() - log.start()).sum();
+    boolean known = logs.size() == partitions.size();
     return new Topic(
         topic.name(),
         InternalTopics.isInternal(topic.name()),
@@ -117,7 +132,11 @@ final class TopicRoutes {
         partitions.get(0).replicationFactor(),
         (int) partitions.stream().filter(one -> !one.hasLeader()).count(),
         (int) partitions.stream().filter(TopicRoutes::isUnderReplicated).count(),
-        logs.size() == partitions.size() ? records : null);
+        known ? records : null,
+        sizes.onLeaders(topic),
+        known
+            ? rates.observe(topic.id(), logs.stream().mapToLong(PartitionOffsets::end).sum())
+            : null);
   }
 
   private static boolean isUnderReplicated(PartitionImage partition) {
@@ -175,27 +194,13 @@ final class TopicRoutes {
   }
 
   private static List<Broker> brokers(Request request) {
-    String topic = VisibleTopics.named(request).name();
+    TopicImage topic = VisibleTopics.named(request);
     Admin admin = request.caller().admin();
     List<BrokerInfo> brokers = admin.describeCluster().join().brokers();
-    Map<Integer, Long> bytes = new HashMap<>();
-    // Asking without the permission would fill the audit log while the page is open.
-    if (request.caller().permissions().allows(AclOperation.DESCRIBE, Resource.CLUSTER)) {
-      DiskReport.read(admin, brokers)
-          .join()
-          .sizes()
-          .forEach((id, sizes) -> bytes.put(id, bytesOf(topic, sizes)));
-    }
+    TopicSizes sizes = TopicSizes.read(request.caller());
     return brokers.stream()
-        .map(broker -> new Broker(broker.id(), !broker.fenced(), bytes.get(broker.id())))
+        .map(broker -> new Broker(broker.id(), !broker.fenced(), sizes.on(broker.id(), topic)))
         .sorted(Comparator.comparingInt(Broker::id))
         .toList();
-  }
-
-  private static long bytesOf(String topic, Map<TopicPartition, Long> sizes) {
-    return sizes.entrySet().stream()
-        .filter(size -> size.getKey().topic().equals(topic))
-        .mapToLong(Map.Entry::getValue)
-        .sum();
   }
 }

@@ -32,7 +32,10 @@ final class VisibleTopics {
 
   /** The topic in the request's path. */
   static TopicImage named(Request request) {
-    String name = request.path("topic");
+    return named(request, request.path("topic"));
+  }
+
+  static TopicImage named(Request request, String name) {
     request.caller().require(AclOperation.DESCRIBE, Resource.topic(name));
     TopicImage topic = request.caller().image().topics().topic(name);
     if (topic == null) {

@@ -101,12 +101,25 @@ paths:
       responses:
         "204": { description: Done }
         default: { $ref: "#/components/responses/Failure" }
+  /nodes/{node}/configs:
+    parameters:
+      - { name: node, in: path, required: true, schema: { type: integer } }
+    get:
+      operationId: listBrokerConfigs
+      tags: [Cluster]
+      summary: The configs that a broker runs with
+      responses:
+        "200":
+          description: OK
+          content: { application/json: { schema: { type: array, items: { $ref: "#/components/schemas/BrokerConfig" } } } }
+        default: { $ref: "#/components/responses/Failure" }
   /topics:
     get:
       operationId: listTopics
       tags: [Topics]
       summary: List topics
       parameters:
+        - { name: sort, in: query, schema: { type: string, enum: [partitions, -partitions, records, -records, bytes, -bytes, recordsPerSecond, -recordsPerSecond] } }
         - { name: show, in: query, schema: { type: string, enum: [user, all, unhealthy], default: user } }
         - { $ref: "#/components/parameters/search" }
         - { $ref: "#/components/parameters/page" }
@@ -227,6 +240,30 @@ paths:
           description: OK
           content: { application/json: { schema: { type: array, items: { $ref: "#/components/schemas/Broker" } } } }
         default: { $ref: "#/components/responses/Failure" }
+  /topics/{topic}/consumers:
+    parameters:
+      - { name: topic, in: path, required: true, schema: { type: string } }
+    get:
+      operationId: listConsumers
+      tags: [Topics]
+      summary: "The groups and queues that read a topic, with their lag on it"
+      parameters:
+        - { name: sort, in: query, schema: { type: string, enum: [members, -members, lag, -lag, lagMs, -lagMs] } }
+        - { $ref: "#/components/parameters/page" }
+        - { $ref: "#/components/parameters/pageSize" }
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - type: object
+                    required: [items]
+                    properties:
+                      items: { type: array, items: { $ref: "#/components/schemas/Group" } }
+        default: { $ref: "#/components/responses/Failure" }
   /topics/{topic}/configs:
     parameters:
       - { name: topic, in: path, required: true, schema: { type: string } }
@@ -289,6 +326,13 @@ paths:
           description: Created
           content: { application/json: { schema: { $ref: "#/components/schemas/SentRecord" } } }
         default: { $ref: "#/components/responses/Failure" }
+    delete:
+      operationId: emptyTopic
+      tags: [Records]
+      summary: "Delete all records of a topic; after a failure, some partitions may be empty"
+      responses:
+        "204": { description: Done }
+        default: { $ref: "#/components/responses/Failure" }
   /topics/{topic}/records/search:
     parameters:
       - { name: topic, in: path, required: true, schema: { type: string } }
@@ -349,12 +393,30 @@ paths:
       responses:
         "200": { description: OK, content: { application/octet-stream: {} } }
         default: { $ref: "#/components/responses/Failure" }
+  /topics/{topic}/partitions/{partition}/records/{offset}/resend:
+    parameters:
+      - { name: topic, in: path, required: true, schema: { type: string } }
+      - { name: partition, in: path, required: true, schema: { type: integer } }
+      - { name: offset, in: path, required: true, schema: { type: string, format: int64 } }
+    post:
+      operationId: resendRecord
+      tags: [Records]
+      summary: "Send a copy with a new timestamp, to the same partition or to another topic"
+      requestBody:
+        required: true
+        content: { application/json: { schema: { type: object, properties: { topic: { type: string } } } } }
+      responses:
+        "201":
+          description: Created
+          content: { application/json: { schema: { $ref: "#/components/schemas/SentRecord" } } }
+        default: { $ref: "#/components/responses/Failure" }
   /groups:
     get:
       operationId: listGroups
       tags: [Groups]
       summary: "List groups, except those of queues"
       parameters:
+        - { name: sort, in: query, schema: { type: string, enum: [members, -members, lag, -lag, lagMs, -lagMs] } }
         - { $ref: "#/components/parameters/search" }
         - { $ref: "#/components/parameters/page" }
         - { $ref: "#/components/parameters/pageSize" }
@@ -426,7 +488,10 @@ paths:
       operationId: listOffsets
       tags: [Groups]
       summary: Offsets and lag by partition
-      parameters: [{ $ref: "#/components/parameters/page" }, { $ref: "#/components/parameters/pageSize" }]
+      parameters:
+        - { name: sort, in: query, schema: { type: string, enum: [lag, -lag, lagMs, -lagMs] } }
+        - { $ref: "#/components/parameters/page" }
+        - { $ref: "#/components/parameters/pageSize" }
       responses:
         "200":
           description: OK
@@ -481,6 +546,7 @@ paths:
       tags: [Queues]
       summary: List queues; search and pages apply to their groups
       parameters:
+        - { name: sort, in: query, schema: { type: string, enum: [depth, -depth, inFlight, -inFlight, oldestAgeMs, -oldestAgeMs] } }
         - { $ref: "#/components/parameters/search" }
         - { $ref: "#/components/parameters/page" }
         - { $ref: "#/components/parameters/pageSize" }
@@ -558,6 +624,7 @@ paths:
       tags: [Streams]
       summary: "List Kafka Streams applications"
       parameters:
+        - { name: sort, in: query, schema: { type: string, enum: [lag, -lag, lagMs, -lagMs] } }
         - { $ref: "#/components/parameters/search" }
         - { $ref: "#/components/parameters/page" }
         - { $ref: "#/components/parameters/pageSize" }
@@ -1087,7 +1154,7 @@ components:
         reason: { type: string }
     Topic:
       type: object
-      required: [name, internal, partitions, replicationFactor, leaderless, underReplicated, records]
+      required: [name, internal, partitions, replicationFactor, leaderless, underReplicated, records, bytes, recordsPerSecond]
       properties:
         name: { type: string }
         internal: { type: boolean }
@@ -1099,6 +1166,13 @@ components:
           type: [string, "null"]
           format: int64
           description: "Counts offsets, so it includes transaction markers and compacted records"
+        bytes:
+          type: [string, "null"]
+          format: int64
+          description: "One copy on the leaders' disks, without the object store. Needs Describe on the cluster"
+        recordsPerSecond:
+          type: [number, "null"]
+          description: Measured between requests to this node, so it is null in the first answer
     Partition:
       type: object
       required: [partition, leader, replicas, inSync, adding, startOffset, endOffset]
@@ -1138,6 +1212,15 @@ components:
         value: { type: [string, "null"] }
         overridden: { type: boolean, description: Whether it is set for this topic }
         readOnly: { type: boolean }
+        description: { type: [string, "null"] }
+    BrokerConfig:
+      type: object
+      required: [name, value, source, secret, description]
+      properties:
+        name: { type: string }
+        value: { type: [string, "null"], description: Null for a secret }
+        source: { type: string, enum: [default, static_broker, dynamic_default_broker, dynamic_broker] }
+        secret: { type: boolean }
         description: { type: [string, "null"] }
     Content:
       type: object
@@ -1409,8 +1492,8 @@ components:
         partition: { type: integer }
         adding: { type: array, items: { type: integer } }
         removing: { type: array, items: { type: integer } }
-        bytesCopied: { type: string, format: int64 }
-        bytesToCopy: { type: string, format: int64 }
+        bytesCopied: { type: [string, "null"], format: int64 }
+        bytesToCopy: { type: [string, "null"], format: int64 }
         waitsFor: { type: array, items: { type: string } }
         reason: { type: string }
     User:

@@ -1,8 +1,9 @@
 /** @import { Page, View } from "./lib/view.js" */
 
 import { tasksPage, topologyPage } from "./pages/application.js";
-import { configsPage } from "./pages/configs.js";
+import { brokerConfigsPage, configsPage } from "./pages/configs.js";
 import { connectorPage, connectorsPage } from "./pages/connectors.js";
+import { consumersPage } from "./pages/consumers.js";
 import { groupPage, membersPage } from "./pages/group.js";
 import { groupsPage } from "./pages/groups.js";
 import { historyPage, metadataPage } from "./pages/metadata.js";
@@ -26,9 +27,11 @@ import { empty, heading } from "./ui/parts.js";
  */
 const PAGES = {
   "/": overviewPage,
+  "/nodes/*/configs": brokerConfigsPage,
   "/topics": topicsPage,
   "/topics/*": recordsPage,
   "/topics/*/partitions": partitionsPage,
+  "/topics/*/consumers": consumersPage,
   "/topics/*/configs": configsPage,
   "/groups": groupsPage,
   "/groups/*": groupPage,

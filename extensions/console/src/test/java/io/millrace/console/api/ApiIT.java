@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -158,6 +160,107 @@ class ApiIT {
   }
 
   @Test
+  void lists_areSortedBeforeTheyArePaged_andATopicHasItsOwnLag() {
+    Map.of("rank-a", 2, "rank-b", 1, "rank-c", 30)
+        .forEach(
+            (name, records) -> {
+              cluster.createTopic(name, 1, records);
+              cluster.commit(name, name, 0);
+            });
+    cluster.commit("rank-c", "rank-a", 1);
+
+    assertThat(api.get("/topics?search=rank&sort=-bytes&pageSize=2").findValuesAsText("name"))
+        .containsExactly("rank-c", "rank-a");
+    assertThat(api.get("/groups?search=rank&sort=lag").findValuesAsText("lag"))
+        .containsExactly("1", "2", "31");
+    assertThat(api.get("/groups/rank-c/offsets?sort=-lag").findValuesAsText("lag"))
+        .containsExactly("30", "1");
+    assertThat(api.get("/topics/rank-a/consumers").findValuesAsText("lag"))
+        .containsExactly("2", "1");
+    cluster.send(ProducerRecord.of("rank-b", "new"));
+    eventually(
+        () ->
+            assertThat(
+                    api.get("/topics?search=rank&sort=-recordsPerSecond").findValuesAsText("name"))
+                .startsWith("rank-b"));
+  }
+
+  @Test
+  void recordTimes_skipMarkersAndDeletedRecords() {
+    cluster.createTopic("timed", 1, 50);
+    var partition = new TopicPartition("timed", 0);
+    Calls.only(cluster.admin().deleteRecords(Map.of(partition, 5L)));
+    try (var producer = cluster.openTransaction("timer", "timed")) {
+      producer.flush();
+      cluster.admin().abortTransaction("timer").join();
+    }
+    cluster.commit("before-marker", "timed", 51);
+    eventually(() -> assertThat(api.get("/groups/before-marker").get("lag").asInt()).isPositive());
+
+    var times =
+        Calls.only(cluster.admin().recordTimes(Map.of(partition, Set.of(0L, 37L, 51L, 99L))));
+
+    assertThat(times.get(0L)).isBetween(4_000L, 5_000L);
+    assertThat(times.get(37L)).isBetween(36_000L, 37_000L);
+    assertThat(times).containsEntry(51L, -1L).containsEntry(99L, -1L);
+    assertThat(api.get("/groups/before-marker").get("lagMs").asText()).isEqualTo("0");
+  }
+
+  @Test
+  void search_isNotCountedAsConsumed() {
+    LongSupplier consumed =
+        () ->
+            IntStream.rangeClosed(1, 3)
+                .mapToLong(
+                    id -> cluster.nodes().context(id).metrics().traffic().consumedBytes().sum())
+                .sum();
+    long before = consumed.getAsLong();
+
+    assertThat(api.get("/topics/numbers/records").get("records")).isNotEmpty();
+
+    assertThat(consumed.getAsLong()).isEqualTo(before);
+  }
+
+  @Test
+  void record_isResentUnchanged_andItsTopicIsEmptied() {
+    cluster.createTopic("again", 5, 0);
+    api.call(
+        201,
+        "POST",
+        "/topics",
+        "{name: 'table', partitions: 1, configs: {'cleanup.policy': 'compact'}}");
+    api.call(
+        201,
+        "POST",
+        "/topics/again/records",
+        "{key: 'ff', value: null, partition: 3, encoding: 'hex', headers: [{name: 'h', value: '00'}]}");
+    String record = "/topics/again/partitions/3/records/";
+
+    api.call(201, "POST", record + "0/resend", "{}");
+    api.call(201, "POST", record + "0/resend", "{topic: 'table'}");
+    api.call(404, "POST", record + "0/resend", "{topic: 'typo'}");
+
+    JsonNode original = api.get(record + 0);
+    for (JsonNode copy :
+        List.of(api.get(record + 1), api.get("/topics/table/partitions/0/records/0"))) {
+      assertThat(List.of("key", "value", "headers"))
+          .allMatch(part -> copy.get(part).equals(original.get(part)));
+    }
+    api.call(204, "DELETE", "/topics/again/records", "");
+    assertThat(api.get("/topics/again").get("records").asText()).isEqualTo("0");
+    assertThat(api.call(409, "DELETE", "/topics/table/records", "").toString())
+        .contains("cleanup.policy");
+  }
+
+  @Test
+  void brokerConfigs_areThoseOfTheNamedNode() {
+    assertThat(api.get("/nodes/2/configs"))
+        .filteredOn(config -> config.get("name").asText().equals("node.id"))
+        .extracting(config -> config.get("value").asText() + " " + config.get("source").asText())
+        .containsExactly("2 static_broker");
+  }
+
+  @Test
   void value_canBeJsonOrNull() {
     cluster.createTopic("json", 1, 0);
     api.call(201, "POST", "/topics/json/records", "{value: {id: 9007199254740993}}");
@@ -182,6 +285,13 @@ class ApiIT {
     cluster.nodes().node(3).stop().join();
     try {
       api.call(503, "GET", rest, "");
+      api.call(503, "DELETE", "/topics/split/records", "");
+      assertThat(api.get("/topics/split").get("bytes").isNull()).isTrue();
+      assertThat(List.of("bytes", "-bytes"))
+          .allSatisfy(
+              order ->
+                  assertThat(api.get("/topics?sort=" + order).findValuesAsText("name"))
+                      .endsWith("split"));
       assertThat(api.get("/topics/split/records").at("/warnings/0").asText()).endsWith("[1]");
     } finally {
       cluster.nodes().start(3);
@@ -261,6 +371,8 @@ class ApiIT {
     assertThat(api.get("/queues/jobs/jobs/messages").findValuesAsText("text"))
         .containsExactly("waiting job", "failed job");
     assertThat(api.get("/queues").at("/items/0/depth").asInt()).isEqualTo(2);
+    assertThat(api.get("/queues?sort=-depth").findValuesAsText("depth")).containsExactly("2");
+    assertThat(api.get("/topics/jobs/consumers").findValuesAsText("lag")).containsExactly("2");
     IntStream.range(0, 8)
         .forEach(i -> cluster.send(ProducerRecord.of("jobs", "x".repeat(900_000))));
     assertThat(api.get("/queues/jobs/jobs/messages").findValuesAsText("offset"))
@@ -332,6 +444,10 @@ class ApiIT {
       400 | POST  | /topics                                 | {}                              | 'name' is missing
       400 | POST  | /topics                                 | {name: 'a', configs: {b: null}} | 'b' is missing
       409 | POST  | /topics                                 | {name: 'numbers'}               | numbers
+      400 | GET   | /groups?sort=size                       | ``                              | [members, lag, lagMs]
+      400 | GET   | /topics/numbers/records?field=city      | ``                              | such as customer.city=Bern
+      400 | DELETE | /topics/numbers/records?partition=1    | ``                              | Unknown parameter
+      404 | GET   | /nodes/9/configs                        | ``                              | no broker 9
       400 | GET   | /topics?pageSize=501                    | ``                              | 500
       404 | POST  | /topics/typo/records                    | {value: 'a'}                    | does not exist
       404 | POST  | /topics/numbers/records                 | {partition: 3}                  | only 0 to 2

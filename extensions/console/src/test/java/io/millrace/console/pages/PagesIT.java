@@ -347,9 +347,9 @@ class PagesIT extends SamplePages {
   void keyboardAlone_findsATopicAndOpensADialog() {
     open("/topics").see("orders").press("/", "order");
     eventually(() -> assertThat(browser.count("tbody tr")).isEqualTo(1));
-    browser.press(Keys.TAB, Keys.TAB, Keys.TAB, Keys.TAB, Keys.ENTER).see("50 records");
+    browser.press(Keys.TAB.toString().repeat(8), Keys.ENTER).see("50 records");
     browser
-        .press(Keys.TAB, Keys.TAB, Keys.TAB, Keys.ENTER)
+        .press(Keys.TAB, Keys.TAB, Keys.TAB, Keys.TAB, Keys.ENTER)
         .see("Send a record to orders")
         .press(Keys.ESCAPE)
         .see("50 records");

@@ -4,7 +4,7 @@
 import { get } from "../lib/api.js";
 import { count, duration, words } from "../lib/format.js";
 import { path } from "../lib/urls.js";
-import { badge, card, empty, heading, loaded, notice, stats, tabs, topicLink } from "../ui/parts.js";
+import { badge, card, empty, heading, loaded, measured, notice, stats, tabs, topicLink } from "../ui/parts.js";
 import { pagedTable, table } from "../ui/table.js";
 import { drawSubtopology } from "../ui/topology.js";
 import { html } from "../vendor/lit-html.js";
@@ -27,8 +27,8 @@ const TASKS = [
   ["Instance", ({ instance }) => shortId(instance), "mono"],
   ["Standbys", ({ standbys }) => standbys.map(shortId).join(", ") || "–", "mono optional"],
   ["Reads", ({ topics }) => topics.join(", "), "wrap muted optional"],
-  ["Lag", ({ lag }) => count(lag), "number"],
-  ["Behind by", ({ lagMs }) => duration(lagMs), "number"],
+  ["Lag", ({ lag }) => measured(lag, count), "number", "lag"],
+  ["Behind by", ({ lagMs }) => measured(lagMs, duration), "number", "lagMs"],
 ];
 
 /** @type {Column<Api["StreamsTopic"]>[]} */
@@ -36,7 +36,7 @@ const TOPICS = [
   ["Topic", ({ name }) => topicLink(name)],
   ["Role", ({ role }) => words(role)],
   ["Partitions", ({ partitions }) => (partitions === 0 ? badge("Missing", "warn") : count(partitions)), "number"],
-  ["Lag", ({ lag }) => count(lag), "number optional"],
+  ["Lag", ({ lag, role }) => (["input", "repartition"].includes(role) ? measured(lag, count) : "–"), "number optional"],
 ];
 
 /** @type {Page} */
@@ -59,6 +59,20 @@ export function topologyPage(view, id) {
   ]);
 }
 
+/**
+ * Sorts as the node does, with unknown values last.
+ * @param {Api["StreamsTask"][]} tasks
+ * @param {string} [sort]
+ */
+function sorted(tasks, sort) {
+  if (!sort) return tasks;
+  const field = sort.endsWith("lagMs") ? "lagMs" : "lag";
+  const sign = sort.startsWith("-") ? -1 : 1;
+  const rank = (/** @type {Api["StreamsTask"]} */ task) =>
+    task[field] === null ? Number.MAX_VALUE : sign * Number(task[field]);
+  return [...tasks].sort((a, b) => rank(a) - rank(b));
+}
+
 /** @type {Page} */
 export function tasksPage(view, id) {
   return applicationFrame(view, id, ({ instances, tasks }) => {
@@ -66,7 +80,7 @@ export function tasksPage(view, id) {
       return html`<div class="card">${empty("streams", "No instances", "The application is not running.")}</div>`;
     }
     const page = Math.max(1, Math.min(Number(view.query.page) || 1, Math.ceil(tasks.length / TASKS_PER_PAGE)));
-    const items = tasks.slice((page - 1) * TASKS_PER_PAGE, page * TASKS_PER_PAGE);
+    const items = sorted(tasks, view.query.sort).slice((page - 1) * TASKS_PER_PAGE, page * TASKS_PER_PAGE);
     const none = empty("streams", "No tasks", "The instances are waiting for their tasks.");
     return [
       card("Instances", table(instances, INSTANCES)),
@@ -106,7 +120,7 @@ function about(summary) {
 function overview({ state, lag, lagMs, instances }) {
   const needs = "All input and internal topics must exist, and joined topics must have the same number of partitions.";
   return [
-    stats({ Lag: count(lag), "Behind by": duration(lagMs), Instances: count(instances) }),
+    stats({ Lag: measured(lag, count), "Behind by": measured(lagMs, duration), Instances: count(instances) }),
     state === "not_ready" ? notice("warn", "The tasks cannot start yet", needs) : null,
   ];
 }

@@ -1,16 +1,23 @@
 /** @import { Page, Resource, View } from "../lib/view.js" */
+/** @import { Column } from "../ui/table.js" */
 
 import { get, send } from "../lib/api.js";
 import { bytes, duration } from "../lib/format.js";
 import { path } from "../lib/urls.js";
 import { openForm } from "../ui/dialog.js";
 import { checkbox, input } from "../ui/forms.js";
-import { badge, button, empty, loaded, notice } from "../ui/parts.js";
+import { badge, button, empty, heading, loaded, notice } from "../ui/parts.js";
 import { filterBox, table } from "../ui/table.js";
 import { html } from "../vendor/lit-html.js";
 import { topicFrame } from "./topic.js";
 
 const CAN_DELETE_RECORDS = /retention|cleanup|compaction|unclean/;
+const SOURCES = {
+  default: "",
+  static_broker: "Set at the start",
+  dynamic_default_broker: "Set for all nodes",
+  dynamic_broker: "Set for this node",
+};
 
 /** @type {Page} */
 export function configsPage(view, topic) {
@@ -18,34 +25,61 @@ export function configsPage(view, topic) {
   /** @type {Resource<Api["Config"][]>} */
   const configs = view.poll((signal) => get(route, signal));
 
-  /** @param {Api["Config"][]} all */
-  function configTable(all) {
-    const shown = all.filter((config) => config.name.includes(view.query.search?.toLowerCase() ?? ""));
-    if (shown.length === 0) return empty("search", "No matches", "No config has such a name.");
-    return table(shown, [
-      ["Config", label],
-      ["Value", ({ name, value }) => html`<code>${value || "–"}</code><small>${inUnits(name, value)}</small>`, "value"],
+  return topicFrame(view, topic, () =>
+    configCard(view, configs, [
+      ["Config", (config) => label(config, config.overridden ? "Set for this topic" : "")],
+      ["Value", shownValue, "value"],
       [
         "Actions",
         (config) => (config.readOnly ? null : button("Edit", () => edit(view, route, config), "small")),
         "controls",
       ],
-    ]);
-  }
-
-  return topicFrame(
-    view,
-    topic,
-    () => html`
-    <div class="toolbar">${filterBox(view, "Filter configs")}</div>
-    ${loaded(configs, (all) => html`<div class="card">${configTable(all)}</div>`)}`,
+    ]),
   );
 }
 
-/** @param {Api["Config"]} config */
-function label({ name, overridden, description }) {
-  return html`<span class="name">${name}</span> ${overridden ? badge("Set for this topic", "info") : null}
+/** @type {Page} */
+export function brokerConfigsPage(view, node) {
+  /** @type {Resource<Api["BrokerConfig"][]>} */
+  const configs = view.poll((signal) => get(path`/nodes/${node}/configs`, signal));
+  return () => [
+    heading(`Node ${node}`, { about: "The configs that this broker runs with. Those that were set come first." }),
+    configCard(view, configs, [
+      ["Config", (config) => label(config, SOURCES[config.source])],
+      ["Value", (config) => (config.secret ? badge("Secret") : shownValue(config)), "value"],
+    ]),
+  ];
+}
+
+/**
+ * @template {{ name: string }} T
+ * @param {View} view
+ * @param {Resource<T[]>} configs
+ * @param {Column<T>[]} columns
+ */
+function configCard(view, configs, columns) {
+  const none = empty("search", "No matches", "No config has such a name.");
+  return [
+    html`<div class="toolbar">${filterBox(view, "Filter configs")}</div>`,
+    loaded(configs, (all) => {
+      const shown = all.filter((config) => config.name.includes(view.query.search?.toLowerCase() ?? ""));
+      return html`<div class="card">${shown.length > 0 ? table(shown, columns) : none}</div>`;
+    }),
+  ];
+}
+
+/**
+ * @param {{ name: string, description: string | null }} config
+ * @param {string} source empty for a default
+ */
+function label({ name, description }, source) {
+  return html`<span class="name">${name}</span> ${source && badge(source, "info")}
     <small class="optional">${description}</small>`;
+}
+
+/** @param {{ name: string, value: string | null }} config */
+function shownValue({ name, value }) {
+  return html`<code>${value || "–"}</code><small>${inUnits(name, value)}</small>`;
 }
 
 /**

@@ -5,7 +5,19 @@ import { get, send } from "../lib/api.js";
 import { count, duration, sentence, words } from "../lib/format.js";
 import { path, withQuery } from "../lib/urls.js";
 import { confirmAction } from "../ui/dialog.js";
-import { ago, button, empty, heading, loaded, notice, partitionList, stats, tabs, topicLink } from "../ui/parts.js";
+import {
+  ago,
+  button,
+  empty,
+  heading,
+  loaded,
+  measured,
+  notice,
+  partitionList,
+  stats,
+  tabs,
+  topicLink,
+} from "../ui/parts.js";
 import { listCard } from "../ui/table.js";
 import { html } from "../vendor/lit-html.js";
 import { groupState } from "./groups.js";
@@ -22,8 +34,8 @@ export function groupPage(view, id) {
     ["Read by", (position) => position.clientId ?? "–", "wrap muted optional"],
     ["Committed", (position) => count(position.committed), "number optional"],
     ["Log end", (position) => count(position.endOffset), "number optional"],
-    ["Lag", unread, "number"],
-    ["Behind by", (position) => duration(position.lagMs), "number"],
+    ["Lag", unread, "number", "lag"],
+    ["Behind by", (position) => measured(position.lagMs, duration), "number", "lagMs"],
   ];
   return groupFrame(view, id, () =>
     listCard(view, offsets, columns, empty("topics", "No offsets", "The group has not committed anything yet.")),
@@ -52,7 +64,9 @@ export function membersPage(view, id) {
 /** @param {Api["Position"]} position */
 function unread({ topic, partition, committed, lag }) {
   const records = withQuery(path`#/topics/${topic}`, { partition, offset: committed, order: "oldest" });
-  return Number(lag) > 0 ? html`<a href=${records} title="Show the unread records">${count(lag)}</a>` : count(lag);
+  return Number(lag) > 0
+    ? html`<a href=${records} title="Show the unread records">${count(lag)}</a>`
+    : measured(lag, count);
 }
 
 /**
@@ -79,7 +93,11 @@ function groupFrame(view, id, content) {
   return () => [
     heading(id, { parent: "Groups", ...(group.data && details(group.data)) }),
     loaded(group, (data) => [
-      stats({ Lag: count(data.lag), "Behind by": duration(data.lagMs), Members: count(data.members) }),
+      stats({
+        Lag: measured(data.lag, count),
+        "Behind by": measured(data.lagMs, duration),
+        Members: count(data.members),
+      }),
       rebalance.data && lastRebalance(rebalance.data),
       tabs(view, { Offsets: base, Members: `${base}/members` }),
       content(),

@@ -4,11 +4,18 @@
 import { get } from "../lib/api.js";
 import { count, duration, words } from "../lib/format.js";
 import { path } from "../lib/urls.js";
-import { badge, empty, heading } from "../ui/parts.js";
+import { badge, empty, heading, measured } from "../ui/parts.js";
 import { filterBox, listCard } from "../ui/table.js";
 import { html } from "../vendor/lit-html.js";
 
 const SHOWN_TOPICS = 3;
+
+/** @type {Column<Api["Group"]>[]} */
+export const GROUP_FIGURES = [
+  ["Members", (group) => count(group.members), "number optional", "members"],
+  ["Lag", (group) => measured(group.lag, count), "number", "lag"],
+  ["Behind by", (group) => measured(group.lagMs, duration), "number", "lagMs"],
+];
 
 /** @type {Column<Api["Group"]>[]} */
 const COLUMNS = [
@@ -19,9 +26,7 @@ const COLUMNS = [
     ({ topics }) => topics.slice(0, SHOWN_TOPICS).join(", ") + (topics.length > SHOWN_TOPICS ? ", …" : ""),
     "wrap muted optional",
   ],
-  ["Members", (group) => count(group.members), "number optional"],
-  ["Lag", (group) => count(group.lag), "number"],
-  ["Behind by", (group) => duration(group.lagMs), "number"],
+  ...GROUP_FIGURES,
 ];
 
 /** @type {Page} */

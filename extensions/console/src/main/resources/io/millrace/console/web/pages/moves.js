@@ -5,7 +5,7 @@ import { get, send } from "../lib/api.js";
 import { bytes, sentence } from "../lib/format.js";
 import { path } from "../lib/urls.js";
 import { confirmAction } from "../ui/dialog.js";
-import { button, empty, heading } from "../ui/parts.js";
+import { button, empty, heading, measured } from "../ui/parts.js";
 import { listCard } from "../ui/table.js";
 import { html } from "../vendor/lit-html.js";
 import { nodesCard } from "./nodes.js";
@@ -44,8 +44,8 @@ export function movesPage(view) {
 
 /** @param {Api["Move"]} move */
 function progress({ bytesCopied, bytesToCopy, waitsFor }) {
-  return html`<progress value=${bytesCopied} max=${bytesToCopy} aria-label="Copied"></progress>
-    <small>${bytes(bytesCopied)} of ${bytes(bytesToCopy)}${waitsFor.length > 0 ? `, waiting for ${waitsFor.join(", ")}` : ""}</small>`;
+  return html`<progress value=${bytesCopied ?? 0} max=${bytesToCopy ?? Number.MAX_VALUE} aria-label="Copied"></progress>
+    <small>${measured(bytesCopied, bytes)} of ${measured(bytesToCopy, bytes)}${waitsFor.length > 0 ? `, waiting for ${waitsFor.join(", ")}` : ""}</small>`;
 }
 
 /**

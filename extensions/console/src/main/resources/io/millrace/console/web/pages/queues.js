@@ -13,10 +13,10 @@ const COLUMNS = [
   ["Queue", link],
   ["Group", (queue) => queue.group, "wrap muted optional"],
   ["Receivers", (queue) => count(queue.receivers), "number optional"],
-  ["Depth", (queue) => count(queue.depth), "number"],
-  ["In flight", (queue) => count(queue.inFlight), "number"],
+  ["Depth", (queue) => count(queue.depth), "number", "depth"],
+  ["In flight", (queue) => count(queue.inFlight), "number", "inFlight"],
   ["Delayed", (queue) => count(queue.delayed), "number optional"],
-  ["Oldest", (queue) => duration(queue.oldestAgeMs), "number"],
+  ["Oldest", (queue) => duration(queue.oldestAgeMs), "number", "oldestAgeMs"],
 ];
 
 /** @type {Page} */

@@ -43,7 +43,7 @@ export function recordsPage(view, topic) {
     <header><div class="actions muted">${progress(search)}</div><div class="actions">${actions()}</div></header>
     ${search.error && notice("bad", search.error.message)}
     ${[...search.warnings].map((warning) => notice("warn", warning))}
-    ${search.records.length > 0 ? table(search.records, recordColumns(view, topic)) : whenEmpty(search)}
+    ${search.records.length > 0 ? table(search.records, recordColumns(view, topic, restart)) : whenEmpty(search)}
     ${search.canContinue ? html`<footer>${button("Load more", () => search.more(), "small")}</footer>` : null}
   </section>`;
 

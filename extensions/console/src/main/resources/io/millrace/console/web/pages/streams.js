@@ -4,7 +4,7 @@
 import { get } from "../lib/api.js";
 import { count, duration, words } from "../lib/format.js";
 import { path } from "../lib/urls.js";
-import { badge, empty, heading } from "../ui/parts.js";
+import { badge, empty, heading, measured } from "../ui/parts.js";
 import { filterBox, listCard } from "../ui/table.js";
 import { html } from "../vendor/lit-html.js";
 
@@ -15,8 +15,8 @@ const COLUMNS = [
   ["Protocol", ({ protocol }) => words(protocol), "muted optional"],
   ["Instances", ({ instances }) => count(instances), "number optional"],
   ["Tasks", ({ tasks }) => count(tasks), "number optional"],
-  ["Lag", ({ lag }) => count(lag), "number"],
-  ["Behind by", ({ lagMs }) => duration(lagMs), "number optional"],
+  ["Lag", ({ lag }) => measured(lag, count), "number", "lag"],
+  ["Behind by", ({ lagMs }) => measured(lagMs, duration), "number optional", "lagMs"],
 ];
 
 /** @type {Page} */

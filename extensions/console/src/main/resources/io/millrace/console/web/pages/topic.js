@@ -1,7 +1,7 @@
 /** @import { Resource, View } from "../lib/view.js" */
 
 import { get, send } from "../lib/api.js";
-import { count, plural } from "../lib/format.js";
+import { bytes, count, plural } from "../lib/format.js";
 import { path } from "../lib/urls.js";
 import { sendRecord } from "../records/send.js";
 import { confirmAction } from "../ui/dialog.js";
@@ -12,15 +12,16 @@ import { badge, button, heading, loaded, tabs } from "../ui/parts.js";
  * @param {View} view
  * @param {string} name
  * @param {(topic: Api["Topic"]) => unknown} content
- * @param {() => void} [onSent]
+ * @param {() => void} [onChange] called after records were sent or deleted
  */
-export function topicFrame(view, name, content, onSent) {
+export function topicFrame(view, name, content, onChange) {
   const base = path`/topics/${name}`;
   /** @type {Resource<Api["Topic"]>} */
   const topic = view.poll((signal) => get(base, signal));
   const actions = [
     button("Delete topic", () => deleteTopic(view, name), "danger"),
-    button("Send record", () => sendRecord(view, name, onSent), "primary", "plus"),
+    button("Empty topic", () => emptyTopic(view, name, onChange), "danger"),
+    button("Send record", () => sendRecord(view, name, onChange), "primary", "plus"),
   ];
   return () => [
     heading(name, {
@@ -29,7 +30,12 @@ export function topicFrame(view, name, content, onSent) {
       actions: topic.data?.internal === false ? actions : null,
     }),
     loaded(topic, (data) => [
-      tabs(view, { Records: base, Partitions: `${base}/partitions`, Configuration: `${base}/configs` }),
+      tabs(view, {
+        Records: base,
+        Partitions: `${base}/partitions`,
+        Consumers: `${base}/consumers`,
+        Configuration: `${base}/configs`,
+      }),
       content(data),
     ]),
   ];
@@ -47,6 +53,7 @@ function summary(topic) {
     plural(topic.partitions, "partition"),
     plural(topic.replicationFactor, "replica"),
     topic.records && plural(topic.records, "record"),
+    topic.bytes && bytes(topic.bytes),
   ];
   return [topicState(topic), " ", facts.filter(Boolean).join(" · ")];
 }
@@ -64,5 +71,22 @@ function deleteTopic(view, name) {
     run: () => send("DELETE", path`/topics/${name}`),
     done: `Deleted topic ${name}.`,
     leaveTo: "/topics",
+  });
+}
+
+/**
+ * @param {View} view
+ * @param {string} name
+ * @param {() => void} [onChange]
+ */
+function emptyTopic(view, name, onChange) {
+  confirmAction(view, {
+    title: `Empty topic ${name}?`,
+    effect:
+      "All its records are deleted, also those that nobody has read. Its partitions and configs stay. This cannot be undone.",
+    action: "Delete all records",
+    typeToConfirm: name,
+    run: () => send("DELETE", path`/topics/${name}/records`).then(() => onChange?.()),
+    done: `Emptied topic ${name}.`,
   });
 }

@@ -2,16 +2,17 @@
 /** @import { Column } from "../ui/table.js" */
 
 import { get, send } from "../lib/api.js";
-import { count, plural } from "../lib/format.js";
+import { bytes, compact, count, plural } from "../lib/format.js";
 import { path } from "../lib/urls.js";
 import { openForm } from "../ui/dialog.js";
 import { input, optionalNumber, pairs, row, select, textarea, toggles } from "../ui/forms.js";
-import { badge, button, empty, heading, topicLink } from "../ui/parts.js";
+import { badge, button, empty, heading, measured, topicLink } from "../ui/parts.js";
 import { filterBox, listCard } from "../ui/table.js";
 import { html } from "../vendor/lit-html.js";
 import { topicState } from "./topic.js";
 
 const SHOWN = { "": "Your topics", all: "With internal", unhealthy: "Unhealthy" };
+const FIRST_RATE_MS = 1500;
 const DAY_MS = 86400000;
 const RETENTIONS = [
   ["", "Cluster default"],
@@ -23,6 +24,8 @@ const RETENTIONS = [
 export function topicsPage(view) {
   /** @type {Resource<Paged<Api["Topic"]>>} */
   const topics = view.poll((signal) => get("/topics", signal, view.query));
+  // A rate needs two answers, so the second request comes early.
+  setTimeout(() => topics.data && view.refresh(), FIRST_RATE_MS);
   return () => html`
     ${heading("Topics", { actions: button("Create topic", () => createTopic(view), "primary", "plus") })}
     <div class="toolbar">
@@ -36,9 +39,11 @@ export function topicsPage(view) {
 const COLUMNS = [
   ["Topic", (topic) => [topicLink(topic.name), " ", topic.internal ? badge("Internal") : null]],
   ["State", topicState],
-  ["Partitions", (topic) => count(topic.partitions), "number optional"],
+  ["Partitions", (topic) => count(topic.partitions), "number optional", "partitions"],
   ["Replicas", (topic) => topic.replicationFactor, "number optional"],
-  ["Records", (topic) => count(topic.records), "number"],
+  ["Records", (topic) => measured(topic.records, count), "number optional", "records"],
+  ["Size", (topic) => measured(topic.bytes, bytes), "number", "bytes"],
+  ["Records/s", (topic) => measured(topic.recordsPerSecond, compact), "number optional", "recordsPerSecond"],
 ];
 
 /** @param {View} view */

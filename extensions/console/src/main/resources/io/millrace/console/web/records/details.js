@@ -10,18 +10,24 @@ import { button, notice } from "../ui/parts.js";
 import { table } from "../ui/table.js";
 import { html } from "../vendor/lit-html.js";
 import { formatsOf, formatted, preview } from "./content.js";
+import { resendRecord } from "./send.js";
 
 /**
  * The columns of a list of records. A click on a row opens the record.
  * @param {View} view
  * @param {string} topic
+ * @param {() => void} [onSent]
  * @returns {Column<Api["Record"]>[]}
  */
-export function recordColumns(view, topic) {
+export function recordColumns(view, topic, onSent) {
   return [
     ["Local time", (record) => time(record.timestamp), "mono nowrap muted optional"],
     ["Partition", (record) => record.partition, "number optional"],
-    ["Offset", (record) => button(record.offset, () => openRecord(view, topic, record), "link opens-row"), "number"],
+    [
+      "Offset",
+      (record) => button(record.offset, () => openRecord(view, topic, record, onSent), "link opens-row"),
+      "number",
+    ],
     ["Key", (record) => preview(record.key, view.query.search), "mono clip"],
     ["Value", (record) => preview(record.value, view.query.search), "mono clip fill"],
   ];
@@ -39,8 +45,9 @@ export function recordRoute(topic, record) {
  * @param {View} view
  * @param {string} topic
  * @param {Api["Record"]} listed may be cut short; more is loaded
+ * @param {() => void} [onSent]
  */
-async function openRecord(view, topic, listed) {
+async function openRecord(view, topic, listed, onSent) {
   const route = recordRoute(topic, listed);
   let record = listed;
   let failure = "";
@@ -70,12 +77,20 @@ async function openRecord(view, topic, listed) {
     </section>`;
   }
 
+  function resend() {
+    dialog.close();
+    resendRecord(view, topic, route, onSent);
+  }
+
   const dialog = openDialog(
     view,
     `Offset ${record.offset}`,
     ({ close }) => html`
       ${button("Close", close)}
-      <p class="muted">${topic} · partition ${record.partition} · ${time(record.timestamp)}</p>
+      <div class="actions">
+        <p class="muted">${topic} · partition ${record.partition} · ${time(record.timestamp)}</p>
+        ${button("Resend", resend, "small")}
+      </div>
       ${failure && notice("bad", failure)}
       ${section("key")}${headers(record)}${section("value")}`,
     "drawer",

@@ -38,3 +38,24 @@ export function sendRecord(view, topic, onSent) {
     },
   });
 }
+
+/**
+ * @param {View} view
+ * @param {string} topic
+ * @param {string} route of the record
+ * @param {() => void} [onSent]
+ */
+export function resendRecord(view, topic, route, onSent) {
+  const hint = "The copy has the same key, value and headers, and a new timestamp. Every group of the topic gets it.";
+  openForm(view, {
+    title: "Send this record again",
+    action: "Send",
+    body: () => input("To topic", "topic", { value: topic, required: true, hint }),
+    async submit(values) {
+      /** @type {Api["SentRecord"]} */
+      const sent = await send("POST", `${route}/resend`, values);
+      onSent?.();
+      return `Sent to partition ${sent.partition} of ${values.topic} at offset ${sent.offset}.`;
+    },
+  });
+}

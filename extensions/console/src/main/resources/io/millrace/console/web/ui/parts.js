@@ -1,3 +1,4 @@
+/** @import { Amount } from "../lib/format.js" */
 /** @import { Resource, View } from "../lib/view.js" */
 /** @import { IconName } from "./icons.js" */
 import { ApiError } from "../lib/api.js";
@@ -107,6 +108,15 @@ export function loaded({ data, error }, draw) {
   const retry =
     data === undefined ? "The console keeps trying." : "The data below is out of date. The console keeps trying.";
   return html`${error && notice("bad", error.message, retry)}${data === undefined ? null : draw(data)}`;
+}
+
+/**
+ * A lag or a size. A dash in its place could be read as zero.
+ * @param {Amount} value
+ * @param {(value: Amount) => string} format
+ */
+export function measured(value, format) {
+  return value == null ? html`<span class="muted">Unknown</span>` : format(value);
 }
 
 /** @param {number | string} millis */

@@ -9,22 +9,51 @@ let typing = 0;
 
 /**
  * A title, the content of a cell, and its classes: `number`, `mono`, `controls`, or `optional`, which a narrow screen hides.
+ * In a paged table, the fourth element is the field by which the column sorts.
  * @template T
- * @typedef {[string, (row: T) => unknown, string?]} Column
+ * @typedef {[string, (row: T) => unknown, string?, string?]} Column
  */
 
 /**
  * @template T
  * @param {T[]} rows
  * @param {Column<T>[]} columns
+ * @param {(column: Column<T>) => unknown} header
  */
-export function table(rows, columns) {
+export function table(rows, columns, header = plainHeader) {
   return html`<div class="scroll"><table>
-    <thead><tr>${columns.map(([title, , classes]) => html`<th scope="col" class=${classes}><span>${title}</span></th>`)}</tr></thead>
+    <thead><tr>${columns.map(header)}</tr></thead>
     <tbody>
       ${rows.map((row) => html`<tr>${columns.map(([, cell, classes]) => html`<td class=${classes}>${cell(row)}</td>`)}</tr>`)}
     </tbody>
   </table></div>`;
+}
+
+/**
+ * @template T
+ * @param {Column<T>} column
+ */
+function plainHeader([title, , classes]) {
+  return html`<th scope="col" class=${classes}><span>${title}</span></th>`;
+}
+
+/**
+ * Clicks sort by the largest, then by the smallest, and then restore the usual order.
+ * @template T
+ * @param {View} view
+ * @param {Column<T>} column
+ */
+function sortingHeader(view, column) {
+  const [title, , classes, field] = column;
+  if (!field) return plainHeader(column);
+  const steps = new Map([
+    [`-${field}`, ["descending", field]],
+    [field, ["ascending", ""]],
+  ]);
+  const [direction, sort] = steps.get(view.query.sort ?? "") ?? ["none", `-${field}`];
+  return html`<th scope="col" class=${classes} aria-sort=${direction}>
+    <button @click=${() => view.setQuery({ sort, page: "" })}>${title}</button>
+  </th>`;
 }
 
 /**
@@ -38,10 +67,11 @@ export function table(rows, columns) {
 export function pagedTable(view, page, columns, whenEmpty) {
   const warnings = page.warnings.map((warning) => notice("warn", warning));
   if (page.items.length === 0 && page.total <= page.pageSize) {
+    if (warnings.length > 0) return warnings;
     const { search } = view.query;
-    return [warnings, search ? empty("search", "No matches", `No name contains “${search}”.`) : whenEmpty];
+    return search ? empty("search", "No matches", `No name contains “${search}”.`) : whenEmpty;
   }
-  return [warnings, table(page.items, columns), pager(view, page)];
+  return [warnings, table(page.items, columns, (column) => sortingHeader(view, column)), pager(view, page)];
 }
 
 /**
