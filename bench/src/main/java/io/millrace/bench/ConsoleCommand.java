@@ -16,16 +16,16 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Measures what the HTTP listener costs, and how its lists scale. */
+/** Measures what the HTTP listener costs, and how its pages scale. */
 @Command(
     name = "console",
     description =
-        "Compares a node with and without HTTP, or the console's lists in a large and a small cluster.",
+        "Compares a node with and without HTTP, or every page of the console in a large and a small cluster.",
     footer = {
       "",
       "Examples:",
       "  bench/run console COST --warm-up 20",
-      "  bench/run console LISTS --warm-up 10 --seconds 2"
+      "  bench/run console LISTS --topics 50 --warm-up 12 --runs 3 --seconds 3"
     })
 final class ConsoleCommand implements Callable<Integer> {
   enum Subject {
