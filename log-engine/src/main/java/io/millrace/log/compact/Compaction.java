@@ -75,7 +75,8 @@ public final class Compaction {
   /** The most files renamed at once, because the log's owner waits for the renames. */
   private static final int MAX_GROUP = 32;
 
-  private static final int BUFFER = 1 << 20;
+  private static final int MIN_BUFFER = 4 << 10;
+  private static final int MAX_BUFFER = 1 << 20;
 
   /** Disk space that a cleaning leaves for appends. */
   private static final long FREE_BYTES = 64L << 20;
@@ -89,8 +90,8 @@ public final class Compaction {
 
   private final long goal;
   private final ReadMemory.Lease memory;
-  private final ByteBuffer readBuffer = ByteBuffer.allocate(BUFFER);
-  private final ByteBuffer writeBuffer = ByteBuffer.allocate(BUFFER);
+  private final ByteBuffer readBuffer;
+  private final ByteBuffer writeBuffer;
   private Phase phase = Phase.MAPPING;
   private int segmentIndex;
   private @Nullable BatchReader reader;
@@ -117,6 +118,10 @@ public final class Compaction {
     this.memory = reads.expressLease();
     this.task = task;
     List<Segment> segments = task.segments();
+    long logBytes = segments.stream().mapToLong(Segment::endPosition).sum();
+    int bufferBytes = (int) Math.min(Math.max(logBytes, MIN_BUFFER), MAX_BUFFER);
+    this.readBuffer = ByteBuffer.allocate(bufferBytes);
+    this.writeBuffer = ByteBuffer.allocate(bufferBytes);
     this.goal =
         segments.isEmpty()
             ? task.firstDirty()
