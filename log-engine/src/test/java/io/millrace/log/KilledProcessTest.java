@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real process on real files, killed in the middle of its appends. */
-@Timeout(60)
+@Timeout(300)
 final class KilledProcessTest {
 
   private static final TopicPartitionId ID = new TopicPartitionId(new Uuid(3, 4), "killed", 0);

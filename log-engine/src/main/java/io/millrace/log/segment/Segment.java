@@ -655,7 +655,16 @@ public final class Segment {
   /** The batches before an offset, without the one that holds it. */
   private record Rest(long size, long nextOffset, long maxTimestamp) {}
 
+  /** Reads twice before it takes a batch for damaged, because the batch may be committed. */
   private Rest before(long offset) throws IOException {
+    try {
+      return before(offset, false);
+    } catch (IOException maybeTransient) {
+      return before(offset, true);
+    }
+  }
+
+  private Rest before(long offset, boolean endsAtReadError) throws IOException {
     SparseIndex index = index();
     // Start at the second-to-last indexed batch before the offset: the last one may itself be
     // truncated, and then the batch before it determines the new end.
@@ -664,7 +673,7 @@ public final class Segment {
     long next = baseOffset + start.relativeOffset();
     long timestamp = start.maxTimestampBefore();
     BatchScanner batches = new BatchScanner(file(), start.position(), endPosition());
-    while (hasNext(batches, true) && batches.lastOffset() < offset) {
+    while (hasNext(batches, endsAtReadError) && batches.lastOffset() < offset) {
       next = batches.lastOffset() + 1;
       timestamp = Math.max(timestamp, batches.maxTimestamp());
     }

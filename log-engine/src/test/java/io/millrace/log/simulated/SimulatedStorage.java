@@ -51,6 +51,13 @@ public final class SimulatedStorage implements LogStorage {
     }
   }
 
+  /** The kinds of access that {@link #failOnce} counts. */
+  public enum Access {
+    CHANGE,
+    READ,
+    OPEN
+  }
+
   /** A write, or with null bytes a truncation to the position. */
   private record Change(long position, byte @Nullable [] bytes) {}
 
@@ -71,6 +78,8 @@ public final class SimulatedStorage implements LogStorage {
   private int openFiles;
   private long changesLeft = Long.MAX_VALUE;
   private boolean died;
+  private Access failingAccess = Access.CHANGE;
+  private long accessesLeft = -1;
   private boolean cached;
   private int cacheProbes;
   private long modifiedMs = Long.MAX_VALUE;
@@ -157,7 +166,28 @@ public final class SimulatedStorage implements LogStorage {
     return died;
   }
 
-  private void change() {
+  /** One access of this kind fails, after this many have succeeded. */
+  public void failOnce(Access access, long successes) {
+    failingAccess = access;
+    accessesLeft = successes;
+  }
+
+  /** Withdraws the failure of {@link #failOnce}. Returns false if it has already happened. */
+  public boolean cancelFailure() {
+    boolean pending = accessesLeft >= 0;
+    accessesLeft = -1;
+    return pending;
+  }
+
+  private void count(Access access) throws IOException {
+    if (access == failingAccess && accessesLeft-- == 0) {
+      IOException error = new IOException("simulated I/O error");
+      throw access == Access.OPEN ? new TooManyOpenFilesException(name, error) : error;
+    }
+  }
+
+  private void change() throws IOException {
+    count(Access.CHANGE);
     if (changesLeft == 0) {
       died = true;
       throw new Dead();
@@ -339,6 +369,7 @@ public final class SimulatedStorage implements LogStorage {
   @Override
   public List<String> list(String path) throws IOException {
     checkAccess(path);
+    count(Access.READ);
     return List.copyOf(directory(path).names.keySet());
   }
 
@@ -385,6 +416,7 @@ public final class SimulatedStorage implements LogStorage {
 
   @Override
   public LogFile open(String path, boolean create) throws IOException {
+    count(Access.OPEN);
     if (opensFail) {
       throw new TooManyOpenFilesException(name + "/" + path, new IOException("simulated"));
     }
@@ -493,6 +525,7 @@ public final class SimulatedStorage implements LogStorage {
     @Override
     public int read(ByteBuffer into, long position, int needed) throws IOException {
       check();
+      count(Access.READ);
       int bytes = (int) Math.max(0, Math.min(into.remaining(), content.bytes.length - position));
       if (content.badSector >= position && content.badSector < position + bytes) {
         bytes = (int) (content.badSector - position);
@@ -519,7 +552,7 @@ public final class SimulatedStorage implements LogStorage {
       change(new Change(position, bytes));
     }
 
-    private void change(Change change) {
+    private void change(Change change) throws IOException {
       SimulatedStorage.this.change();
       content.bytes = apply(content.bytes, change);
       content.unforced.add(change);
