@@ -106,7 +106,7 @@ final class Fixture {
     runAll();
   }
 
-  private static BrokerImage broker(int id, long epoch) {
+  static BrokerImage broker(int id, long epoch) {
     return new BrokerImage(
         id,
         epoch,

@@ -523,4 +523,25 @@ class FollowerPartitionTest {
     follower.start(listener);
     assertThat(last().fetchOffset()).isZero();
   }
+
+  @Test
+  void divergenceAtTheEndOfTheLog_isRefused_andTruncatesNothing() {
+    FetchTarget target = follow(2, 3, 0);
+    target.take(data(batch(0, 3, "a", "b"), 0), listener);
+    node.runAll();
+
+    target.take(
+        new FetchedData(last(), MemoryRecords.EMPTY, 0, 0, new EpochEnd(3, 2), false), listener);
+
+    assertThat(refusals).singleElement().asString().contains("divergence");
+    assertThat(node.log.logEndOffset()).isEqualTo(2);
+  }
+
+  @Test
+  void recordsThatNeitherReplicaCanRead_areNotSkipped() {
+    follow(2, 3, 0).takeOwnCopy(listener);
+
+    assertThat(refusals).singleElement().asString().contains("offset 0", "no intact copy");
+    assertThat(node.log.logEndOffset()).isZero();
+  }
 }

@@ -500,4 +500,32 @@ class CoordinatorRuntimeTest {
     assertThat(read).isCompletedWithValue(0);
     assertThat(log.committed()).isEmpty();
   }
+
+  @Test
+  void failedCall_loadsTheCommittedStateAgain() {
+    add(3);
+    loop.run();
+
+    runtime.tell(
+        0,
+        (shard, turn) -> {
+          shard.sum = -1;
+          turn.await(
+              CompletableFuture.<Integer>failedFuture(new IllegalStateException("a test")),
+              CoordinatorTurn::append);
+        });
+    loop.advanceMillis(5_000);
+
+    CompletableFuture<Integer> sum = get();
+    loop.run();
+    assertThat(sum).isCompletedWithValue(3);
+  }
+
+  @Test
+  void fullQueue_refusesARequestWithAnErrorThatClientsRetry() {
+    loop.room(0);
+
+    assertThat(errorOf(add(3))).isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    assertThat(log.committed()).isEmpty();
+  }
 }

@@ -282,4 +282,24 @@ class TransactionalOffsetsTest {
 
     assertThat(fixture.fetch(0)).isEqualTo(-1);
   }
+
+  @Test
+  void unreachableTransactionCoordinator_makesTheClientRetry_andStoresNothing() {
+    CompletableFuture<ErrorCode> answer = send(5);
+    fixture.loop.run();
+
+    questions.remove().completeExceptionally(new IllegalStateException("unreachable"));
+
+    assertThat(fixture.now(answer).isRetriable()).isTrue();
+    assertThat(fetchStable()).isEqualTo(ErrorCode.NONE);
+  }
+
+  @Test
+  void formerCoordinator_takesNeitherOffsetsNorMarkers() {
+    commit(5);
+    fixture.log.loseLease();
+
+    assertThat(fixture.now(send(6))).isEqualTo(ErrorCode.NOT_COORDINATOR);
+    assertThat(end(NEXT, true, 1)).isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  }
 }

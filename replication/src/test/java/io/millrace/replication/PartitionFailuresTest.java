@@ -1,0 +1,95 @@
+package io.millrace.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.log.EpochEnd;
+import io.millrace.log.simulated.SimulatedStorage;
+import io.millrace.protocol.ErrorCode;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Every request to a replica gets an answer, also when the replica cannot serve it. */
+class PartitionFailuresTest {
+  private static final int EPOCH = 3;
+
+  private final Fixture node = new Fixture();
+
+  @BeforeEach
+  void leadAloneWithTwoRecords() {
+    node.minInSync = 1;
+    node.state(1, EPOCH, 0, 1);
+    node.produce(-1, "a", "b");
+    node.runAll();
+  }
+
+  @Test
+  void fullAppendQueue_refusesRequests_andChangesNothing() {
+    node.append.room(0);
+
+    assertThat(now(node.produce(-1, "c")).error()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+    assertThat(now(node.partition.deleteRecords(1, 1_000)).error())
+        .isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+    assertThat(node.partition.producers()).isCompletedExceptionally();
+
+    node.append.room(Integer.MAX_VALUE);
+    assertThat(now(node.produce(-1, "c")).baseOffset()).isEqualTo(2);
+    assertThat(node.log.logStartOffset()).isZero();
+  }
+
+  @Test
+  void formerLeader_deletesNothing_andTellsNoEpoch() {
+    node.state(2, EPOCH + 1, 1, 1, 2);
+
+    assertThat(now(node.partition.deleteRecords(1, 1_000)).error())
+        .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    assertThat(node.log.logStartOffset()).isZero();
+    assertThat(node.partition.lookupEpoch(EPOCH, -1))
+        .isEqualTo(new EpochLookup(ErrorCode.NOT_LEADER_OR_FOLLOWER, EpochEnd.UNKNOWN));
+  }
+
+  @Test
+  void lookupInAnotherEpoch_isFenced() {
+    assertThat(node.partition.lookupEpoch(EPOCH, EPOCH - 1).error())
+        .isEqualTo(ErrorCode.FENCED_LEADER_EPOCH);
+    assertThat(node.partition.lookupEpoch(EPOCH, EPOCH + 1).error())
+        .isEqualTo(ErrorCode.UNKNOWN_LEADER_EPOCH);
+  }
+
+  @Test
+  void deletionThatAFollowerNeverConfirms_timesOut() {
+    node.state(1, EPOCH, 1, 1, 2);
+    CompletableFuture<DeleteRecordsResult> deletion = node.partition.deleteRecords(1, 1_000);
+    node.runAll();
+    assertThat(deletion).isNotDone();
+
+    node.clock.advanceMillis(1_000);
+
+    assertThat(now(deletion).error()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+  }
+
+  @Test
+  void failedDisk_confirmsNoDeletion_andServesNoRead() {
+    node.disk.failForces(true);
+
+    assertThat(now(node.partition.deleteRecords(2, 1_000)).error().isRetriable()).isTrue();
+    ReadRequest read = ReadRequest.ofConsumer(-1, 0, -1, 1_000, true, ReadIsolation.UNCOMMITTED);
+    assertThat(node.partition.readNearby(read).error()).isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
+  }
+
+  @Test
+  void readErrorInASearchByTime_isNotTakenForNoMatch() {
+    node.disk.failOnce(SimulatedStorage.Access.READ, 0);
+    node.clock.advanceMillis(1_000); // the records reach their segment
+    node.runAll();
+
+    assertThat(node.partition.lookupOffset(0, ReadIsolation.UNCOMMITTED, -1).error())
+        .isEqualTo(ErrorCode.KAFKA_STORAGE_ERROR);
+  }
+
+  private <T> T now(CompletableFuture<T> answer) {
+    node.runAll();
+    assertThat(answer).isDone();
+    return answer.join();
+  }
+}
