@@ -15,11 +15,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One cluster goes through every disaster in docs/disasters.md, with the commands of that page. */
+@Tag("thorough")
 class DisastersPageIT {
   private static final String PROMPT = "    ./millrace ";
   private static final int UNHEALTHY = 4;

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -182,6 +183,7 @@ class RestoreIT {
   }
 
   @Test
+  @Tag("thorough")
   void secondCluster_writesOnlyAfterItHasFencedTheFirst() throws Exception {
     CommandNode first = clusterWithOrders(Map.of());
     List<String> expected = send(first, "first", 10);
@@ -214,6 +216,7 @@ class RestoreIT {
   }
 
   @Test
+  @Tag("thorough")
   void deniedUploads_areReported_andTheTailStaysUsable() throws Exception {
     assumeTrue(proxy != null, "MILLRACE_WEED is not set");
     proxy.faults(request -> request.startsWith("PUT") ? Fault.DENY : Fault.NONE);
@@ -234,6 +237,7 @@ class RestoreIT {
   }
 
   @Test
+  @Tag("thorough")
   void lostObjects_failTheCheck_andAreGivenUpOnlyOnRequest() throws Exception {
     CommandNode node = clusterWithOrders(Map.of());
     send(node, "lost", 5);

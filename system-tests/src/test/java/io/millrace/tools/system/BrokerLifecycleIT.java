@@ -8,10 +8,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of real nodes grows, shrinks and is restarted while a producer writes. */
+@Tag("thorough")
 class BrokerLifecycleIT {
 
   private static final String TOPIC = "orders";

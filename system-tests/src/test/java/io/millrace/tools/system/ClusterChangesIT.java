@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -63,6 +64,7 @@ class ClusterChangesIT extends SharedCluster {
   }
 
   @Test
+  @Tag("thorough")
   void kafkasTool_electsThePreferredLeader() throws Exception {
     String partition = "metadata get /topics/elected/partitions/000000";
     run("topics create elected --replica-assignment 2:3");
@@ -81,6 +83,7 @@ class ClusterChangesIT extends SharedCluster {
   }
 
   @Test
+  @Tag("thorough")
   void voterWithAnEmptyDisk_votesAgain() throws Exception {
     try (Workload load = new Workload(address(1), "orders", 4, 200)) {
       load.awaitProgress(10);
@@ -105,6 +108,7 @@ class ClusterChangesIT extends SharedCluster {
   }
 
   @Test
+  @Tag("thorough")
   void voters_getOtherAddresses() {
     stop(1, 2, 3);
     List<Integer> fresh = FreePorts.find(3);

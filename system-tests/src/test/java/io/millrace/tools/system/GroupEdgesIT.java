@@ -32,11 +32,13 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Unusual groups: huge member data, odd names, deleted topics. One node. */
 @SuppressWarnings("try") // members are only kept open, and some are closed early
+@Tag("thorough")
 class GroupEdgesIT {
 
   private static final Duration LIMIT = Duration.ofSeconds(30);

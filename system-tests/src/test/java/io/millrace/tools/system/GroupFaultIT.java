@@ -15,6 +15,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * never lost or rolled back, and that no record is skipped; see {@link GroupLedger} and {@link
  * CommitWatch}.
  */
+@Tag("thorough")
 class GroupFaultIT {
 
   private static final String TOPIC = "faults";

@@ -12,10 +12,12 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Large numbers of members and groups that only send heartbeats; see {@link RawMembers}. */
+@Tag("thorough")
 class GroupScaleIT {
 
   private static final Duration LIMIT = Duration.ofSeconds(60);

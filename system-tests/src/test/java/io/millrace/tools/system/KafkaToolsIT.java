@@ -21,6 +21,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Apache's administration tools, and the parts of its admin client behind kafka-configs.sh. */
 @Execution(ExecutionMode.CONCURRENT)
 @NullUnmarked // an unexpected null fails the test
+@Tag("thorough")
 class KafkaToolsIT {
 
   @TempDir private static Path directory;

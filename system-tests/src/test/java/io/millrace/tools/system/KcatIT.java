@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * kcat, that is librdkafka, against three nodes. Skipped where there is no kcat, unless
  * MILLRACE_REQUIRE_KCAT is set.
  */
+@Tag("thorough")
 class KcatIT {
 
   @TempDir private static Path directory;

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +80,7 @@ class KillIT {
   }
 
   @Test
+  @Tag("thorough")
   void allKilledUnderLoad_losesNothing() throws Exception {
     losesNothing(
         (cluster, load) -> {
@@ -94,6 +96,7 @@ class KillIT {
   }
 
   @Test
+  @Tag("thorough")
   void killsWithTheLaunchersJvmOptions_loseNothing() throws Exception {
     losesNothing(
         BrokerKind.LAUNCHED,
@@ -110,6 +113,7 @@ class KillIT {
   }
 
   @Test
+  @Tag("thorough")
   void randomNodesKilledRepeatedly_loseNothing() throws Exception {
     long seed = Long.getLong("millrace.seed", System.nanoTime());
     SplittableRandom random = new SplittableRandom(seed);
@@ -131,6 +135,7 @@ class KillIT {
   }
 
   @Test
+  @Tag("thorough")
   void frozenLeader_isFencedAndItsReturnLosesNothing() throws Exception {
     losesNothing(
         (cluster, load) -> {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,7 @@ final class LauncherIT {
   }
 
   @Test
+  @Tag("thorough")
   void packagedArchive_runsWithoutTheSources(@TempDir Path elsewhere) throws Exception {
     // given: a checkout with real jars, because a link would be archived as a link
     Path lib = home.resolve("tools/target/dist/lib");
@@ -119,6 +121,7 @@ final class LauncherIT {
   }
 
   @Test
+  @Tag("thorough")
   void daemon_getsTheJvmOptions_andItsStartupWarningsAreShown() throws Exception {
     Files.writeString(
         home.resolve("node.properties"),

@@ -33,6 +33,7 @@ import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import picocli.CommandLine;
@@ -42,6 +43,7 @@ import picocli.CommandLine;
  * 4 is down, so a move to it stays in progress. Broker 2 has two disks.
  */
 @Timeout(180)
+@Tag("thorough")
 class OperationsIT extends SharedCluster {
   private static final String REASSIGN_TOOL = "reassign.ReassignPartitionsCommand";
 

@@ -14,10 +14,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The pipeline in {@code examples/order-totals}, set up with the commands in its README. */
+@Tag("thorough")
 class OrderTotalsIT {
   private static final Path EXAMPLES = Path.of("..", "examples").toAbsolutePath();
 

@@ -15,12 +15,14 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changes the voters of a cluster that a producer writes to. */
 @Timeout(240)
+@Tag("thorough")
 final class QuorumChangeIT {
 
   private static final String TOPIC = "written";

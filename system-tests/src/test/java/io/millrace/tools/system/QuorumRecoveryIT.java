@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +67,7 @@ final class QuorumRecoveryIT {
   }
 
   @Test
+  @Tag("thorough")
   void formerVotersThatReturnTogether_getNoBroker_andGiveWayWithoutLosingRecords()
       throws Exception {
     try (DisasterSite site = new DisasterSite(directory)) {
@@ -101,6 +103,7 @@ final class QuorumRecoveryIT {
   }
 
   @Test
+  @Tag("thorough")
   void backup_replacesAllMetadata_alsoASecondTime() throws Exception {
     String backup = directory.resolve("metadata.backup").toString();
     try (DisasterSite site = new DisasterSite(directory)) {
@@ -162,6 +165,7 @@ final class QuorumRecoveryIT {
   }
 
   @Test
+  @Tag("thorough")
   void topicsDeletedOrUndeletedAfterTheBackup_keepAllTheirRecords() throws Exception {
     String backup = directory.resolve("metadata.backup").toString();
     try (DisasterSite site = new DisasterSite(directory)) {

@@ -19,11 +19,13 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Partitions move from broker 1 to broker 4 under load while the nodes involved are killed. */
+@Tag("thorough")
 class ReassignIT {
 
   private static final String TOPIC = "moved";

@@ -28,12 +28,14 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code millrace secure revoke} with three voters that share one {@code security} directory. */
 @Timeout(300)
+@Tag("thorough")
 class RevocationIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 

@@ -30,6 +30,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -256,6 +257,7 @@ class SecureIT {
   }
 
   @Test
+  @Tag("thorough")
   void runningCluster_isSecuredInThreeSteps_andNoNodeGetsAhead(@TempDir Path directory)
       throws Exception {
     List<Path> files = plainFiles(directory, 1);

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * starts only after 10 s, and then judges periods of 15 s.
  */
 @Timeout(300)
+@Tag("thorough")
 class SlowBrokerIT {
   private static final String TOPIC = "orders";
   private static final Duration LIMIT = Duration.ofSeconds(90);

@@ -26,6 +26,7 @@ import org.apache.kafka.streams.kstream.Repartitioned;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,6 +79,7 @@ class StreamsApplicationsIT {
 
   @ParameterizedTest(name = "{0} instances with {1} threads")
   @CsvSource({"2, 1", "3, 2"})
+  @Tag("thorough")
   void tasksOfAStoppedInstance_goToTheirStandbysWithoutARestore(int count, int threads)
       throws Exception {
     assumeTrue(count == 2 || BrokerKind.chosen() != BrokerKind.KAFKA, "Kafka restores some tasks");
@@ -121,6 +123,7 @@ class StreamsApplicationsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"classic", "streams"})
+  @Tag("thorough")
   void application_isDescribed_andStartsOverAfterAReset(String protocol) throws Exception {
     String id = "count-" + protocol;
     String changelog = id + "-counts-changelog";

@@ -24,6 +24,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Apache's Kafka Streams with the streams protocol (KIP-1071), in separate processes, and Apache's
  * StreamsGroupCommand.
  */
+@Tag("thorough")
 class StreamsGroupIT {
   private static final int PARTITIONS = 4;
   private static final int EVENTS = 3_000;

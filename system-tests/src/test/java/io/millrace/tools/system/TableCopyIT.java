@@ -21,6 +21,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goes through the lists in docs/table-copies.md: a copy equals its table, or is refused. */
 @Timeout(600)
+@Tag("thorough")
 class TableCopyIT {
   private static final String PLAIN = "(id int PRIMARY KEY, v text)";
   private static final String COPY = "--key id --deletes ";

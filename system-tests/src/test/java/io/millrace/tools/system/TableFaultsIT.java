@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Connectors for PostgreSQL under kills, bad records and lost slots. */
 @Timeout(600)
+@Tag("thorough")
 class TableFaultsIT {
   private static final String QUICK =
       "--rows --wait-s 0 --set heartbeat.interval.ms=200 --set status.update.interval.ms=200";
@@ -146,7 +147,6 @@ class TableFaultsIT {
   }
 
   @Test
-  @Tag("thorough")
   void sinkWithoutAKey_writesRecordsOnce_unlessItsOffsetsAreReset() throws IOException {
     createWithCopy("once");
     shop.sql("ALTER TABLE once_copy DROP CONSTRAINT once_copy_pkey");
@@ -181,7 +181,6 @@ class TableFaultsIT {
   }
 
   @Test
-  @Tag("thorough")
   void sink_neverEmptiesATableWithTheRowsOfOthers() throws IOException {
     createWithCopy("own");
     createWithCopy("theirs");
@@ -211,7 +210,6 @@ class TableFaultsIT {
   }
 
   @Test
-  @Tag("thorough")
   void laterTableWithoutAKey_isNotPublished() throws IOException {
     createWithCopy("day1");
     assertOk(shop.source("days", "day[0-9]", QUICK));
@@ -233,7 +231,6 @@ class TableFaultsIT {
   }
 
   @Test
-  @Tag("thorough")
   void floats_areExact_althoughTheSourcesUserRoundsThem() throws IOException {
     shop.sql(
         """

@@ -20,10 +20,12 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Kafka Streams program in {@code examples/word-count}. */
+@Tag("thorough")
 class WordCountIT {
   private static final int PARTITIONS = 4;
   private static final int LINES = 5_000;
