@@ -19,6 +19,11 @@ class ReferenceTest {
     check("metrics.md", ReferencePages.metrics());
   }
 
+  @Test
+  void healthChecks_areThoseOfTheCode() throws IOException {
+    check("checks.md", ReferencePages.checks());
+  }
+
   private static void check(String name, String generated) throws IOException {
     Path page = Path.of("../docs/reference", name);
     if (Boolean.getBoolean("millrace.update-reference")) {
