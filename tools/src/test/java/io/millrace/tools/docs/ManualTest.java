@@ -38,7 +38,7 @@ class ManualTest {
           "chaos/README.md", Set.of("--tiered"),
           "docs/compatibility.md", Set.of("--bootstrap-controller"),
           "docs/connectors.md", Set.of("--build-arg"),
-          "docs/containers.md", Set.of("--list"),
+          "docs/containers.md", Set.of("--list", "--zookeeper"),
           "docs/http-api.md", Set.of("--cacert"),
           "docs/operations.md", Set.of("--preserve-throttles", "--cancel"),
           "docs/performance.md", Set.of("--baseline-set"));

@@ -106,7 +106,8 @@ final class ReferencePages {
 
   private static String checkRow(Check check) {
     FindingKind kind = check.found(Subject.CLUSTER, "").kind();
-    return row(code(check.id()), kind.severity().name().toLowerCase(Locale.ROOT), escape(kind.title()));
+    return row(
+        code(check.id()), kind.severity().name().toLowerCase(Locale.ROOT), escape(kind.title()));
   }
 
   private static String metricRow(Metric metric) {
