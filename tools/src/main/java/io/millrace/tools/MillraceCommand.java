@@ -1,6 +1,8 @@
 package io.millrace.tools;
 
 import io.millrace.tools.acls.AclsCommand;
+import io.millrace.tools.apply.ApplyCommand;
+import io.millrace.tools.apply.ExportCommand;
 import io.millrace.tools.broker.BrokerCommand;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cluster.ClusterCommand;
@@ -84,6 +86,8 @@ final class MillraceCommand implements Callable<Integer> {
           QuotasCommand.class,
           UsersCommand.class,
           AclsCommand.class,
+          ApplyCommand.class,
+          ExportCommand.class,
           LeadersCommand.class,
           MetadataCommand.class,
           LogCommand.class,

@@ -47,10 +47,10 @@ class TextWaysTest {
   private static final Map<String, String> DIRECT_USERS =
       Map.of(
           "java.lang.System.in",
-              "ConfigOptions ConnectorFile LeadersElectCommand PasswordOptions ResetTargetOptions SecureJoinCommand SendCommand",
+              "ApplyCommand ConfigOptions ConnectorFile LeadersElectCommand PasswordOptions ResetTargetOptions SecureJoinCommand SendCommand",
           "java.lang.System.console", "PasswordOptions",
           "java.lang.System.getenv",
-              "ClusterOptions ConfigOption Daemon ProcessText TypedPaths WorkerOption",
+              "ApplyCommand ClusterOptions ConfigOption Daemon ProcessText TypedPaths WorkerOption",
           "java.nio.charset.Charset.defaultCharset", "LeadersElectCommand",
           "java.(lang.System|io.FileDescriptor).(out|err)",
               "ConsumeCommand GroupsResetOffsetsCommand Main MessageWriter QueueReceiveCommand",
@@ -72,6 +72,9 @@ class TextWaysTest {
     PLACEHOLDER(
         "export W; printf '%s\\n' config.providers=env config.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider 'broker.rack=${env:W}' >f; m node status --config f",
         "W has characters"),
+    PASSWORD_VARIABLE(
+        "export W; echo 'users: {a: {passwordEnv: W}}' | m apply -", "W has characters"),
+    YAML_INPUT("echo $W: | m apply -", "grün"),
     WORKING_DIRECTORY(
         "mkdir $W; (cd $W; m node status); rmdir $W", "the working directory has characters"),
     FILE("printf '%s\\n' $W=1 $W=2 >f; m node status --config f", "grün is set more than once"),

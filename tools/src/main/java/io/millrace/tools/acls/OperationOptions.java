@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
 /** The operations that a command is about: by name, or by what a client does. */
-final class OperationOptions {
+public final class OperationOptions {
   @Option(
       names = "--operation",
       paramLabel = "NAME",
@@ -88,7 +88,7 @@ final class OperationOptions {
     return operations;
   }
 
-  private static AclOperation named(String name) {
+  public static AclOperation named(String name) {
     for (AclOperation operation : AclOperation.values()) {
       if (operation.title().equalsIgnoreCase(name.replaceAll("[-_]", ""))) {
         return operation;

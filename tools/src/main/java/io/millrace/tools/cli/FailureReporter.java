@@ -88,7 +88,7 @@ public final class FailureReporter implements IExecutionExceptionHandler {
    * request. Otherwise it is the broker's message without the leading operation and error code,
    * which are kept only if the broker gives no message.
    */
-  static String explanation(MillraceException failure) {
+  public static String explanation(MillraceException failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof ConnectionException connection
           && (connection.kind() == Kind.NOT_CONNECTED
@@ -108,7 +108,7 @@ public final class FailureReporter implements IExecutionExceptionHandler {
   }
 
   /** Some of Java's exceptions need their type to be understood. */
-  static String text(IOException e) {
+  public static String text(IOException e) {
     String message = String.valueOf(e.getMessage());
     if (e instanceof NoSuchFileException) {
       return message + ": no such file or directory";

@@ -14,11 +14,11 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** Parses and formats quota limits. Pure. */
-final class Limits {
+public final class Limits {
 
   private Limits() {}
 
-  static double parse(QuotaType type, String text) {
+  public static double parse(QuotaType type, String text) {
     OptionalLong bytes = SizeArgument.BINARY.bytesPerSecond(text);
     try {
       double limit =
@@ -60,7 +60,7 @@ final class Limits {
     return line;
   }
 
-  private static String number(double limit) {
+  public static String number(double limit) {
     return BigDecimal.valueOf(limit).stripTrailingZeros().toPlainString();
   }
 }

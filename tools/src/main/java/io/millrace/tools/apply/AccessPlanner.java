@@ -1,0 +1,227 @@
+package io.millrace.tools.apply;
+
+import io.millrace.client.Admin;
+import io.millrace.client.ConfigResource;
+import io.millrace.metadata.image.CredentialsImage;
+import io.millrace.protocol.acl.Acl;
+import io.millrace.protocol.acl.AclFilter;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.AclPermission;
+import io.millrace.protocol.acl.Hosts;
+import io.millrace.protocol.acl.PatternType;
+import io.millrace.protocol.acl.Principal;
+import io.millrace.protocol.acl.ResourcePattern;
+import io.millrace.protocol.quota.QuotaEntity;
+import io.millrace.protocol.quota.QuotaType;
+import io.millrace.protocol.sasl.ScramCredential;
+import io.millrace.protocol.sasl.ScramText;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Plans the users, quotas and ACLs. */
+final class AccessPlanner {
+
+  /**
+   * What the caller knows about logins.
+   *
+   * @param self the user who applies the file; empty if it logs in without a name
+   * @param credentials reads the hashed passwords of all users, if that is possible
+   */
+  record Logins(String self, Supplier<Optional<CredentialsImage>> credentials) {}
+
+  private final ClusterFile file;
+  private final LiveCluster cluster;
+  private final Plan plan;
+  private final Logins logins;
+  private @Nullable Change ownPassword;
+
+  AccessPlanner(ClusterFile file, LiveCluster cluster, Plan plan, Logins logins) {
+    this.file = file;
+    this.cluster = cluster;
+    this.plan = plan;
+    this.logins = logins;
+  }
+
+  void plan() {
+    section(Section.USERS, this::users);
+    section(Section.QUOTAS, this::quotas);
+    section(Section.ACLS, this::acls);
+    // After this step, the caller can open no more connections.
+    if (ownPassword != null) {
+      plan.add(ownPassword);
+    }
+  }
+
+  private void section(Section section, Runnable planning) {
+    if (file.sections().containsKey(section)) {
+      plan.at(file.lineOf(section), planning);
+    }
+  }
+
+  private void users() {
+    Set<String> existing = cluster.users();
+    Map<String, String> passwords = new LinkedHashMap<>();
+    file.users()
+        .forEach(
+            (name, user) -> {
+              if (!existing.contains(name)) {
+                createUser(name, user.password());
+              } else if (user.password() != null) {
+                passwords.put(name, user.password());
+              }
+            });
+    if (!passwords.isEmpty()) {
+      Optional<CredentialsImage> stored = logins.credentials().get();
+      passwords.forEach((name, password) -> updatePassword(name, password, stored));
+    }
+    existing.removeAll(file.users().keySet());
+    existing.remove(logins.self());
+    if (plan.prunes(Section.USERS)) {
+      Set<String> superUsers = superUsers();
+      existing.removeIf(name -> superUsers.contains(Principal.user(name).toString()));
+    }
+    for (String name : existing) {
+      plan.prune(
+          Section.USERS,
+          () -> plan.add(Change.delete("user", name, admin -> admin.removeUser(name))));
+    }
+  }
+
+  private void createUser(String name, @Nullable String password) {
+    List<String> details =
+        password == null ? List.of("cannot log in until you set a password") : List.of();
+    plan.add(
+        Change.create(
+            "user",
+            name,
+            details,
+            admin -> admin.setPassword(name, password == null ? ScramText.random() : password)));
+  }
+
+  private void updatePassword(String name, String password, Optional<CredentialsImage> stored) {
+    List<ScramCredential> credentials = stored.map(all -> all.of(name)).orElse(List.of());
+    if (!credentials.isEmpty()
+        && credentials.stream().allMatch(one -> one.acceptsPassword(password))) {
+      return;
+    }
+    String detail = stored.isPresent() ? "new password" : "password, which could not be compared";
+    Change change =
+        Change.update("user", name, List.of(detail), admin -> admin.setPassword(name, password));
+    if (name.equals(logins.self())) {
+      ownPassword = change;
+    } else {
+      plan.add(change);
+    }
+  }
+
+  private Set<String> superUsers() {
+    return cluster.brokers().stream()
+        .filter(broker -> !broker.fenced())
+        .flatMap(broker -> cluster.describe(ConfigResource.broker(broker.id())).stream())
+        .filter(entry -> entry.name().equals("super.users"))
+        .flatMap(entry -> Stream.of(String.valueOf(entry.value()).split(";")))
+        .map(String::strip)
+        .collect(Collectors.toSet());
+  }
+
+  private void quotas() {
+    Map<QuotaEntity, Map<QuotaType, Double>> existing = cluster.call(Admin::listQuotas);
+    file.quotas()
+        .forEach(
+            (entity, quota) ->
+                setQuotas(entity, existing.getOrDefault(entity, Map.of()), quota.limits()));
+    existing.forEach(
+        (entity, limits) -> {
+          if (!file.quotas().containsKey(entity)) {
+            plan.prune(Section.QUOTAS, () -> setQuotas(entity, limits, Map.of()));
+          }
+        });
+  }
+
+  private void setQuotas(
+      QuotaEntity entity, Map<QuotaType, Double> before, Map<QuotaType, Double> after) {
+    if (before.equals(after)) {
+      return;
+    }
+    String name = entity.toString();
+    List<String> details =
+        Change.differences(QuotaEntries.texts(before), QuotaEntries.texts(after));
+    List<QuotaType> removed =
+        before.keySet().stream().filter(type -> !after.containsKey(type)).toList();
+    if (before.isEmpty()) {
+      plan.add(Change.create("quota", name, details, admin -> admin.setQuotas(entity, after)));
+    } else if (after.isEmpty()) {
+      plan.add(Change.delete("quota", name, admin -> admin.removeQuotas(entity, removed)));
+    } else {
+      plan.add(
+          Change.update(
+              "quota",
+              name,
+              details,
+              admin ->
+                  admin
+                      .setQuotas(entity, after)
+                      .thenCompose(set -> admin.removeQuotas(entity, removed))));
+    }
+  }
+
+  /** Rules that deny come first and go last, so that no step allows more than either state. */
+  private void acls() {
+    Optional<List<Acl>> enforced = cluster.acls();
+    if (enforced.isEmpty() && !file.acls().isEmpty()) {
+      throw new IllegalArgumentException(
+          "this cluster does not enforce ACLs. Turn them on as docs/security.md describes, or leave this section out");
+    }
+    Set<Acl> existing = new LinkedHashSet<>(enforced.orElse(List.of()));
+    Comparator<Acl> denyLast = Comparator.comparing(acl -> acl.permission() == AclPermission.DENY);
+    for (Acl acl :
+        file.acls().keySet().stream()
+            .filter(one -> !existing.contains(one))
+            .sorted(denyLast.reversed())
+            .toList()) {
+      plan.add(
+          Change.create(
+              "acl", acl.toString(), warnings(acl), admin -> admin.createAcls(List.of(acl))));
+    }
+    for (Acl acl :
+        existing.stream().filter(one -> !file.acls().containsKey(one)).sorted(denyLast).toList()) {
+      plan.prune(
+          Section.ACLS,
+          () ->
+              plan.add(
+                  Change.delete(
+                      "acl",
+                      acl.toString(),
+                      admin ->
+                          admin.deleteAcls(List.of(AclFilter.of(acl))).thenAccept(deleted -> {}))));
+    }
+  }
+
+  /** These are not errors, because brokers accept such ACLs and an export may have them. */
+  private static List<String> warnings(Acl acl) {
+    ResourcePattern pattern = acl.pattern();
+    if (!Hosts.isValid(acl.host())) {
+      return List.of("warning: it has no effect, because the host is not an IP address");
+    }
+    if (acl.operation() != AclOperation.ALL
+        && !pattern.type().operations().contains(acl.operation())) {
+      return List.of("warning: this operation has no meaning for this resource");
+    }
+    boolean isWildcard =
+        pattern.patternType() == PatternType.LITERAL
+            && pattern.name().equals(ResourcePattern.EVERY_NAME);
+    return pattern.name().contains("*") && !isWildcard
+        ? List.of(
+            "warning: this * is not a wildcard. For a prefix, leave it out and set prefixed: true")
+        : List.of();
+  }
+}

@@ -1,0 +1,139 @@
+package io.millrace.tools.apply;
+
+import io.millrace.client.ConfigChange;
+import io.millrace.client.ConfigResource;
+import io.millrace.client.MillraceException;
+import io.millrace.tools.cli.CommandFailure;
+import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.cli.FailureReporter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The steps that bring a cluster to the state in a file. The planners fill it in their order. */
+final class Plan {
+  private final ClusterFile file;
+  private final LiveCluster cluster;
+  private final Set<Section> pruned;
+  private final Problems problems;
+  private final List<Change> changes = new ArrayList<>();
+  private final Map<Section, Integer> unlisted = new EnumMap<>(Section.class);
+
+  private Plan(ClusterFile file, LiveCluster cluster, Set<Section> pruned) {
+    this.file = file;
+    this.cluster = cluster;
+    this.pruned = pruned;
+    this.problems = new Problems(file.name());
+  }
+
+  /**
+   * Compares a file with a cluster, and lets the brokers validate the steps. Changes nothing.
+   *
+   * @param pruned the sections in which to remove what the file does not list
+   * @throws RefusedFileException if the cluster cannot reach that state
+   */
+  static Plan of(
+      ClusterFile file, LiveCluster cluster, Set<Section> pruned, AccessPlanner.Logins logins) {
+    Plan plan = new Plan(file, cluster, pruned);
+    TopicPlanner topics = new TopicPlanner(file, cluster, plan);
+    topics.createAndUpdate();
+    new GroupPlanner(file, cluster, plan).plan();
+    topics.removeUnlisted();
+    // Last, because the caller may lose permissions here.
+    new AccessPlanner(file, cluster, plan, logins).plan();
+    plan.problems.throwIfAny();
+    return plan;
+  }
+
+  List<Change> changes() {
+    return changes;
+  }
+
+  /** How many things stay in each section although the file does not list them. */
+  Map<Section, Integer> unlisted() {
+    return unlisted;
+  }
+
+  List<String> losses() {
+    return changes.stream()
+        .flatMap(change -> change.losses().stream().map(loss -> change.subject() + ": " + loss))
+        .toList();
+  }
+
+  void refuseLosses() {
+    if (!losses().isEmpty()) {
+      throw new RefusedFileException(
+          "nothing was changed, because "
+              + file.name()
+              + " can delete data. To accept that, run 'millrace apply' with --allow-data-loss:",
+          losses());
+    }
+  }
+
+  void execute(Consumer<Change> onDone) {
+    for (int done = 0; done < changes.size(); done++) {
+      Change change = changes.get(done);
+      try {
+        cluster.call(change.request());
+      } catch (MillraceException e) {
+        throw new CommandFailure(
+            ExitCode.FAILED,
+            change.subject() + ": " + FailureReporter.explanation(e),
+            done
+                + " of "
+                + changes.size()
+                + " changes were made. Apply the file again to make the rest.");
+      }
+      onDone.accept(change);
+    }
+  }
+
+  void add(Change change) {
+    changes.add(change);
+  }
+
+  /** Plans a part of the file. A failure is reported for the line, together with all others. */
+  void at(int line, Runnable planning) {
+    problems.check(line, planning);
+  }
+
+  boolean prunes(Section section) {
+    return pruned.contains(section) && file.sections().containsKey(section);
+  }
+
+  /** Plans the removal of something that the file does not list, if its section is pruned. */
+  void prune(Section section, Runnable planning) {
+    if (prunes(section)) {
+      at(file.lineOf(section), planning);
+    } else if (file.sections().containsKey(section)) {
+      unlisted.merge(section, 1, Integer::sum);
+    }
+  }
+
+  /** Adds a step that replaces the configs of a resource, if they differ. */
+  void configure(
+      ConfigResource resource, Map<String, String> after, Supplier<Collection<String>> losses) {
+    Map<String, String> before = cluster.configs(resource);
+    List<ConfigChange> edits = new ArrayList<>();
+    for (String key : Change.differingKeys(before, after)) {
+      String value = after.get(key);
+      edits.add(value == null ? ConfigChange.delete(key) : ConfigChange.set(key, value));
+    }
+    if (!edits.isEmpty()) {
+      cluster.call(admin -> admin.alterConfigs(Map.of(resource, edits), true).get(resource));
+      add(
+          Change.update(
+                  resource.type().name().toLowerCase(Locale.ROOT),
+                  resource.name().isEmpty() ? "defaults" : resource.name(),
+                  Change.differences(before, after),
+                  admin -> admin.alterConfigs(Map.of(resource, edits), false).get(resource))
+              .losing(losses.get()));
+    }
+  }
+}

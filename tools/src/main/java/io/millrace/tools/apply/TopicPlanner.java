@@ -1,0 +1,184 @@
+package io.millrace.tools.apply;
+
+import io.millrace.client.BrokerInfo;
+import io.millrace.client.ConfigResource;
+import io.millrace.client.NewTopic;
+import io.millrace.client.TopicDescription;
+import io.millrace.server.coordinator.share.settings.ShareSettings;
+import io.millrace.tools.apply.ClusterFile.Configs;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Plans the topics, and the broker configs from which they take their defaults. */
+final class TopicPlanner {
+  private final ClusterFile file;
+  private final LiveCluster cluster;
+  private final Plan plan;
+  private final RetentionModel retention;
+
+  TopicPlanner(ClusterFile file, LiveCluster cluster, Plan plan) {
+    this.file = file;
+    this.cluster = cluster;
+    this.plan = plan;
+    this.retention = new RetentionModel(cluster);
+  }
+
+  /**
+   * A topic gets its own retention before the default becomes shorter, and gives it up only after
+   * the default has become longer.
+   */
+  void createAndUpdate() {
+    List<TopicDescription> existing =
+        file.topics().keySet().stream()
+            .map(name -> cluster.topics().get(name))
+            .filter(Objects::nonNull)
+            .toList();
+    cluster.loadConfigs(existing);
+    existing.stream().filter(topic -> !dropsRetentionConfig(topic)).forEach(this::update);
+    configureBrokers();
+    existing.stream().filter(this::dropsRetentionConfig).forEach(this::update);
+    file.topics()
+        .forEach(
+            (name, wanted) -> {
+              if (!cluster.topics().containsKey(name)) {
+                plan.at(wanted.line(), () -> create(name, wanted));
+              }
+            });
+  }
+
+  void removeUnlisted() {
+    if (!file.sections().containsKey(Section.TOPICS)) {
+      return;
+    }
+    Set<String> mentioned = new HashSet<>(file.topics().keySet());
+    file.queues().values().forEach(queue -> mentioned.addAll(queue.topics()));
+    file.configs()
+        .values()
+        .forEach(
+            one ->
+                mentioned.add(
+                    one.values().getOrDefault(ShareSettings.DEAD_LETTER_TOPIC.name(), "")));
+    for (TopicDescription topic : cluster.userTopics()) {
+      if (!mentioned.contains(topic.name())) {
+        Change deletion =
+            Change.delete("topic", topic.name(), admin -> admin.deleteTopic(topic.name()));
+        plan.prune(
+            Section.TOPICS,
+            () -> plan.add(deletion.losing(List.of("all its records are deleted"))));
+      }
+    }
+  }
+
+  private void create(String name, ClusterFile.Topic wanted) {
+    Configs configs = file.configsOf(ConfigResource.topic(name));
+    // As in 'queue create', one partition keeps priorities strict.
+    NewTopic topic =
+        NewTopic.of(name, configs.implied() ? 1 : wanted.partitions(), wanted.replicationFactor())
+            .withConfigs(configs.values());
+    var preview = cluster.call(admin -> admin.createTopics(List.of(topic), true).get(name));
+    List<String> details = new ArrayList<>();
+    details.add("partitions: " + preview.partitions());
+    details.add("replicationFactor: " + preview.replicationFactor());
+    details.addAll(Change.differences(Map.of(), configs.values()));
+    plan.add(
+        Change.create(
+            "topic", name, details, admin -> admin.createTopic(topic).thenAccept(created -> {})));
+  }
+
+  private void update(TopicDescription topic) {
+    ClusterFile.Topic wanted = Objects.requireNonNull(file.topics().get(topic.name()));
+    ConfigResource resource = ConfigResource.topic(topic.name());
+    plan.at(
+        wanted.line(),
+        () -> {
+          if (topic.internal()) {
+            throw new LineException(
+                wanted.line(), topic.name() + " is an internal topic, which the cluster manages");
+          }
+          resize(topic, wanted);
+          Map<String, String> after = wantedConfigs(resource);
+          plan.configure(resource, after, () -> retention.changeTopic(resource, after));
+        });
+  }
+
+  private void resize(TopicDescription topic, ClusterFile.Topic wanted) {
+    String name = topic.name();
+    int factor = LiveCluster.replicationFactor(topic);
+    if (wanted.replicationFactor() != NewTopic.BROKER_DEFAULT
+        && wanted.replicationFactor() != factor) {
+      String command =
+          wanted.replicationFactor() > factor
+              ? "'millrace reassign apply --topic %s --replication-factor %d'"
+                  .formatted(name, wanted.replicationFactor())
+              : "'millrace reassign apply' with a plan file";
+      throw new LineException(
+          wanted.line(),
+          "topic %s has the replication factor %d. Changing it moves data, so first run %s"
+              .formatted(name, factor, command));
+    }
+    int partitions = topic.partitions().size();
+    if (wanted.partitions() > partitions) {
+      Map<String, Integer> total = Map.of(name, wanted.partitions());
+      cluster.call(admin -> admin.createPartitions(total, true).get(name));
+      plan.add(
+          Change.update(
+              "topic",
+              name,
+              List.of("partitions: " + partitions + " -> " + wanted.partitions()),
+              admin -> admin.createPartitions(total, false).get(name)));
+    } else if (wanted.partitions() != NewTopic.BROKER_DEFAULT && wanted.partitions() < partitions) {
+      throw new LineException(
+          wanted.line(),
+          "topic %s has %d partitions, and cannot shrink to %d"
+              .formatted(name, partitions, wanted.partitions()));
+    }
+  }
+
+  private Map<String, String> wantedConfigs(ConfigResource topic) {
+    Configs configs = file.configsOf(topic);
+    Map<String, String> wanted =
+        new TreeMap<>(configs.implied() ? cluster.configs(topic) : Map.of());
+    wanted.putAll(configs.values());
+    return wanted;
+  }
+
+  private boolean dropsRetentionConfig(TopicDescription topic) {
+    ConfigResource resource = ConfigResource.topic(topic.name());
+    Map<String, String> wanted = wantedConfigs(resource);
+    return cluster.configs(resource).keySet().stream()
+        .anyMatch(key -> DataLoss.INHERITED_KEYS.contains(key) && !wanted.containsKey(key));
+  }
+
+  private void configureBrokers() {
+    file.configs()
+        .forEach(
+            (resource, configs) -> {
+              if (resource.type() == ConfigResource.Type.BROKER) {
+                plan.at(configs.line(), () -> configureBroker(resource, configs.values()));
+              }
+            });
+    if (plan.prunes(Section.BROKERS)) {
+      for (BrokerInfo broker : cluster.brokers()) {
+        ConfigResource resource = ConfigResource.broker(broker.id());
+        if (!file.configs().containsKey(resource)) {
+          plan.prune(Section.BROKERS, () -> configureBroker(resource, Map.of()));
+        }
+      }
+    }
+  }
+
+  private void configureBroker(ConfigResource resource, Map<String, String> after) {
+    if (!resource.name().isEmpty()
+        && cluster.brokers().stream()
+            .noneMatch(one -> !one.fenced() && resource.equals(ConfigResource.broker(one.id())))) {
+      throw new IllegalArgumentException(
+          resource + " is not running, so its configs cannot be compared");
+    }
+    plan.configure(resource, after, () -> retention.changeBrokers(resource, after));
+  }
+}
