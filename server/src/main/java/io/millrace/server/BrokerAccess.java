@@ -1,11 +1,14 @@
 package io.millrace.server;
 
 import io.millrace.concurrent.EventLoop;
+import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.server.acl.AccessControl;
 import io.millrace.server.measure.GroupLags;
 import io.millrace.server.peer.BrokerDialer;
 import io.millrace.server.quota.Quotas;
 import io.millrace.server.sasl.Logins;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 
 /**
@@ -20,4 +23,29 @@ public record BrokerAccess(
     Quotas quotas,
     BrokerDialer.Security peers,
     List<EventLoop> networkLoops,
-    GroupLags lags) {}
+    GroupLags lags) {
+
+  /** Connects to all brokers with the rights of this node. */
+  public BrokerDialer dialer(Node node, NetworkLoops loops) {
+    String listener = node.config().listeners().interBroker();
+    // In a container, the advertised address may not lead back to this node.
+    var own =
+        node.listeners().stream()
+            .filter(one -> one.listener().equals(listener))
+            .findFirst()
+            .orElseThrow();
+    InetAddress bound = new InetSocketAddress(own.bindHost(), own.port()).getAddress();
+    var self =
+        new InetSocketAddress(
+            bound == null || bound.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : bound,
+            own.port());
+    return new BrokerDialer(
+        node.config().quorum().nodeId(),
+        listener,
+        node::image,
+        loops,
+        peers.ownAddress() == null
+            ? new BrokerDialer.Security(peers.toOthers(), peers.toSelf(), self)
+            : peers);
+  }
+}
