@@ -1,4 +1,4 @@
-"""A real Kubernetes API server with etcd and the controllers that a StatefulSet needs."""
+"""A real Kubernetes API server with etcd and the controllers that the chart needs."""
 
 import json
 import os
@@ -10,6 +10,7 @@ from typing import Any
 from containers import GATEWAY
 from support import new_certificate, run, spawn, wait_for
 
+CONTROLLERS = "statefulset,job,garbagecollector,disruption,root-ca-cert-publisher"
 PORT = "6443"
 URL = f"https://{GATEWAY}:{PORT}"
 
@@ -44,7 +45,7 @@ class ControlPlane:
         ]
         self._processes = [spawn(log, "etcd", f"--data-dir={at}/etcd"), spawn(log, *server)]
         wait_for("the API server", self._is_ready, lambda: log.read_text()[-4000:])
-        controllers = ["--controllers=statefulset,disruption,root-ca-cert-publisher", "--leader-elect=false", "--secure-port=0"]
+        controllers = [f"--controllers={CONTROLLERS}", "--leader-elect=false", "--secure-port=0"]
         self._processes.append(
             spawn(log, "kube-controller-manager", f"--kubeconfig={at}/config", f"--root-ca-file={at}/ca.crt", *controllers)
         )

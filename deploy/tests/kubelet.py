@@ -15,14 +15,18 @@ from support import new_directory
 
 ZONE_LABEL = "topology.kubernetes.io/zone"
 ZONES = 3
-POLL_SECONDS = 0.5
+POLL_SECONDS = 1
+MISSING_TAG = "missing"
+OPENSHIFT_USER = {"runAsUser": 1000650000, "runAsGroup": 0}
 
 
 class Kubelet:
     def __init__(self, api: ControlPlane) -> None:
         self.containers: dict[str, Container] = {}
+        self.restarts: set[str] = set()  # pods whose container is to be killed and started again
         self.held: set[str] = set()  # pods that are not started for now
         self._api = api
+        self._services: dict[str, Host] = {}
         self._claims: dict[str, Path] = collections.defaultdict(new_directory)
         self._closed = threading.Event()
         self._threads = ThreadPoolExecutor(16)
@@ -45,18 +49,31 @@ class Kubelet:
         for container in list(self.containers.values()):
             container.stop(signal.SIGKILL)
         self._threads.shutdown()
+        for service in self._services.values():
+            service.remove()
 
     def _watch(self) -> None:
         while not self._closed.wait(POLL_SECONDS):
+            self._name_services()
             for pod in self._api.call("GET", "pods")["items"]:
-                if pod["metadata"]["uid"] not in self._tasks and pod["metadata"]["name"] not in self.held:
-                    self._tasks[pod["metadata"]["uid"]] = self._threads.submit(self._run, pod["metadata"]["name"])
+                name, uid = pod["metadata"]["name"], pod["metadata"]["uid"]
+                if uid not in self._tasks and name not in self.held and not pod["spec"]["containers"][0]["image"].endswith(MISSING_TAG):
+                    self._tasks[uid] = self._threads.submit(self._run, name)
+
+    def _name_services(self) -> None:
+        """Their names resolve, but they forward nothing."""
+        names = {service["metadata"]["name"] for service in self._api.call("GET", "services")["items"]}
+        for name in names - self._services.keys():
+            self._services[name] = Host(f"{name}.default.svc.cluster.local")
+        for name in self._services.keys() - names:
+            self._services.pop(name).remove()
 
     def _run(self, name: str) -> None:
-        path, ordinal = f"pods/{name}", int(name.rpartition("-")[2])
+        path = f"pods/{name}"
+        ordinal = int(self._api.call("GET", path)["metadata"]["labels"].get("apps.kubernetes.io/pod-index", 0))
         self._api.call("POST", f"{path}/binding", {"metadata": {"name": name}, "target": {"name": f"machine-{ordinal % ZONES}"}})
         pod = self._api.call("GET", path)
-        host = Host(f"{name}.{pod['spec']['subdomain']}.default.svc.cluster.local")
+        host = Host(f"{name}.{pod['spec'].get('subdomain', 'jobs')}.default.svc.cluster.local")
         pod["status"]["hostIP"] = host.address
         volumes = {volume["name"]: self._volume(pod, volume) for volume in pod["spec"]["volumes"]}
         for spec in pod["spec"].get("initContainers", []):
@@ -64,25 +81,37 @@ class Kubelet:
             assert init.wait() == 0, init.log()
         [spec] = pod["spec"]["containers"]
         container = self.containers[name] = self._start(pod, spec, host, volumes)
+        if pod["spec"]["restartPolicy"] == "Never":
+            self._api.call("PATCH", f"{path}/status", {"status": {"phase": "Failed" if container.wait() else "Succeeded"}})
+            host.remove()
+            return
 
         while "deletionTimestamp" not in self._api.call("GET", path)["metadata"]:
-            ready = all(self._probe(container, spec, kind) for kind in ("readinessProbe", "livenessProbe", "startupProbe") if kind in spec)
-            self._api.call(
-                "PATCH", f"{path}/status", {"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": str(ready)}]}}
-            )
+            if name in self.restarts:
+                self.restarts.remove(name)
+                container.stop(signal.SIGKILL)
+                self._report(path, ready=False)
+                container = self.containers[name] = self._start(pod, spec, host, volumes)
+            probes = [kind for kind in ("startupProbe", "livenessProbe", "readinessProbe") if kind in spec]
+            self._report(path, ready=all(self._probe(container, spec, kind) for kind in probes))
             if self._closed.wait(POLL_SECONDS):
                 host.remove()
                 return
             assert container.is_running() or container.was_stopped, container.log()
         if container.is_running():
             if "lifecycle" in spec:
-                container.exec(*spec["lifecycle"]["preStop"]["exec"]["command"])
+                container.exec(*spec["lifecycle"]["preStop"]["exec"]["command"], code=None)
             assert container.stop() == 0, container.log()
         host.remove()
         self._api.call("DELETE", path, {"gracePeriodSeconds": 0})
 
+    def _report(self, path: str, ready: bool) -> None:
+        self._api.call("PATCH", f"{path}/status", {"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": str(ready)}]}})
+
     def _start(self, pod: Any, spec: Any, host: Host, volumes: dict[str, Path]) -> Container:
         variables = {"KUBERNETES_SERVICE_HOST": GATEWAY, "KUBERNETES_SERVICE_PORT": PORT}
+        for source in spec.get("envFrom", []):
+            variables |= self._secret(source["secretRef"]["name"])
         for variable in spec["env"]:
             if "valueFrom" in variable:
                 part, field = variable["valueFrom"]["fieldRef"]["fieldPath"].split(".")
@@ -90,7 +119,11 @@ class Kubelet:
             else:
                 variables[variable["name"]] = variable["value"]
         mounts = {mount["mountPath"]: volumes[mount["name"]] for mount in spec["volumeMounts"]}
-        return Container(host, variables, mounts, spec["command"], "{runAsUser}:{runAsGroup}".format(**pod["spec"]["securityContext"]))
+        user = "{runAsUser}:{runAsGroup}".format(**OPENSHIFT_USER | pod["spec"]["securityContext"])
+        return Container(host, variables, mounts, spec["command"], user)
+
+    def _secret(self, name: str) -> dict[str, str]:
+        return {key: base64.b64decode(value).decode() for key, value in self._api.call("GET", f"secrets/{name}")["data"].items()}
 
     def _volume(self, pod: Any, volume: Any) -> Path:
         if "persistentVolumeClaim" in volume:
@@ -100,17 +133,24 @@ class Kubelet:
             if "configMap" in source:
                 files |= self._api.call("GET", f"configmaps/{source['configMap']['name']}")["data"]
             elif "secret" in source:
-                data = self._api.call("GET", f"secrets/{source['secret']['secretName']}")["data"]
-                files |= {name: base64.b64decode(value).decode() for name, value in data.items()}
+                files |= self._secret(source["secret"]["secretName"])
             elif "serviceAccountToken" in source:
                 issued = self._api.call("POST", f"serviceaccounts/{pod['spec']['serviceAccountName']}/token", {"spec": {}})
                 files[source["serviceAccountToken"]["path"]] = issued["status"]["token"]
-        return new_directory(files)
+        items = volume.get("configMap", volume.get("secret", {})).get("items", [])
+        directory = new_directory(None if items else files)
+        for item in items:
+            (directory / item["path"]).parent.mkdir(exist_ok=True)
+            (directory / item["path"]).write_text(files[item["key"]])
+        return directory
 
     def _probe(self, container: Container, spec: Any, kind: str) -> bool:
         if "exec" in spec[kind]:
             command = ["sh", "-c", '"$@" >/dev/null && echo passed', "sh", *spec[kind]["exec"]["command"]]
-            return container.is_running() and container.exec(*command, code=None) != ""
+            try:
+                return container.is_running() and container.exec(*command, code=None) != ""
+            except (OSError, ValueError):  # the container has just been killed
+                return False
         get = spec[kind]["httpGet"]
         [port] = [port["containerPort"] for port in spec["ports"] if port["name"] == get["port"]]
         url = f"{get['scheme']}://{container.host.address}:{port}{get['path']}"

@@ -7,7 +7,7 @@ from typing import Any
 
 from containers import image
 from control_plane import ControlPlane
-from kubelet import ZONE_LABEL, Kubelet
+from kubelet import MISSING_TAG, ZONE_LABEL, Kubelet
 from load import Load
 from support import CLONE, new_certificate, new_directory, run, wait_for
 
@@ -15,10 +15,18 @@ CHART = CLONE / "deploy/helm/millrace"
 DOMAIN = "millrace-nodes.default.svc.cluster.local"
 PODS = [f"millrace-{ordinal}" for ordinal in range(3)]
 PASSWORD = 'a "pass\\word"'
+CLUSTER_FILE = """
+topics:
+  orders: {partitions: 2}
+users:
+  shop: {passwordEnv: SHOP}
+acls:
+  - {user: shop, topic: orders, allow: Write}
+"""
 
 
-def helm(values: str, code: int = 0) -> str:
-    return run("helm", "upgrade", "--install", "--reuse-values", "millrace", CHART, "--set", values, code=code)
+def helm(values: str, *options: str, code: int = 0) -> str:
+    return run("helm", "upgrade", "--install", "--reuse-values", "millrace", CHART, "--set", values, *options, code=code)
 
 
 class ValuesTest(unittest.TestCase):
@@ -41,6 +49,11 @@ class ValuesTest(unittest.TestCase):
         self.assertIn("log.retention.ms=604800000\n", rendered)
         self.assertIn(r"a=x\\y\n\"z\"" + "\n", rendered)
 
+    def test_existing_service_account_is_used_but_not_created(self) -> None:
+        rendered = run("helm", "template", CHART, "--set", "serviceAccount.create=false,serviceAccount.name=ours,connect.replicas=1")
+        self.assertNotIn("kind: ServiceAccount", rendered)
+        self.assertEqual(rendered.count('serviceAccountName: "ours"'), 2)
+
 
 class ClusterTest(unittest.TestCase):
     def setUp(self) -> None:
@@ -53,8 +66,8 @@ class ClusterTest(unittest.TestCase):
         self.addCleanup(self.kubelet.close)
 
     def test_default_cluster_loses_nothing_in_updates_crashes_and_scaling(self) -> None:
-        helm("replicas=3")
-        self.await_rollout()
+        self.repair_a_wrong_image_tag()
+        self.reach_the_console_by_every_name()
         self.millrace("topics create orders --partitions 8 --replication-factor 3")
         self.assertIn("cannot be changed", helm("voters=1", code=1))
         self.assertIn("could not reach", helm("tls.existingSecret=tls", code=1))
@@ -64,15 +77,18 @@ class ClusterTest(unittest.TestCase):
 
         self.update_all_pods()
         self.stop_a_pod_while_another_is_down()
-        self.scale_up_and_down()
+        before = self.addresses()
+        self.scale_up()
+        self.roll_back_without_draining()
+        self.scale_down()
+        self.assertEqual(before, self.addresses())
         load.stop()
         self.assertEqual(load.errors, [])
         self.assertEqual(min(load.in_sync_counts), 2)
 
-        self.crash(*PODS)
-        self.kubelet.held.clear()
-        self.await_rollout()
+        self.crash_and_restart_with_another_number_of_voters()
         self.assertEqual(load.stored(), sorted(load.acknowledged))
+        self.uninstall_while_a_pod_is_needed()
 
     def test_cluster_with_tls_logins_racks_and_external_access(self) -> None:
         balanced = run(
@@ -86,13 +102,23 @@ class ClusterTest(unittest.TestCase):
         tls = new_certificate(f"DNS:*.{DOMAIN}")
         run("kubectl", "create", "secret", "generic", "tls", f"--from-file={tls}")
         run("kubectl", "create", "secret", "generic", "admin", f"--from-literal=password={PASSWORD}")
-
-        helm(f"tls.existingSecret=tls,auth.existingSecret=admin,rack.nodeLabel={ZONE_LABEL},external.enabled=true")
+        run("kubectl", "create", "secret", "generic", "users", "--from-literal=SHOP=secret")
+        values = {
+            "openshift": True,
+            "serviceAccount": {"name": "ours", "annotations": {"example.com/role": "storage"}},
+            "extraVolumes": [{"name": "extra", "secret": {"secretName": "users"}}],
+            "extraVolumeMounts": [{"name": "extra", "mountPath": "/mnt/extra"}],
+            "apply": {"file": CLUSTER_FILE, "existingSecret": "users", "prune": ["users", "acls"]},
+        }
+        file = new_directory({"values": json.dumps(values)}) / "values"
+        helm(f"tls.existingSecret=tls,auth.existingSecret=admin,rack.nodeLabel={ZONE_LABEL},external.enabled=true", f"--values={file}")
         self.await_rollout()
 
+        self.assertEqual(self.kubelet.containers["millrace-0"].exec("sh", "-c", "id -u; cat /mnt/extra/SHOP"), "1000650000\nsecret")
+        self.assertEqual(self.api.call("GET", "serviceaccounts/ours")["metadata"]["annotations"]["example.com/role"], "storage")
         self.assertEqual([broker["rack"] for broker in self.brokers()], ["zone-0", "zone-1", "zone-2"])
         kcat = ["kcat", "-m", "60", "-Xsecurity.protocol=SASL_SSL", f"-Xssl.ca.location={tls}/ca.crt"]
-        kcat += ["-Xsasl.mechanism=SCRAM-SHA-256", "-Xsasl.username=admin", f"-Xsasl.password={PASSWORD}"]
+        kcat += ["-Xsasl.mechanism=SCRAM-SHA-256", "-Xsasl.username=shop", "-Xsasl.password=secret"]
         run(*kcat, "-b", f"millrace-0.{DOMAIN}", "-P", "-t", "orders", stdin="replicated")
         self.assertEqual(self.millrace("consume orders --from-beginning --max-messages 1"), "replicated\n")
         port = self.api.call("GET", "services/millrace-1-external")["spec"]["ports"][0]
@@ -102,6 +128,15 @@ class ClusterTest(unittest.TestCase):
         wait_for("a budget of one pod", lambda: self.api.call("GET", budget)["status"]["disruptionsAllowed"] == 1)
 
         self.copy_orders_with_two_workers()
+        self.rotate_the_admin_password(kcat)
+
+    def rotate_the_admin_password(self, kcat: list[str]) -> None:
+        self.api.call("PATCH", "secrets/admin", {"stringData": {"password": "rotated"}})
+        helm("connect.replicas=0")
+        # The first pod that is replaced changes the password for all.
+        log_in = [*kcat, "-m", "3", "-b", f"millrace-0.{DOMAIN}", "-L", "-Xsasl.username=admin"]
+        wait_for("the new password", lambda: "orders" in run(*log_in, "-Xsasl.password=rotated", code=None), self.kubelet.logs)
+        run(*log_in, f"-Xsasl.password={PASSWORD}", code=1)
 
     def copy_orders_with_two_workers(self) -> None:
         def are_ready() -> bool:
@@ -109,13 +144,25 @@ class ClusterTest(unittest.TestCase):
             state = self.api.call("GET", "/apis/apps/v1/namespaces/default/statefulsets/millrace-connect")
             return bool(state["status"].get("readyReplicas") == 2)
 
-        helm("connect.replicas=2")
+        helm("connect.replicas=2,apply.file=")
         wait_for("the workers", are_ready, self.kubelet.logs)
         workers = [self.kubelet.containers[f"millrace-connect-{ordinal}"] for ordinal in range(2)]
         # One of the two is not the leader, and forwards its request.
         for number, worker in enumerate(workers):
             worker.exec("millrace", "connectors", "create", f"copy-{number}", "--to-file=/tmp/copy", "--topic=orders")
         wait_for("both copies", lambda: "".join(one.exec("cat", "/tmp/copy", code=None) for one in workers).count("replicated") >= 2)
+
+    def repair_a_wrong_image_tag(self) -> None:
+        helm(f"image.tag={MISSING_TAG}")
+        wait_for("the pods", lambda: len(self.api.call("GET", "pods")["items"]) == len(PODS))
+        helm("image.tag=right")
+        self.await_rollout()
+
+    def reach_the_console_by_every_name(self) -> None:
+        curl = ["curl", "-s", "-o", "/dev/null", "-w", "%{http_code}", "millrace-0:8092/metrics", "-H"]
+        for name in "millrace", "millrace-nodes", "millrace-0.millrace-nodes":
+            for suffix in "", ".default", ".default.svc", ".default.svc.cluster.local":
+                self.assertEqual(run(*curl, f"Host: {name}{suffix}:8092"), "200", name + suffix)
 
     def update_all_pods(self) -> None:
         before = self.addresses()
@@ -133,11 +180,32 @@ class ClusterTest(unittest.TestCase):
         wait_for("the delayed stop", lambda: self.kubelet.containers["millrace-1"] is not needed, self.kubelet.logs)
         self.await_rollout()
 
-    def scale_up_and_down(self) -> None:
-        before = self.addresses()
+    def scale_up(self) -> None:
         helm("replicas=4")
+        self.restart_container("millrace-3")
         self.await_rollout()
         wait_for("the new broker's share", lambda: self.brokers()[3]["replicas"] >= 6, self.kubelet.logs)
+
+    def roll_back_without_draining(self) -> None:
+        self.millrace("topics create single --partitions 4 --replication-factor 1")
+        kcat = ["kcat", "-m", "60", "-b", "millrace-0", "-t", "single"]
+        [topic] = json.loads(run(*kcat, "-L", "-J"))["topics"]
+        kcat += [next(f"-p{one['partition']}" for one in topic["partitions"] if one["leader"] == 3)]
+        run(*kcat, "-P", stdin="the only copy")
+
+        run("helm", "rollback", "millrace")
+        removed = self.kubelet.containers["millrace-3"]
+        wait_for("the hook to ask", lambda: removed.exec("cat", "/tmp/safe-to-stop", code=None))
+        removed.stop()  # as after safeStopSeconds
+        self.await_rollout()
+        status = self.kubelet.containers["millrace-0"].exec("millrace", "cluster", "status", "--timeout-ms=60000", code=4)
+        self.assertRegex(status, "(?s)data-millrace-3.*replicas=4")
+
+        helm("replicas=4")
+        self.await_rollout()
+        self.assertEqual(run(*kcat, "-C", "-e"), "the only copy\n")
+
+    def scale_down(self) -> None:
         self.assertIn("broker drain 3", helm("replicas=3", code=1))
         self.millrace("broker drain 3")
         helm("replicas=3,drainedBrokers={3}")
@@ -146,7 +214,31 @@ class ClusterTest(unittest.TestCase):
         self.millrace("broker remove 3")
         run("helm", "upgrade", "millrace", CHART, "--reuse-values", "--set-json", "drainedBrokers=[]")
         self.assertEqual(json.loads(run("helm", "get", "values", "millrace", "-o", "json"))["drainedBrokers"], [])
-        self.assertEqual(before, self.addresses())
+
+    def crash_and_restart_with_another_number_of_voters(self) -> None:
+        self.crash(*PODS)
+        rendered = run("helm", "template", "millrace", CHART, "--set", "voters=5,replicas=5")
+        self.kubelet.held.update(["millrace-3", "millrace-4"])
+        run("kubectl", "apply", "--server-side", "--force-conflicts", "-f", "-", stdin=rendered)
+        run("kubectl", "scale", "statefulset/millrace", "--replicas=3")
+        run("kubectl", "delete", "pods", "--all")
+        self.kubelet.held.difference_update(PODS)
+        self.await_rollout()
+        self.assertIn("Ignoring voters=5", self.kubelet.containers["millrace-0"].log())
+
+    def uninstall_while_a_pod_is_needed(self) -> None:
+        """Topic single has one replica, so no stop is safe, and the hook's limit is longer than our patience."""
+        run("helm", "uninstall", "millrace")
+        wait_for("the pods to stop", lambda: not self.api.call("GET", "pods")["items"], self.kubelet.logs)
+        self.assertLessEqual({f"data-{pod}" for pod in PODS}, set(run("kubectl", "get", "pvc").split()))
+
+    def restart_container(self, pod: str) -> None:
+        """The new container finds the files that the old one wrote to /tmp."""
+        wait_for("the container", lambda: pod in self.kubelet.containers)
+        first = self.kubelet.containers[pod]
+        wait_for("its files", lambda: first.exec("cat", "/tmp/client.properties", code=None))
+        self.kubelet.restarts.add(pod)
+        wait_for("the restart", lambda: self.kubelet.containers[pod] is not first)
 
     def crash(self, *pods: str) -> None:
         """Kills pods, and holds back their replacements."""
@@ -159,7 +251,7 @@ class ClusterTest(unittest.TestCase):
         def is_complete() -> bool:
             self.kubelet.check()
             state = self.api.call("GET", "/apis/apps/v1/namespaces/default/statefulsets/millrace")
-            pods = self.api.call("GET", "pods")["items"]
+            pods = self.api.call("GET", "pods?labelSelector=app.kubernetes.io/name=millrace")["items"]
             return (
                 state["status"].get("observedGeneration") == state["metadata"]["generation"]
                 and len(pods) == state["spec"]["replicas"]

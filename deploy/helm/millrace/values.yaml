@@ -20,6 +20,31 @@ drainedBrokers: []
 config: {}
 # More environment variables, in the format of a container's env.
 extraEnv: []
+# More volumes for the nodes, in the formats of a pod's volumes and a container's volumeMounts.
+extraVolumes: []
+extraVolumeMounts: []
+
+# Topics, users and permissions, which a Job applies after each installation and upgrade; see docs/apply.md.
+apply:
+  # The text of the file: --set-file apply.file=cluster.yaml
+  file: ""
+  # A Secret whose keys become variables, for passwordEnv.
+  existingSecret: ""
+  # The sections in which to remove what the file does not list, such as [acls, users].
+  prune: []
+  # Allows changes such as a shorter retention. Turn it off again afterwards.
+  allowDataLoss: false
+  resources:
+    requests:
+      cpu: 100m
+    limits:
+      memory: 512Mi
+
+serviceAccount:
+  # With false, an account with this name must exist.
+  create: true
+  name: "" # that of the StatefulSet
+  annotations: {}
 
 persistence:
   size: 20Gi
@@ -41,7 +66,7 @@ tls:
   existingSecret: ""
 
 auth:
-  # A Secret whose key "password" becomes the password of the super user admin. Turns on logins and ACLs, and needs TLS.
+  # A Secret whose key "password" is the password of the super user admin. Turns on logins and ACLs, and needs TLS.
   existingSecret: ""
 
 # A Service for each broker, for clients outside Kubernetes. Without tls and auth, whoever reaches it has full access.
@@ -68,6 +93,8 @@ connect:
       memory: 1Gi
   # For plugins, and for the key that protects the passwords of connectors.
   storageSize: 2Gi
+  extraVolumes: []
+  extraVolumeMounts: []
 
 # How long a pod delays its stop while partitions or the quorum cannot do without it.
 safeStopSeconds: 300
@@ -79,6 +106,8 @@ tolerations: []
 priorityClassName: ""
 podLabels: {}
 podAnnotations: {}
+# Leaves the user and group ids out of podSecurityContext, because OpenShift assigns its own.
+openshift: false
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 1000

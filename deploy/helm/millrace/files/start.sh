@@ -1,6 +1,23 @@
 #!/usr/bin/env bash
 # Starts the node with the settings that depend on the pod's ordinal.
+# During an update, a pod of an older chart can restart with this script, so newer variables are optional.
 set -euo pipefail
+
+# Rollbacks, rendered templates and installations on old volumes skip the chart's check that the number of voters stays the same.
+keep_voters() {
+  local file=$VOLUME/voters voter list=
+  if [ ! -s "$file" ] || ! grep -qs '^cluster\.id=' "$VOLUME/node/meta.properties"; then
+    echo "$VOTERS" >"$file" || true # a full disk must not prevent the start
+  elif [ "$(<"$file")" != "$VOTERS" ]; then
+    echo "Ignoring voters=$VOTERS, because this node joined its cluster with voters=$(<"$file"). Set that again, with at least as many replicas." >&2
+    VOTERS=$(<"$file")
+    for ((voter = 0; voter < VOTERS; voter++)); do
+      list+=,$voter@${POD_NAME%-*}-$voter.$POD_DOMAIN:9093
+    done
+    export MILLRACE_CONTROLLER_QUORUM_VOTERS=${list#,}
+  fi
+}
+[ -z "${VOLUME:-}" ] || keep_voters
 
 id=${POD_NAME##*-}
 address=$POD_NAME.$POD_DOMAIN:9092
@@ -20,15 +37,18 @@ if [ -n "${EXTERNAL_HOST:-}" ]; then
 fi
 
 # For commands that are run with kubectl exec.
-{
-  echo "bootstrap.servers=$address"
-  echo "security.protocol=$PROTOCOL"
-  [ "$PROTOCOL" = PLAINTEXT ] || echo ssl.truststore.location=/etc/millrace/tls/ca.crt
-  if [ "$PROTOCOL" = SASL_SSL ]; then
-    printf 'sasl.mechanism=SCRAM-SHA-256\nsasl.username=admin\nsasl.password='
-    sed 's/[\\ ]/\\&/g; q' "$MILLRACE_ADMIN_PASSWORD_FILE"
-  fi
-} | install -m 600 /dev/stdin "$MILLRACE_CLIENT_CONFIG"
+bash "${0%/*}/write-client-settings.sh" "$address"
+
+if [ -n "${HTTP_HOSTS:-}" ]; then
+  IFS=. read -r service namespace _ <<<"$POD_DOMAIN"
+  own_names=$(printf ',%s' "$POD_NAME.$service"{,".$namespace"{,.svc}})
+  export MILLRACE_HTTP_ALLOWED_HOSTS=${MILLRACE_HTTP_ALLOWED_HOSTS:-$HTTP_HOSTS}$own_names
+fi
+
+# The image of 1.0.0 has no such command, and would refuse the variable.
+if [[ $PROTOCOL = SASL_SSL && $(millrace --help) = *'  apply  '* ]]; then
+  export MILLRACE_APPLY_FILE=${MILLRACE_APPLY_FILE:-/etc/millrace/chart/admin.yaml}
+fi
 
 export MILLRACE_NODE_ID=$id MILLRACE_PROCESS_ROLES=$roles MILLRACE_LISTENERS=$listeners MILLRACE_ADVERTISED_LISTENERS=$advertised
 exec millrace node start --from-env /etc/millrace/chart/node.properties

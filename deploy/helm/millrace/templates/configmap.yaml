@@ -15,8 +15,7 @@ data:
     listener.security.protocol.map=INTERNAL:{{ $protocol }},EXTERNAL:{{ $protocol }},CONTROLLER:{{ trimPrefix "SASL_" $protocol }}
     log.dirs=/var/lib/kafka/data/node
     http.listener=0.0.0.0:8092
-    http.allowed.hosts={{ $name }},{{ $name }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
-    {{- with get (default dict .Values.config) "http.allowed.hosts" }},{{ . }}{{ end }}
+    http.allowed.hosts={{ include "millrace.httpHosts" . }}
     {{- if .Values.tls.existingSecret }}
     ssl.keystore.location=/etc/millrace/tls/tls.crt
     ssl.key.location=/etc/millrace/tls/tls.key

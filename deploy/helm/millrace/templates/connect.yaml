@@ -4,17 +4,12 @@
 {{- /* With another name, the Services and the disruption budget of the nodes do not select workers. */}}
 {{- $selector := dict "app.kubernetes.io/name" "millrace-connect" "app.kubernetes.io/instance" .Release.Name }}
 {{- $labels := merge (dict) $selector (include "millrace.labels" . | fromYaml) }}
-{{- /* The certificate has the names of the pods, but perhaps not that of the Service. */}}
-{{- $brokers := list }}
-{{- range until (int .Values.voters) }}
-{{- $brokers = append $brokers (printf "%s-%d.%s:9092" (include "millrace.name" $) . (include "millrace.podDomain" $)) }}
-{{- end }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ $name }}
   labels: {{ toJson $labels }}
-data: {{- (.Files.Glob "files/connect/*").AsConfig | nindent 2 }}
+data: {{- (.Files.Glob "files/{connect/start,write-client-settings}.sh").AsConfig | nindent 2 }}
 ---
 # Gives each worker the name under which the others reach it. The REST API is only on loopback.
 apiVersion: v1
@@ -43,28 +38,24 @@ spec:
   template:
     metadata:
       labels: {{ merge (dict) $labels (default dict .Values.podLabels) | toJson }}
+      annotations:
+        checksum/password: {{ include "millrace.passwordChecksum" . | quote }}
     spec:
-      serviceAccountName: {{ include "millrace.name" . }}
-      automountServiceAccountToken: false
-      enableServiceLinks: false
+      {{- include "millrace.pod" . | nindent 6 }}
       terminationGracePeriodSeconds: 60
-      securityContext: {{ toJson .Values.podSecurityContext }}
-      imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
-      nodeSelector: {{ toJson .Values.nodeSelector }}
-      tolerations: {{ toJson .Values.tolerations }}
       containers:
         - name: connect
           {{- include "millrace.container" (dict "Chart" .Chart "Values" (dict "image" .Values.image "resources" $connect.resources)) | nindent 10 }}
           command:
             - bash
-            - /etc/millrace/chart/start.sh
+            - /etc/millrace/chart/connect/start.sh
             {{- range $key, $value := $connect.config }}
             - {{ printf "--set=%s=%s" $key (kindIs "string" $value | ternary $value (toJson $value)) | quote }}
             {{- end }}
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_DOMAIN, value: {{ $name }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}}
-            - {name: BROKERS, value: {{ join "," $brokers | quote }}}
+            - {name: BROKERS, value: {{ include "millrace.brokers" . | quote }}}
             - {name: PROTOCOL, value: {{ include "millrace.protocol" . }}}
             - {name: MILLRACE_CLIENT_CONFIG, value: /tmp/client.properties}
             - {name: MILLRACE_HEAP, value: {{ quote $connect.heap }}}
@@ -80,24 +71,17 @@ spec:
             timeoutSeconds: 15
           volumeMounts:
             - {name: data, mountPath: /var/lib/kafka/data}
-            - {name: chart, mountPath: /etc/millrace/chart}
-            - {name: tmp, mountPath: /tmp}
-            {{- if .Values.tls.existingSecret }}
-            - {name: tls, mountPath: /etc/millrace/tls}
-            {{- end }}
-            {{- if .Values.auth.existingSecret }}
-            - {name: auth, mountPath: /etc/millrace/auth}
-            {{- end }}
+            {{- include "millrace.mounts" . | nindent 12 }}
+            {{- with $connect.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
-        - {name: chart, configMap: {name: {{ $name }}}}
-        - {name: tmp, emptyDir: {medium: Memory}}
-        {{- with .Values.tls.existingSecret }}
-        # Mount only the CA certificate, not the private key of the nodes.
-        - {name: tls, secret: {secretName: {{ quote . }}, items: [{key: ca.crt, path: ca.crt}]}}
-        {{- end }}
-        {{- with .Values.auth.existingSecret }}
-        - {name: auth, secret: {secretName: {{ quote . }}}}
-        {{- end }}
+        - name: chart
+          configMap:
+            name: {{ $name }}
+            items:
+              - {key: start.sh, path: connect/start.sh}
+              - {key: write-client-settings.sh, path: write-client-settings.sh}
+        {{- include "millrace.clientVolumes" . | nindent 8 }}
+        {{- with $connect.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -1,9 +1,14 @@
 {{- $name := include "millrace.name" . }}
+{{- if ne (toString (.Values.serviceAccount).create) "false" }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: {{ $name }}
+  name: {{ include "millrace.serviceAccount" . }}
   labels: {{- include "millrace.labels" . | nindent 4 }}
+  {{- with (.Values.serviceAccount).annotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
+{{- end }}
 {{- if .Values.rack.nodeLabel }}
 {{- $role := printf "%s:%s" .Release.Namespace $name | quote }}
 ---
@@ -22,5 +27,5 @@ metadata:
   labels: {{- include "millrace.labels" . | nindent 4 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $role }}}
 subjects:
-  - {kind: ServiceAccount, name: {{ $name }}, namespace: {{ quote .Release.Namespace }}}
+  - {kind: ServiceAccount, name: {{ include "millrace.serviceAccount" . }}, namespace: {{ quote .Release.Namespace }}}
 {{- end }}

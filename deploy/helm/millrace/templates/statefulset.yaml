@@ -23,20 +23,15 @@ spec:
         {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
       annotations:
         checksum/config: {{ include (print .Template.BasePath "/configmap.yaml") . | sha256sum }}
+        checksum/password: {{ include "millrace.passwordChecksum" . | quote }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
-      serviceAccountName: {{ $name }}
-      automountServiceAccountToken: false
-      enableServiceLinks: false
+      {{- include "millrace.pod" . | nindent 6 }}
       # After the wait, a node allows itself 60 seconds to stop.
       terminationGracePeriodSeconds: {{ add .Values.safeStopSeconds 90 }}
-      securityContext: {{ toJson .Values.podSecurityContext }}
-      imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ quote . }}
       {{- end }}
-      nodeSelector: {{ toJson .Values.nodeSelector }}
-      tolerations: {{ toJson .Values.tolerations }}
       affinity:
         podAntiAffinity:
           {{- $pods := dict "matchLabels" (include "millrace.selector" . | fromYaml) }}
@@ -74,6 +69,8 @@ spec:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_DOMAIN, value: {{ include "millrace.podDomain" . }}}
             - {name: VOTERS, value: {{ quote .Values.voters }}}
+            - {name: VOLUME, value: /var/lib/kafka/data}
+            - {name: HTTP_HOSTS, value: {{ include "millrace.httpHosts" . | quote }}}
             - {name: PROTOCOL, value: {{ include "millrace.protocol" . }}}
             - {name: MILLRACE_CLIENT_CONFIG, value: /tmp/client.properties}
             {{- if .Values.rack.nodeLabel }}
@@ -109,9 +106,13 @@ spec:
             failureThreshold: 6
           # Ready means that the node has caught up, so an update waits for that before it stops the next pod.
           readinessProbe:
-            httpGet: {path: /health/ready, port: http}
+            exec:
+              command:
+                - bash
+                - -c
+                - curl -s --fail-with-body --noproxy '*' --max-time 5 http://localhost:8092/health/ready || bash /etc/millrace/chart/waits-for-first-pod.sh
             periodSeconds: 2
-            timeoutSeconds: 5
+            timeoutSeconds: 12
           {{- /* The only voter can never stop safely. */}}
           {{- if gt (int .Values.voters) 1 }}
           lifecycle:
@@ -125,14 +126,8 @@ spec:
           {{- end }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/kafka/data}
-            - {name: chart, mountPath: /etc/millrace/chart}
-            - {name: tmp, mountPath: /tmp}
-            {{- if .Values.tls.existingSecret }}
-            - {name: tls, mountPath: /etc/millrace/tls}
-            {{- end }}
-            {{- if .Values.auth.existingSecret }}
-            - {name: auth, mountPath: /etc/millrace/auth}
-            {{- end }}
+            {{- include "millrace.mounts" . | nindent 12 }}
+            {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
         - {name: chart, configMap: {name: {{ $name }}}}
         # In memory, because the client settings there can hold a password.
@@ -150,6 +145,7 @@ spec:
               - serviceAccountToken: {path: token}
               - configMap: {name: kube-root-ca.crt}
         {{- end }}
+        {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
   # Kubernetes refuses changes here, so there is no label with the version.
   volumeClaimTemplates:
     - metadata:

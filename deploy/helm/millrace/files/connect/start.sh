@@ -2,15 +2,7 @@
 # Starts a Connect worker. The arguments are passed on to it.
 set -euo pipefail
 
-{
-  echo "bootstrap.servers=$BROKERS"
-  echo "security.protocol=$PROTOCOL"
-  [ "$PROTOCOL" = PLAINTEXT ] || echo ssl.truststore.location=/etc/millrace/tls/ca.crt
-  if [ "$PROTOCOL" = SASL_SSL ]; then
-    printf 'sasl.username=admin\nsasl.password='
-    sed 's/[\\ ]/\\&/g; q' /etc/millrace/auth/password
-  fi
-} | install -m 600 /dev/stdin "$MILLRACE_CLIENT_CONFIG"
+bash "${0%/*}/../write-client-settings.sh" "$BROKERS"
 
 read -ra plugins <<<"${PLUGINS:-}"
 if [ ${#plugins[@]} -gt 0 ]; then
