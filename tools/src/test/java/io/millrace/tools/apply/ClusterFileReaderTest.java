@@ -42,7 +42,7 @@ class ClusterFileReaderTest {
       topics:; a.b:; a_b:                                  | line 3: the topics a.b and a_b collide
       topics:; a b:; c d:                                  | has 2 errors
       topics:; a:\u00a0{}                                  | line 2: the line has a no-break space
-          topics: [a]                                          | line 1: expected entries
+      topics: [a]                                          | line 1: expected entries
       topics:;\t a:                                        | line 2: invalid YAML
       topics:;---;users:                                   | line 3: a second document
       topics: &a {b: *a}                                   | line 1: this alias has no anchor

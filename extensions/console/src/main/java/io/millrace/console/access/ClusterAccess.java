@@ -17,12 +17,9 @@ import io.millrace.server.BrokerAccess;
 import io.millrace.server.Node;
 import io.millrace.server.NodeContext;
 import io.millrace.server.acl.Permissions;
-import io.millrace.server.config.Endpoint;
 import io.millrace.server.config.HttpConfig;
 import io.millrace.server.identity.Identity;
 import io.millrace.server.peer.BrokerDialer;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -88,27 +85,7 @@ public final class ClusterAccess implements AutoCloseable {
           loops,
           BrokerDialer.Security.NONE);
     }
-    String listener = node.config().listeners().interBroker();
-    // In a container, the advertised address may not lead back to this node.
-    Endpoint own =
-        node.listeners().stream()
-            .filter(one -> one.listener().equals(listener))
-            .findFirst()
-            .orElseThrow();
-    InetAddress bound = new InetSocketAddress(own.bindHost(), own.port()).getAddress();
-    var self =
-        new InetSocketAddress(
-            bound == null || bound.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : bound,
-            own.port());
-    BrokerDialer.Security peers = broker.peers();
-    return new BrokerDialer(
-        context.nodeId(),
-        listener,
-        node::image,
-        loops,
-        peers.ownAddress() == null
-            ? new BrokerDialer.Security(peers.toOthers(), peers.toSelf(), self)
-            : peers);
+    return broker.dialer(node, loops);
   }
 
   private static String anyListener(MetadataImage image) {
