@@ -36,6 +36,12 @@
     {{- fail (printf "voters=%v, but this cluster was installed with voters=%s, which cannot be changed." $.Values.voters $voters) }}
   {{- end }}
   {{- $protocol := index .metadata.annotations "millrace.io/protocol" }}
+  {{- /* A rollback may have changed the annotation. Pod 0 is replaced last, so it shows what the cluster still uses. */}}
+  {{- range ((lookup "v1" "Pod" $.Release.Namespace (print .metadata.name "-0")).spec).containers }}
+    {{- if eq .name "millrace" }}
+      {{- range .env }}{{ if eq .name "PROTOCOL" }}{{ $protocol = .value }}{{ end }}{{ end }}
+    {{- end }}
+  {{- end }}
   {{- if and (ne (eq $protocol "PLAINTEXT") (empty $.Values.tls.existingSecret)) (not (hasKey (default dict $.Values.config) "security.transition")) }}
     {{- fail (printf "This cluster uses %s, so with this tls.existingSecret restarted pods could not reach the others. See docs/kubernetes.md." $protocol) }}
   {{- end }}
