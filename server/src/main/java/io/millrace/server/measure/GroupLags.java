@@ -15,6 +15,7 @@ import io.millrace.protocol.message.OffsetFetchResponse.OffsetFetchResponseGroup
 import io.millrace.server.coordinator.group.GroupCoordinator;
 import io.millrace.server.coordinator.group.record.GroupType;
 import io.millrace.server.handler.shareadmin.PartitionLeaders;
+import io.millrace.server.metrics.Metric.Sample;
 import io.millrace.server.peer.BrokerDialer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,7 +55,20 @@ public final class GroupLags {
    * @param dropped the number of backlogs over the limit
    */
   public record Lags(
-      List<Backlog> backlogs, long records, long queueDepth, int dropped, boolean complete) {}
+      List<Backlog> backlogs, long records, long queueDepth, int dropped, boolean complete) {
+
+    /** The lag of each consumer group, and the depth and age of each queue. */
+    public List<Sample> samples() {
+      List<Sample> samples = new ArrayList<>();
+      for (Backlog backlog : backlogs) {
+        samples.add(backlog.sizeSample());
+        if (backlog.isQueue()) {
+          samples.add(backlog.ageSample());
+        }
+      }
+      return samples;
+    }
+  }
 
   private final GroupCoordinator groups;
   private final PartitionLeaders queues;

@@ -12,7 +12,6 @@ import io.millrace.protocol.acl.Resource;
 import io.millrace.server.Node;
 import io.millrace.server.NodeContext;
 import io.millrace.server.health.HealthMonitor;
-import io.millrace.server.measure.Backlog;
 import io.millrace.server.measure.GroupLags;
 import io.millrace.server.metrics.Metric;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -78,12 +77,7 @@ public record Scrapes(NodeContext context, ClusterAccess cluster, int maxSeries)
   }
 
   private static void addLags(Exposition out, GroupLags.Lags lags) {
-    for (Backlog backlog : lags.backlogs()) {
-      out.add(backlog.sizeSample());
-      if (backlog.isQueue()) {
-        out.add(backlog.ageSample());
-      }
-    }
+    lags.samples().forEach(out::add);
     out.countDropped(lags.dropped());
     out.add(Metric.GROUP_LAG_COMPLETE.at(lags.complete() ? 1 : 0));
   }
