@@ -30,7 +30,7 @@ public enum Check {
       Severity.UNKNOWN,
       "brokers that do not answer",
       "Their state is unknown, and clients may not reach them either.",
-      "Check on its machine that the node runs, and that the other nodes can reach it and log in.",
+      "Start the node if it is stopped. Otherwise, check that the other nodes can reach it and log in. On its machine, you can see whether it runs.",
       "millrace node status FILE"),
   BROKER_SLOW(
       Severity.WARNING,

@@ -42,6 +42,20 @@ class HealthReportTest {
   }
 
   @Test
+  void drain_isBlockedWhileTheOnlySpareBrokerIsDown() {
+    var topic =
+        new TopicRules.Topic("t", false, List.of(new TopicRules.Partition(true, List.of(1), 1, 1)));
+    var draining = new NodeRules.Broker(1, List.of(), null, false, true, null);
+
+    for (boolean down : List.of(true, false)) {
+      var rules =
+          new TopicRules(
+              List.of(draining, new NodeRules.Broker(2, List.of(), null, down, false, null)));
+      assertThat(new HealthReport(rules.judge(topic)).has(Check.DRAIN_BLOCKED)).isEqualTo(down);
+    }
+  }
+
+  @Test
   void missingPod_pointsToItsVolume() {
     var pod =
         new NodeRules.Broker(

@@ -47,7 +47,8 @@ public record BacklogFindings(int nodeId, Supplier<GroupLags.Lags> lags, long ma
                       Phrases.count(backlog.records(), "record"),
                       Phrases.duration(backlog.overdueMs()),
                       backlog.topic())));
-    } else if (backlog.ageMs() == Backlog.UNKNOWN) {
+    } else if (backlog.ageMs() == Backlog.UNKNOWN && !backlog.isQueue()) {
+      // A queue also has no age if only transaction markers are left.
       out.accept(
           Check.INCOMPLETE.found(
               subject, group + " has unread records of unknown age in " + backlog.topic()));

@@ -220,10 +220,10 @@ public final class GroupLags {
     private Backlog backlog(
         String group, String topic, DescribeShareGroupOffsetsResponsePartition queue) {
       long depth = Math.max(0, queue.lag());
-      long age =
-          queue.oldestTimestamp() > 0
-              ? Math.max(0, clock.wallMillis() - queue.oldestTimestamp())
-              : 0;
+      long age = depth == 0 ? 0 : Backlog.UNKNOWN;
+      if (queue.oldestTimestamp() > 0) {
+        age = Math.max(0, clock.wallMillis() - queue.oldestTimestamp());
+      }
       // The oldest message may be a delayed one. Then it counts only if others wait and nobody
       // works.
       boolean isOverdue =

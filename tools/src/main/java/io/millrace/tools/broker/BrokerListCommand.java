@@ -5,6 +5,7 @@ import io.millrace.client.BrokerInfo;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
+import io.millrace.tools.doctor.HealthLookup;
 import io.millrace.tools.output.ByteCount;
 import io.millrace.tools.output.Table;
 import java.util.ArrayList;
@@ -40,6 +41,7 @@ final class BrokerListCommand implements Callable<Integer> {
   public Integer call() {
     try (Admin admin = cluster.admin()) {
       BrokerSurvey survey = BrokerSurvey.read(cluster, admin);
+      HealthLookup.warnIfStale(admin, console);
       Map<Integer, Long> sizes = survey.sizes(cluster, admin, survey.brokers());
       if (console.json()) {
         console.printJson(json(survey, sizes));

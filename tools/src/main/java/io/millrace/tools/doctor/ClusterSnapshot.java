@@ -98,7 +98,7 @@ record ClusterSnapshot(
       check = part.equals(QUORUM) ? Check.NO_CONTROLLER : Check.BROKER_SILENT;
     } else {
       check =
-          failure.error() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED
+          part.equals(QUORUM) && failure.error() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED
               ? Check.HIDDEN
               : Check.INCOMPLETE;
     }

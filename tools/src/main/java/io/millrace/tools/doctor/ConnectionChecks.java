@@ -94,7 +94,9 @@ final class ConnectionChecks {
                 CheckResult.problem(
                     "advertised",
                     claim + ", but this client fails there: " + failed.reason(),
-                    failed.isUnreachable() ? ADVERTISE : failed.advice()));
+                    failed.isUnreachable()
+                        ? "Check that the broker runs. " + ADVERTISE
+                        : failed.advice()));
           } else if (working.contains(broker.address())) {
             report.add(
                 CheckResult.problem(

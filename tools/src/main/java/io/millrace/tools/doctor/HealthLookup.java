@@ -7,6 +7,7 @@ import io.millrace.health.Finding;
 import io.millrace.health.HealthReport;
 import io.millrace.health.Subject;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.tools.cli.Console;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -39,6 +40,25 @@ public final class HealthLookup {
                 .withAdvice("These checks need a release of Millrace after 1.0.0.", "")
             : Check.HIDDEN.found(Subject.CLUSTER, "Could not check " + unchecked);
     return ClusterSnapshot.read(admin).judge().plus(List.of(gap));
+  }
+
+  /**
+   * For commands that list the metadata. Returns whether it has warned, which it does not if the
+   * cluster will not tell.
+   */
+  public static boolean warnIfStale(Admin admin, Console console) {
+    boolean isStale =
+        admin
+            .describeHealth()
+            .handle((report, failure) -> failure == null && report.has(Check.NO_CONTROLLER))
+            .join();
+    if (isStale) {
+      console
+          .err()
+          .println(
+              "No controller answers, so this may be out of date. For details: millrace cluster status");
+    }
+    return isStale;
   }
 
   private static CompletableFuture<ErrorCode> refusal(Throwable failure) {

@@ -15,6 +15,7 @@ import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.ListedTopics;
 import io.millrace.tools.cli.TopicArguments;
+import io.millrace.tools.doctor.HealthLookup;
 import io.millrace.tools.output.Table;
 import io.millrace.tools.transactions.HeldPartition;
 import io.millrace.tools.transactions.KnownTransactions;
@@ -89,13 +90,14 @@ final class TopicsDescribeCommand implements Callable<Integer> {
               .flatMap(topic -> topic.partitions().stream())
               .anyMatch(PartitionDescription::isUnderReplicated);
       Moves moves = mayBeMoving ? Moves.read(admin).join() : Moves.NONE;
+      boolean isStale = HealthLookup.warnIfStale(admin, console);
       for (TopicDescription topic : wanted) {
         try {
           List<ConfigEntry> entries =
               ifPermitted(topic.name(), configs.get(ConfigResource.topic(topic.name()))).stream()
                   .filter(entry -> allConfigs || entry.source() == ConfigEntry.Source.TOPIC)
                   .toList();
-          describe(admin, topic, entries, moves);
+          describe(admin, topic, entries, moves, isStale);
         } catch (MillraceException e) {
           // A topic that the user has not named may be deleted meanwhile.
           if (!names.isEmpty() || e.error() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
@@ -179,7 +181,11 @@ final class TopicsDescribeCommand implements Callable<Integer> {
   }
 
   private void describe(
-      Admin admin, TopicDescription topic, List<ConfigEntry> configs, Moves moves) {
+      Admin admin,
+      TopicDescription topic,
+      List<ConfigEntry> configs,
+      Moves moves,
+      boolean isStale) {
     List<PartitionDescription> partitions =
         topic.partitions().stream()
             .filter(
@@ -196,7 +202,8 @@ final class TopicsDescribeCommand implements Callable<Integer> {
       console.printJson(cluster.await(tiers).addTo(json(topic, partitions, configs, ranges, held)));
       return;
     }
-    TopicHealth health = TopicHealth.of(moves.withoutAddedReplicas(topic));
+    String health =
+        isStale ? "unknown" : TopicHealth.of(moves.withoutAddedReplicas(topic)).toString();
     console.say("Topic " + topic.name() + "  id " + topic.topicId() + "  " + health);
     if (!configs.isEmpty()) {
       console.say(

@@ -9,6 +9,7 @@ import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.ListedTopics;
+import io.millrace.tools.doctor.HealthLookup;
 import io.millrace.tools.output.Table;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
@@ -65,16 +66,19 @@ final class TopicsListCommand implements Callable<Integer> {
       }
       var moves = Moves.read(admin);
       List<TopicDescription> topics = ListedTopics.describe(cluster, admin, names);
-      print(topics.stream().map(moves.join()::withoutAddedReplicas).toList());
+      print(
+          topics.stream().map(moves.join()::withoutAddedReplicas).toList(),
+          HealthLookup.warnIfStale(admin, console));
       return ExitCode.OK;
     }
   }
 
-  private void print(List<TopicDescription> topics) {
+  private void print(List<TopicDescription> topics, boolean isStale) {
     Table table = new Table("TOPIC", ">PARTITIONS", ">REPLICATION", "HEALTH");
     for (TopicDescription topic : topics) {
       int partitions = topic.partitions().size();
       int replication = partitions == 0 ? 0 : topic.partitions().get(0).replicas().size();
+      String health = isStale ? "unknown" : TopicHealth.of(topic).toString();
       if (console.json()) {
         Map<String, Object> entry = new LinkedHashMap<>();
         entry.put("topic", topic.name());
@@ -82,10 +86,10 @@ final class TopicsListCommand implements Callable<Integer> {
         entry.put("internal", topic.internal());
         entry.put("partitions", partitions);
         entry.put("replicationFactor", replication);
-        entry.put("health", TopicHealth.of(topic).toString());
+        entry.put("health", health);
         console.printJson(entry);
       } else {
-        table.row(topic.name(), partitions, replication, TopicHealth.of(topic));
+        table.row(topic.name(), partitions, replication, health);
       }
     }
     if (console.json()) {

@@ -113,7 +113,7 @@ final class UserClient implements Caller {
 
   @Override
   public HealthReport health() {
-    return Visibility.restrict(cluster.health(this::admin).join(), permissions());
+    return Visibility.restrict(cluster.health(this::lookups).join(), permissions());
   }
 
   synchronized void close() {

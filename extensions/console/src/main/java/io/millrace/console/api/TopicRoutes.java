@@ -11,6 +11,7 @@ import io.millrace.concurrent.Clock;
 import io.millrace.console.http.Request;
 import io.millrace.console.http.Response;
 import io.millrace.console.http.Router;
+import io.millrace.health.HealthReport;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.server.handler.InternalTopics;
@@ -30,6 +31,7 @@ final class TopicRoutes {
       boolean internal,
       int partitions,
       int replicationFactor,
+      String status,
       int leaderless,
       int underReplicated,
       @Nullable Long records,
@@ -81,14 +83,12 @@ final class TopicRoutes {
   }
 
   private Page<Topic> list(Request request) {
+    var states = new TopicStates(request.caller().health());
     Predicate<TopicImage> shown =
         switch (Inputs.choiceOr("show", request.query("show").orElse(null), Show.USER)) {
           case USER -> topic -> !InternalTopics.isInternal(topic.name());
           case ALL -> topic -> true;
-          case UNHEALTHY ->
-              topic ->
-                  topic.partitions().stream()
-                      .anyMatch(one -> !one.hasLeader() || isUnderReplicated(one));
+          case UNHEALTHY -> topic -> states.of(topic.name()) != HealthReport.Status.HEALTHY;
         };
     var order =
         new SortOrder<Topic>(request)
@@ -99,16 +99,20 @@ final class TopicRoutes {
     TopicSizes sizes = TopicSizes.read(request.caller());
     List<TopicImage> topics =
         Page.matching(request, VisibleTopics.all(request).filter(shown), TopicImage::name);
-    return Page.described(request, topics, some -> summarize(request, some, sizes), order);
+    return Page.described(request, topics, some -> summarize(request, some, sizes, states), order);
   }
 
   private Topic describe(Request request) {
     return summarize(
-            request, List.of(VisibleTopics.named(request)), TopicSizes.read(request.caller()))
+            request,
+            List.of(VisibleTopics.named(request)),
+            TopicSizes.read(request.caller()),
+            new TopicStates(request.caller().health()))
         .get(0);
   }
 
-  private List<Topic> summarize(Request request, List<TopicImage> topics, TopicSizes sizes) {
+  private List<Topic> summarize(
+      Request request, List<TopicImage> topics, TopicSizes sizes, TopicStates states) {
     List<TopicPartition> partitions =
         topics.stream()
             .flatMap(topic -> VisibleTopics.withLeader(topic, topic.partitions()).stream())
@@ -117,11 +121,12 @@ final class TopicRoutes {
         PartitionOffsets.read(request.caller().lookups(), partitions).join().values().stream()
             .collect(Collectors.groupingBy(log -> log.partition().topic()));
     return topics.stream()
-        .map(topic -> summary(topic, logs.getOrDefault(topic.name(), List.of()), sizes))
+        .map(topic -> summary(topic, logs.getOrDefault(topic.name(), List.of()), sizes, states))
         .toList();
   }
 
-  private Topic summary(TopicImage topic, List<PartitionOffsets> logs, TopicSizes sizes) {
+  private Topic summary(
+      TopicImage topic, List<PartitionOffsets> logs, TopicSizes sizes, TopicStates states) {
     List<PartitionImage> partitions = topic.partitions();
     long records = logs.stream().mapToLong(log -> log.end() - log.start()).sum();
     boolean known = logs.size() == partitions.size();
@@ -130,6 +135,7 @@ final class TopicRoutes {
         InternalTopics.isInternal(topic.name()),
         partitions.size(),
         partitions.get(0).replicationFactor(),
+        states.of(topic.name()).label(),
         (int) partitions.stream().filter(one -> !one.hasLeader()).count(),
         (int) partitions.stream().filter(TopicRoutes::isUnderReplicated).count(),
         known ? records : null,
@@ -198,8 +204,14 @@ final class TopicRoutes {
     Admin admin = request.caller().admin();
     List<BrokerInfo> brokers = admin.describeCluster().join().brokers();
     TopicSizes sizes = TopicSizes.read(request.caller());
+    HealthReport health = request.caller().health();
     return brokers.stream()
-        .map(broker -> new Broker(broker.id(), !broker.fenced(), sizes.on(broker.id(), topic)))
+        .map(
+            broker ->
+                new Broker(
+                    broker.id(),
+                    ClusterRoutes.isUp(broker.id(), request, health),
+                    sizes.on(broker.id(), topic)))
         .sorted(Comparator.comparingInt(Broker::id))
         .toList();
   }

@@ -1154,12 +1154,16 @@ components:
         reason: { type: string }
     Topic:
       type: object
-      required: [name, internal, partitions, replicationFactor, leaderless, underReplicated, records, bytes, recordsPerSecond]
+      required: [name, internal, partitions, replicationFactor, status, leaderless, underReplicated, records, bytes, recordsPerSecond]
       properties:
         name: { type: string }
         internal: { type: boolean }
         partitions: { type: integer }
         replicationFactor: { type: integer }
+        status:
+          type: string
+          enum: [healthy, unknown, degraded, critical]
+          description: "If it is unknown, the next two numbers may be out of date"
         leaderless: { type: integer }
         underReplicated: { type: integer }
         records:

@@ -46,6 +46,10 @@ class PagesIT extends SamplePages {
             .see("not fully available", "The metadata quorum does not answer")
             .seeNo("Broker 1 is")
             .checkLayout("overview-critical");
+        open("/topics?show=unhealthy")
+            .see("No controller answers", "orders Unknown")
+            .seeNo("All topics are healthy")
+            .click("See what to do");
       } finally {
         cluster.nodes().start(2);
       }

@@ -26,7 +26,7 @@ export function nodesCard(view, { nodes, quorum }) {
         [
           "Node",
           (node) =>
-            html`<strong>Node ${node.id}</strong><small class="optional">${node.address}${node.rack && ` · ${node.rack}`}</small>`,
+            html`<a class="name" href=${path`#/nodes/${node.id}/configs`}>Node ${node.id}</a><small class="optional">${node.address}${node.rack && ` · ${node.rack}`}</small>`,
           "nowrap",
         ],
         ["State", (node) => (quorum ? state(node) : badge(node.up ? "Running" : "No answer", node.up ? "warn" : "bad"))],

@@ -42,9 +42,12 @@ export function topicFrame(view, name, content, onChange) {
 }
 
 /** @param {Api["Topic"]} topic */
-export function topicState({ leaderless, underReplicated }) {
+export function topicState({ status, leaderless, underReplicated }) {
+  if (status === "healthy") return badge("Healthy", "good");
+  if (status === "unknown") return badge("Unknown");
   if (leaderless > 0) return badge(`${count(leaderless)} without leader`, "bad");
-  return underReplicated > 0 ? badge(`${count(underReplicated)} under-replicated`, "warn") : badge("Healthy", "good");
+  if (status === "critical") return badge("Refuses writes", "bad");
+  return badge(underReplicated > 0 ? `${count(underReplicated)} under-replicated` : "Needs attention", "warn");
 }
 
 /** @param {Api["Topic"]} topic */
