@@ -19,6 +19,7 @@ import picocli.CommandLine.Option;
       PipelineCommand.class,
       ClientsCommand.class,
       MetadataCommand.class,
+      BrokerLossCommand.class,
       ConsoleCommand.class,
       TieredCommand.class,
       PartitionsCommand.class

@@ -1,15 +1,24 @@
 package io.millrace.bench;
 
 import io.millrace.bench.cluster.Cluster;
+import io.millrace.bench.cluster.ThreadTimes;
+import io.millrace.bench.metadata.ConfigStore;
 import io.millrace.bench.metadata.EtcdStore;
 import io.millrace.bench.metadata.MillraceStore;
 import io.millrace.bench.metadata.Store;
 import io.millrace.bench.metadata.StoreLoad;
+import io.millrace.bench.metadata.WatchedStore;
 import io.millrace.bench.metadata.ZooKeeperStore;
 import io.millrace.bench.report.Comparison;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -17,55 +26,155 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Compares the metadata quorum with ZooKeeper and etcd. */
+/** Compares the metadata quorum with other stores, and a large cluster with a small one. */
 @Command(
     name = "metadata",
-    description = "Measures metadata writes and watches on three nodes, beside ZooKeeper and etcd.",
-    footer = {"", "Example:", "  bench/run metadata --etcd /usr/bin/etcd --warm-up 20"})
+    description = "Measures metadata writes on three nodes, beside Kafka, ZooKeeper and etcd.",
+    footer = {
+      "",
+      "Examples:",
+      "  bench/run metadata --etcd /usr/bin/etcd",
+      "  bench/run metadata PARTITIONS    with 20,000 partitions and with 2,000"
+    })
 final class MetadataCommand implements Callable<Integer> {
+  private static final double WARM_COMPILER_SHARE = 0.1;
+
+  enum Baseline {
+    KAFKA,
+    ZOOKEEPER,
+    ETCD,
+    PARTITIONS
+  }
+
+  @Parameters(
+      paramLabel = "BASELINE",
+      description = "What to compare with: ${COMPLETION-CANDIDATES} (default: all).")
+  List<Baseline> named = new ArrayList<>();
+
   @Option(
       names = "--etcd",
       paramLabel = "PROGRAM",
-      description = "The etcd program. Without it, only ZooKeeper is compared.")
+      description = "The etcd program. Without it, etcd is left out.")
   @Nullable Path etcd;
+
+  @Option(
+      names = "--partitions",
+      paramLabel = "N",
+      description =
+          "PARTITIONS compares this many with a tenth of them (default: ${DEFAULT-VALUE}).")
+  int partitions = 20_000;
+
+  @Option(
+      names = "--max-warm-up",
+      paramLabel = "SECONDS",
+      description =
+          "The warm-up goes on until the JIT compiler takes less than a tenth of the nodes' CPU,"
+              + " or for this long (default: ${DEFAULT-VALUE}).")
+  int maxWarmUp = 300;
 
   @Mixin Series series;
   @Spec CommandSpec spec;
 
+  private final Comparison results = new Comparison("Millrace", "the other");
+  private final Set<StoreLoad> warmed = new HashSet<>();
+
   @Override
   public Integer call() throws Exception {
-    series.check();
-    if (etcd != null && !(Files.isRegularFile(etcd) && Files.isExecutable(etcd))) {
-      throw new ParameterException(
-          spec.commandLine(),
-          etcd + " is not a program. On Debian, install etcd-server and name /usr/bin/etcd.");
+    check();
+    if (wants(Baseline.KAFKA) || wants(Baseline.ZOOKEEPER) || wants(Baseline.ETCD)) {
+      compareWithOthers();
     }
-    var results = new Comparison("Millrace", "the other");
-    var millrace = Bench.millrace(Map.of());
-    try (Store store = new MillraceStore(new Cluster(millrace, 3, series.out))) {
-      var ours = new StoreLoad(store);
-      compare(
-          "ZooKeeper",
-          Math.max(series.warmUp, series.firstWarmUp),
-          ours,
-          new ZooKeeperStore(series.out),
-          results);
-      if (etcd != null) {
+    if (wants(Baseline.PARTITIONS)) {
+      try (Store large = new ConfigStore(millrace(), partitions)) {
         compare(
-            "etcd", series.warmUp, ours, new EtcdStore(etcd.toAbsolutePath(), series.out), results);
+            partitions + " beside " + partitions / 10 + " partitions",
+            new StoreLoad(large),
+            new ConfigStore(millrace(), partitions / 10));
       }
     }
     System.out.print(results.table());
     return 0;
   }
 
-  private void compare(String name, int warming, StoreLoad ours, Store other, Comparison results)
-      throws Exception {
+  private void check() {
+    series.check();
+    if (etcd == null && named.contains(Baseline.ETCD)) {
+      throw new ParameterException(
+          spec.commandLine(), "ETCD needs --etcd, such as --etcd /usr/bin/etcd.");
+    }
+    if (etcd != null && !(Files.isRegularFile(etcd) && Files.isExecutable(etcd))) {
+      throw new ParameterException(
+          spec.commandLine(),
+          etcd + " is not a program. On Debian, install etcd-server and name /usr/bin/etcd.");
+    }
+    if (partitions < 10) {
+      throw new ParameterException(
+          spec.commandLine(), "--partitions must be at least 10, but is " + partitions);
+    }
+  }
+
+  private boolean wants(Baseline baseline) {
+    return named.isEmpty() || named.contains(baseline);
+  }
+
+  private Cluster millrace() throws IOException {
+    return new Cluster(Bench.millrace(Map.of()), 3, series.out);
+  }
+
+  private void compareWithOthers() throws Exception {
+    try (Store store = new MillraceStore(millrace())) {
+      var ours = new StoreLoad(store);
+      if (wants(Baseline.ETCD) && etcd != null) {
+        compare("etcd", ours, new EtcdStore(etcd.toAbsolutePath(), series.out));
+      }
+      if (wants(Baseline.ZOOKEEPER)) {
+        compare("ZooKeeper", ours, new ZooKeeperStore(series.out));
+      }
+      if (wants(Baseline.KAFKA)) {
+        compare(
+            "Kafka", ours, new ConfigStore(new Cluster(Bench.kafka(Map.of()), 3, series.out), 0));
+      }
+    }
+  }
+
+  private void compare(String name, StoreLoad ours, Store other) throws Exception {
     try (other) {
-      series.alternate(name, warming, ours::run, new StoreLoad(other)::run, results);
+      var theirs = new StoreLoad(other);
+      boolean watching = other instanceof WatchedStore;
+      warmUp(name + ": Millrace", ours, watching);
+      warmUp(name + ": the other", theirs, watching);
+      series.alternate(
+          name,
+          0,
+          length -> ours.run(length, watching),
+          length -> theirs.run(length, watching),
+          results);
       results.write(series.out);
+    }
+  }
+
+  private void warmUp(String side, StoreLoad load, boolean watching) throws Exception {
+    if (!warmed.add(load)) {
+      return;
+    }
+    int least = Math.max(series.warmUp, series.firstWarmUp);
+    int seconds = 0;
+    double share;
+    do {
+      ThreadTimes before = ThreadTimes.now();
+      load.run(Duration.ofSeconds(series.seconds), watching);
+      share = ThreadTimes.now().compilerShareSince(before);
+      seconds += series.seconds;
+      System.err.printf(
+          "%s has warmed up for %d s, compiler: %.0f %%%n", side, seconds, 100 * share);
+    } while (seconds < least || (share >= WARM_COMPILER_SHARE && seconds < maxWarmUp));
+    if (share >= WARM_COMPILER_SHARE) {
+      System.out.printf(
+          "%s was not warm, as the compiler still took %.0f %% of the CPU. Raise --max-warm-up.%n",
+          side, 100 * share);
     }
   }
 }

@@ -25,7 +25,7 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
  * etcd with its defaults, over gRPC. Its two calls use the gRPC library that Ratis brings, which
  * cannot conflict with our Netty. Without generated classes, fields are addressed by number.
  */
-public final class EtcdStore implements Store {
+public final class EtcdStore implements WatchedStore {
   private static final MethodDescriptor<Empty, Empty> PUT =
       method("etcdserverpb.KV/Put", MethodType.UNARY);
   private static final MethodDescriptor<Empty, Empty> WATCH =
@@ -37,7 +37,10 @@ public final class EtcdStore implements Store {
   private final Path program;
   private final Ensemble nodes;
   private final List<String> addresses = Ensemble.addresses();
-  private final ManagedChannel writing = connect(addresses.get(0));
+  private final List<ManagedChannel> clients =
+      IntStream.range(0, KEYS)
+          .mapToObj(client -> connect(addresses.get(client % Ensemble.SIZE)))
+          .toList();
   private final ManagedChannel watching = connect(addresses.get(1));
 
   public EtcdStore(Path program, Path scratch) throws IOException {
@@ -46,7 +49,7 @@ public final class EtcdStore implements Store {
   }
 
   @Override
-  public void start(LongConsumer watcher) throws Exception {
+  public void start() throws Exception {
     List<String> peers = Ensemble.addresses();
     String members =
         IntStream.range(0, Ensemble.SIZE)
@@ -66,9 +69,15 @@ public final class EtcdStore implements Store {
     nodes.await(
         "etcd",
         () -> {
-          write(0, 0);
+          for (int client = 0; client < KEYS; client++) {
+            write(client, 0, 0);
+          }
           return true;
         });
+  }
+
+  @Override
+  public void watch(LongConsumer watcher) throws Exception {
     var created = new CompletableFuture<Void>();
     ClientCalls.asyncBidiStreamingCall(
             watching.newCall(WATCH, CallOptions.DEFAULT.withWaitForReady()),
@@ -78,16 +87,16 @@ public final class EtcdStore implements Store {
   }
 
   @Override
-  public void write(int key, long value) throws Exception {
+  public void write(int client, int key, long value) throws Exception {
     ClientCalls.futureUnaryCall(
-            writing.newCall(PUT, CallOptions.DEFAULT),
+            clients.get(client).newCall(PUT, CallOptions.DEFAULT),
             message(name(key), ByteString.copyFromUtf8(Long.toString(value))))
         .get(30, TimeUnit.SECONDS);
   }
 
   @Override
   public void close() {
-    writing.shutdownNow();
+    clients.forEach(ManagedChannel::shutdownNow);
     watching.shutdownNow();
     nodes.close();
   }

@@ -1,19 +1,15 @@
 package io.millrace.bench.metadata;
 
 import io.millrace.bench.cluster.Cluster;
-import io.millrace.client.Admin;
-import io.millrace.client.ConfigChange;
-import io.millrace.client.ConfigResource;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.LoopFailureHandler;
 import io.millrace.concurrent.ThreadEventLoop;
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.network.ControllerNetwork;
 import io.millrace.metadata.publish.RemoteMetadataClient;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.protocol.network.NetworkLoops;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
@@ -21,12 +17,10 @@ import java.util.stream.IntStream;
  * Millrace's metadata quorum as a {@link Store}. A write changes a topic's config through a broker.
  * The watcher follows the quorum as brokers do.
  */
-public final class MillraceStore implements Store {
-  private static final String CONFIG = "delete.retention.ms";
+public final class MillraceStore implements WatchedStore {
   private static final int WATCHER_ID = 100;
 
-  private final Cluster cluster;
-  private final Admin admin;
+  private final ConfigStore configs;
   private final NetworkLoops network = new NetworkLoops("watcher-network", 1);
   private final ThreadEventLoop loop =
       new ThreadEventLoop("watcher", Clock.system(), LoopFailureHandler::log);
@@ -34,8 +28,7 @@ public final class MillraceStore implements Store {
 
   /** Takes over a cluster that has not started yet. */
   public MillraceStore(Cluster cluster) {
-    this.cluster = cluster;
-    this.admin = Admin.builder().bootstrapServers(cluster.clients().bootstrap()).build();
+    this.configs = new ConfigStore(cluster, 0);
     var voters =
         IntStream.rangeClosed(1, cluster.size())
             .mapToObj(id -> new VoterAddress(id, "127.0.0.1", cluster.controllerPort(id)))
@@ -52,17 +45,17 @@ public final class MillraceStore implements Store {
   }
 
   @Override
-  public void start(LongConsumer watcher) throws Exception {
-    cluster.format();
-    cluster.start();
-    for (int key = 0; key < KEYS; key++) {
-      cluster.clients().createOnce("key-" + key, 1, 1);
-    }
-    var watched = io.millrace.metadata.image.ConfigResource.topic("key-0");
+  public void start() throws Exception {
+    configs.start();
+  }
+
+  @Override
+  public void watch(LongConsumer watcher) throws Exception {
+    var watched = ConfigResource.topic("key-0");
     follower.addListener(
         (delta, image) -> {
-          String value = image.configs().get(watched, CONFIG);
-          if (value != null) {
+          String value = image.configs().get(watched, ConfigStore.CONFIG);
+          if (value != null && delta.configs().contains(watched)) {
             watcher.accept(Long.parseLong(value));
           }
         });
@@ -70,20 +63,13 @@ public final class MillraceStore implements Store {
   }
 
   @Override
-  public void write(int key, long value) throws Exception {
-    var change =
-        Map.of(
-            ConfigResource.topic("key-" + key),
-            List.of(ConfigChange.set(CONFIG, Long.toString(value))));
-    for (var result : admin.alterConfigs(change, false).values()) {
-      result.get();
-    }
+  public void write(int client, int key, long value) throws Exception {
+    configs.write(client, key, value);
   }
 
   @Override
   public void close() {
-    try (cluster;
-        admin;
+    try (configs;
         network;
         loop) {
       follower.close();

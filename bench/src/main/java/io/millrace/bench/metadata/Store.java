@@ -1,20 +1,16 @@
 package io.millrace.bench.metadata;
 
-import java.util.function.LongConsumer;
-
-/** A three-node cluster that stores numbers under {@link #KEYS} keys, together with its client. */
+/**
+ * A three-node cluster that stores numbers under {@link #KEYS} keys, together with as many clients.
+ */
 public interface Store extends AutoCloseable {
   int KEYS = 16;
 
-  /**
-   * Starts the nodes, and waits until they accept writes.
-   *
-   * @param watcher gets the new values of key 0, over a connection of its own
-   */
-  void start(LongConsumer watcher) throws Exception;
+  /** Starts the nodes, and waits until they accept writes. */
+  void start() throws Exception;
 
-  /** Returns when the value is durable. Any thread. */
-  void write(int key, long value) throws Exception;
+  /** Returns when the value is stored. Each client has its own connections. Any thread. */
+  void write(int client, int key, long value) throws Exception;
 
   @Override
   void close();

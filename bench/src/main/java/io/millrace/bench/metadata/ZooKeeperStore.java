@@ -20,7 +20,7 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 
 /** Apache ZooKeeper, with the settings of its sample file and a persistent watch. */
-public final class ZooKeeperStore implements Store {
+public final class ZooKeeperStore implements WatchedStore {
   private final Ensemble nodes;
   private final List<String> addresses = Ensemble.addresses();
   private final List<ZooKeeper> sessions = new ArrayList<>();
@@ -36,7 +36,7 @@ public final class ZooKeeperStore implements Store {
   }
 
   @Override
-  public void start(LongConsumer watcher) throws Exception {
+  public void start() throws Exception {
     var settings =
         new StringBuilder("tickTime=2000\ninitLimit=10\nsyncLimit=5\nadmin.enableServer=false\n");
     for (int node = 0; node < Ensemble.SIZE; node++) {
@@ -57,11 +57,14 @@ public final class ZooKeeperStore implements Store {
           "org.apache.zookeeper.server.quorum.QuorumPeerMain",
           config.toString());
     }
-    ZooKeeper writer = connect();
     var open = Collections.singletonList(new ACL(ZooDefs.Perms.ALL, new Id("world", "anyone")));
     for (int key = 0; key < KEYS; key++) {
-      writer.create("/key-" + key, new byte[0], open, CreateMode.PERSISTENT);
+      connect().create("/key-" + key, new byte[0], open, CreateMode.PERSISTENT);
     }
+  }
+
+  @Override
+  public void watch(LongConsumer watcher) throws Exception {
     connect()
         .addWatch(
             "/key-0",
@@ -81,12 +84,12 @@ public final class ZooKeeperStore implements Store {
   }
 
   @Override
-  public void write(int key, long value) throws Exception {
+  public void write(int client, int key, long value) throws Exception {
     if (key == 0) {
       unseen.add(value);
     }
     sessions
-        .get(0)
+        .get(client)
         .setData("/key-" + key, ByteBuffer.allocate(Long.BYTES).putLong(value).array(), -1);
   }
 
