@@ -1,19 +1,30 @@
 package io.millrace.metadata.image;
 
 import io.millrace.protocol.Uuid;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * All topics, by id and by name. Immutable; a change costs O(log topics + partitions of the topic).
  *
  * @param deleted the topics that can still be undeleted; they are not in the other maps
+ * @param replicas derived from {@code byId}
  */
 public record TopicsImage(
     PersistentMap<Uuid, TopicImage> byId,
     PersistentMap<String, Uuid> idsByName,
-    PersistentMap<Uuid, DeletedTopicImage> deleted) {
+    PersistentMap<Uuid, DeletedTopicImage> deleted,
+    ReplicaIndex replicas) {
+
+  /** A partition together with its topic. */
+  public record Partition(TopicImage topic, PartitionImage state) {}
 
   public static final TopicsImage EMPTY =
       new TopicsImage(PersistentMap.empty(), PersistentMap.empty());
@@ -21,6 +32,14 @@ public record TopicsImage(
   /** An image without deleted topics. */
   public TopicsImage(PersistentMap<Uuid, TopicImage> byId, PersistentMap<String, Uuid> idsByName) {
     this(byId, idsByName, PersistentMap.empty());
+  }
+
+  /** Builds the index of the replicas. */
+  public TopicsImage(
+      PersistentMap<Uuid, TopicImage> byId,
+      PersistentMap<String, Uuid> idsByName,
+      PersistentMap<Uuid, DeletedTopicImage> deleted) {
+    this(byId, idsByName, deleted, ReplicaIndex.of(byId.values()));
   }
 
   /** Whether the records and offsets of a topic must be kept: it exists, or can be undeleted. */
@@ -60,9 +79,38 @@ public record TopicsImage(
     };
   }
 
+  /** The partitions with a replica on a broker, in order of topic id and index. */
+  public List<Partition> partitionsOn(int broker) {
+    return partitionsOn(id -> id == broker);
+  }
+
+  /** The same for several brokers. Each partition appears once. */
+  public List<Partition> partitionsOn(IntPredicate brokers) {
+    Map<Uuid, BitSet> byTopic = new TreeMap<>();
+    for (var broker : replicas.partitions()) {
+      if (brokers.test(broker.getKey())) {
+        for (var held : broker.getValue()) {
+          held.getValue().forEach(byTopic.computeIfAbsent(held.getKey(), id -> new BitSet())::set);
+        }
+      }
+    }
+    List<Partition> found = new ArrayList<>();
+    byTopic.forEach(
+        (id, indexes) -> {
+          TopicImage topic = Objects.requireNonNull(byId.get(id));
+          indexes.stream().forEach(i -> found.add(new Partition(topic, topic.partitions().get(i))));
+        });
+    return found;
+  }
+
   public TopicsImage with(TopicImage topic) {
+    TopicImage old = byId.get(topic.id());
     return new TopicsImage(
-        byId.with(topic.id(), topic), idsByName.with(topic.name(), topic.id()), deleted);
+        byId.with(topic.id(), topic),
+        idsByName.with(topic.name(), topic.id()),
+        deleted,
+        replicas.replace(
+            topic.id(), old == null ? List.of() : old.partitions(), topic.partitions()));
   }
 
   public TopicsImage without(Uuid id) {
@@ -73,14 +121,17 @@ public record TopicsImage(
     // The name may already belong to a later topic of the same name.
     boolean ownsName = id.equals(idsByName.get(topic.name()));
     return new TopicsImage(
-        byId.without(id), ownsName ? idsByName.without(topic.name()) : idsByName, deleted);
+        byId.without(id),
+        ownsName ? idsByName.without(topic.name()) : idsByName,
+        deleted,
+        replicas.replace(id, topic.partitions(), List.of()));
   }
 
   public TopicsImage withDeleted(DeletedTopicImage topic) {
-    return new TopicsImage(byId, idsByName, deleted.with(topic.topic().id(), topic));
+    return new TopicsImage(byId, idsByName, deleted.with(topic.topic().id(), topic), replicas);
   }
 
   public TopicsImage withoutDeleted(Uuid id) {
-    return new TopicsImage(byId, idsByName, deleted.without(id));
+    return new TopicsImage(byId, idsByName, deleted.without(id), replicas);
   }
 }

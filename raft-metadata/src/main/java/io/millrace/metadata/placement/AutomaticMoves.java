@@ -194,11 +194,9 @@ public final class AutomaticMoves {
 
   /** Whether any partition has a replica on one of these brokers. */
   public static boolean anyReplicaOn(MetadataImage image, IntPredicate brokers) {
-    for (TopicImage topic : image.topics().byId().values()) {
-      for (PartitionImage state : topic.partitions()) {
-        if (isAny(state.replicas(), brokers)) {
-          return true;
-        }
+    for (var broker : image.topics().replicas().counts()) {
+      if (brokers.test(broker.getKey())) {
+        return true;
       }
     }
     return false;

@@ -8,7 +8,6 @@ import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.BrokerStateRecord;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntPredicate;
@@ -35,9 +34,9 @@ public final class Elections {
   /** Takes a broker out of the ISRs, and elects other leaders for the partitions that it leads. */
   public static List<MetadataChange> withoutBroker(MetadataImage image, int id) {
     IntPredicate others = other -> other != id && image.cluster().isActive(other);
-    return Partitions.change(
+    return Partitions.changeOn(
         image,
-        Integer.MAX_VALUE,
+        id,
         (topic, state) ->
             LeaderElector.withoutBroker(
                 state,
@@ -77,8 +76,9 @@ public final class Elections {
    */
   public static List<MetadataChange> awayFrom(
       MetadataImage image, IntPredicate avoided, int limit) {
-    return Partitions.change(
+    return Partitions.changeOn(
         image,
+        avoided,
         limit,
         (topic, state) -> {
           if (!avoided.test(state.leader())) {
@@ -102,9 +102,9 @@ public final class Elections {
 
   /** Takes a broker out of the ISRs of partitions that have a leader. */
   public static List<MetadataChange> withoutFollower(MetadataImage image, int id) {
-    return Partitions.change(
+    return Partitions.changeOn(
         image,
-        Integer.MAX_VALUE,
+        id,
         (topic, state) ->
             state.hasLeader()
                 ? LeaderElector.withoutBroker(
@@ -118,9 +118,9 @@ public final class Elections {
    */
   public static List<MetadataChange> withoutLostBroker(MetadataImage image, int id) {
     IntPredicate others = other -> other != id && image.cluster().isActive(other);
-    return Partitions.change(
+    return Partitions.changeOn(
         image,
-        Integer.MAX_VALUE,
+        id,
         (topic, state) ->
             LeaderElector.withoutLostBroker(
                 state, id, Partitions.serving(image, topic, state, others)));
@@ -129,30 +129,26 @@ public final class Elections {
   /** Elects leaders for the broker's leaderless partitions; the broker counts as active. */
   public static List<MetadataChange> withBroker(MetadataImage image, int id) {
     IntPredicate active = other -> other == id || image.cluster().isActive(other);
-    return Partitions.change(
+    return Partitions.changeOn(
         image,
-        Integer.MAX_VALUE,
+        id,
         (topic, state) ->
-            state.replicas().contains(id)
-                ? LeaderElector.elect(
-                    state,
-                    Partitions.serving(image, topic, state, active),
-                    image.allowsUncleanElection(topic.name()))
-                : state);
+            LeaderElector.elect(
+                state,
+                Partitions.serving(image, topic, state, active),
+                image.allowsUncleanElection(topic.name())));
   }
 
   /** Elects leaders for leaderless partitions of these topics, after their configs changed. */
   public static List<MetadataChange> electLeaderless(MetadataImage image, Set<String> topics) {
-    return Partitions.change(
+    return Partitions.changeIn(
         image,
-        Integer.MAX_VALUE,
+        topics,
         (topic, state) ->
-            topics.contains(topic.name())
-                ? LeaderElector.elect(
-                    state,
-                    Partitions.serving(image, topic, state),
-                    image.allowsUncleanElection(topic.name()))
-                : state);
+            LeaderElector.elect(
+                state,
+                Partitions.serving(image, topic, state),
+                image.allowsUncleanElection(topic.name())));
   }
 
   /**
@@ -177,8 +173,9 @@ public final class Elections {
   /** As {@link #electPreferred(MetadataImage, int)}, for partitions that prefer these brokers. */
   public static List<MetadataChange> electPreferred(
       MetadataImage image, Set<Integer> brokers, int limit) {
-    return Partitions.change(
+    return Partitions.changeOn(
         image,
+        brokers::contains,
         limit,
         (topic, state) ->
             brokers.contains(state.preferredLeader())
@@ -191,13 +188,8 @@ public final class Elections {
    */
   public static List<MetadataChange> electPreferredOn(
       MetadataImage image, List<Integer> brokers, int limit) {
-    return Partitions.change(
-        image,
-        limit,
-        (topic, state) ->
-            Collections.disjoint(brokers, state.replicas())
-                ? state
-                : electPreferred(image, topic, state));
+    return Partitions.changeOn(
+        image, brokers::contains, limit, (topic, state) -> electPreferred(image, topic, state));
   }
 
   /**
@@ -205,14 +197,12 @@ public final class Elections {
    * that a move is adding.
    */
   public static boolean isInSync(MetadataImage image, int broker) {
-    for (TopicImage topic : image.topics().byId().values()) {
-      for (PartitionImage state : topic.partitions()) {
-        if (state.replicas().contains(broker)
-            && !state.isr().contains(broker)
-            && !state.isBeingAdded(broker)
-            && image.cluster().serves(broker, topic.id(), state.partition())) {
-          return false;
-        }
+    for (var partition : image.topics().partitionsOn(broker)) {
+      PartitionImage state = partition.state();
+      if (!state.isr().contains(broker)
+          && !state.isBeingAdded(broker)
+          && image.cluster().serves(broker, partition.topic().id(), state.partition())) {
+        return false;
       }
     }
     return true;

@@ -8,9 +8,11 @@ import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.IntPredicate;
 
-/** Collects changes of all partitions of an image. */
+/** Collects changes of many partitions of an image. */
 public final class Partitions {
 
   private Partitions() {}
@@ -25,18 +27,57 @@ public final class Partitions {
     List<MetadataChange> changes = new ArrayList<>();
     for (TopicImage topic : image.topics().byId().values()) {
       for (PartitionImage state : topic.partitions()) {
-        PartitionImage next = step.next(topic, state);
-        if (!next.equals(state)) {
-          // A replica that is out of service may be rebuilt, and lose records for a while.
-          next = next.withoutEligible(serving(image, topic, state, id -> true).negate());
-          changes.add(MetadataChange.put(new PartitionRecord(topic.id(), next)));
-          if (changes.size() >= limit) {
-            return changes;
-          }
+        addChange(image, topic, state, step, changes);
+        if (changes.size() >= limit) {
+          return changes;
         }
       }
     }
     return changes;
+  }
+
+  /** Applies a step to every partition with a replica on a broker. */
+  public static List<MetadataChange> changeOn(MetadataImage image, int broker, Step step) {
+    return changeOn(image, id -> id == broker, Integer.MAX_VALUE, step);
+  }
+
+  /** As {@link #change}, but visits only the partitions with a replica on these brokers. */
+  public static List<MetadataChange> changeOn(
+      MetadataImage image, IntPredicate brokers, int limit, Step step) {
+    List<MetadataChange> changes = new ArrayList<>();
+    for (var partition : image.topics().partitionsOn(brokers)) {
+      addChange(image, partition.topic(), partition.state(), step, changes);
+      if (changes.size() >= limit) {
+        break;
+      }
+    }
+    return changes;
+  }
+
+  /** Applies a step to every partition of these topics. */
+  static List<MetadataChange> changeIn(MetadataImage image, Set<String> topics, Step step) {
+    List<MetadataChange> changes = new ArrayList<>();
+    for (String name : new TreeSet<>(topics)) {
+      TopicImage topic = image.topics().topic(name);
+      if (topic != null) {
+        topic.partitions().forEach(state -> addChange(image, topic, state, step, changes));
+      }
+    }
+    return changes;
+  }
+
+  private static void addChange(
+      MetadataImage image,
+      TopicImage topic,
+      PartitionImage state,
+      Step step,
+      List<MetadataChange> changes) {
+    PartitionImage next = step.next(topic, state);
+    if (!next.equals(state)) {
+      // A replica that is out of service may be rebuilt, and lose records for a while.
+      next = next.withoutEligible(serving(image, topic, state, id -> true).negate());
+      changes.add(MetadataChange.put(new PartitionRecord(topic.id(), next)));
+    }
   }
 
   /** Accepts the given brokers if the disk of their replica of the partition works. */

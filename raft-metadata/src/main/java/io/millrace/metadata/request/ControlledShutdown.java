@@ -45,9 +45,9 @@ public record ControlledShutdown(int brokerId, long epoch)
     IntPredicate others = id -> id != brokerId && image.cluster().isActive(id);
     int[] remaining = new int[1];
     changes.addAll(
-        Partitions.change(
+        Partitions.changeOn(
             image,
-            Integer.MAX_VALUE,
+            brokerId,
             (topic, state) -> {
               PartitionImage next =
                   LeaderElector.moveAway(

@@ -31,13 +31,13 @@ public record ReportStorage(int brokerId, long brokerEpoch, BrokerStorage storag
     List<MetadataChange> changes = new ArrayList<>();
     changes.add(MetadataChange.put(new BrokerStorageRecord(brokerId, storage)));
     changes.addAll(
-        Partitions.change(
+        Partitions.changeOn(
             image,
-            Integer.MAX_VALUE,
+            brokerId,
             (topic, state) -> {
               boolean wasOffline = broker.storage().isOffline(topic.id(), state.partition());
               boolean isOffline = storage.isOffline(topic.id(), state.partition());
-              if (wasOffline == isOffline || !state.replicas().contains(brokerId)) {
+              if (wasOffline == isOffline) {
                 return state;
               }
               boolean unclean = image.allowsUncleanElection(topic.name());

@@ -3,7 +3,6 @@ package io.millrace.server.peer;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.MetadataImage;
-import io.millrace.metadata.image.TopicImage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -99,10 +98,8 @@ final class LeaderWaits {
   }
 
   private static long countLed(int broker, MetadataImage image) {
-    long led = 0;
-    for (TopicImage topic : image.topics().byName()) {
-      led += topic.partitions().stream().filter(one -> one.leader() == broker).count();
-    }
-    return led;
+    return image.topics().partitionsOn(broker).stream()
+        .filter(one -> one.state().leader() == broker)
+        .count();
   }
 }

@@ -4,9 +4,7 @@ import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.Membership;
 import io.millrace.metadata.image.MetadataImage;
-import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.Slowness;
-import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.acl.AclOperation;
@@ -20,9 +18,7 @@ import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
@@ -61,7 +57,6 @@ final class DescribeClusterHandler implements RequestHandler<DescribeClusterRequ
     boolean showsReplicas =
         request.includeFencedBrokers()
             && context.permissions().allows(AclOperation.DESCRIBE, Resource.CLUSTER);
-    Map<Integer, Integer> replicas = showsReplicas ? replicaCounts(image) : Map.of();
     List<DescribeClusterBroker> brokers = new ArrayList<>();
     for (BrokerImage broker : image.cluster().brokers().values()) {
       Endpoint endpoint = broker.endpoint(context.listener());
@@ -75,7 +70,7 @@ final class DescribeClusterHandler implements RequestHandler<DescribeClusterRequ
                 .isFenced(request.includeFencedBrokers() && isFenced(broker))
                 .condition(condition(image, broker))
                 .slowReason(showsReplicas ? slowReason(image, broker) : "")
-                .replicaCount(replicas.getOrDefault(broker.id(), showsReplicas ? 0 : -1))
+                .replicaCount(showsReplicas ? image.topics().replicas().countOn(broker.id()) : -1)
                 .build());
       }
     }
@@ -95,16 +90,6 @@ final class DescribeClusterHandler implements RequestHandler<DescribeClusterRequ
   /** A broker that is cut off keeps its last image, which must not look like a healthy cluster. */
   private boolean isFenced(BrokerImage broker) {
     return broker.fenced() || (broker.id() == nodeId && !metadata.leaseValid());
-  }
-
-  private static Map<Integer, Integer> replicaCounts(MetadataImage image) {
-    Map<Integer, Integer> counts = new HashMap<>();
-    for (TopicImage topic : image.topics().byId().values()) {
-      for (PartitionImage partition : topic.partitions()) {
-        partition.replicas().forEach(id -> counts.merge(id, 1, Integer::sum));
-      }
-    }
-    return counts;
   }
 
   private static String slowReason(MetadataImage image, BrokerImage broker) {
