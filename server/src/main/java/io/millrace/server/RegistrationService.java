@@ -4,6 +4,7 @@ import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.metadata.MetadataNode;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.metadata.request.RegisterBroker;
 import io.millrace.protocol.Uuid;
@@ -103,7 +104,15 @@ final class RegistrationService implements NodeService {
         ImageWait.until(metadata.client(), image -> image.revision() >= epoch),
         "the newest metadata");
     Quotas quotas = listeners.server().quotas();
-    metadata.client().addListener((delta, image) -> quotas.update(image.configs()));
+    metadata
+        .client()
+        .addListener(
+            (delta, image) -> {
+              if (delta.configs().stream()
+                  .anyMatch(one -> one.type() == ConfigResource.Type.QUOTA)) {
+                quotas.update(image.configs());
+              }
+            });
     listeners.server().open(() -> settings.get(DynamicBrokerConfigs.MAX_CONNECTIONS));
     quorum.await(
         ImageWait.until(metadata.client(), image -> isActive(image.cluster(), epoch)),

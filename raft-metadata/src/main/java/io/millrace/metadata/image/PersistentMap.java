@@ -1,8 +1,10 @@
 package io.millrace.metadata.image;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
@@ -46,11 +48,16 @@ public final class PersistentMap<K extends Comparable<K>, V> implements Iterable
 
   /** The value of a key, or null. */
   public @Nullable V get(K key) {
+    Node<K, V> node = find(key);
+    return node == null ? null : node.value;
+  }
+
+  private @Nullable Node<K, V> find(K key) {
     Node<K, V> node = root;
     while (node != null) {
       int order = key.compareTo(node.key);
       if (order == 0) {
-        return node.value;
+        return node;
       }
       node = order < 0 ? node.left : node.right;
     }
@@ -80,6 +87,31 @@ public final class PersistentMap<K extends Comparable<K>, V> implements Iterable
   /** A map without this key; the same map when it was not there. */
   public PersistentMap<K, V> without(K key) {
     return containsKey(key) ? new PersistentMap<>(remove(root, key)) : this;
+  }
+
+  /**
+   * The entries that another version of this map lacks, or in which it has another object, in key
+   * order. Shared subtrees are skipped, so the cost depends on the changes between the versions.
+   */
+  public List<Map.Entry<K, V>> entriesNotIn(PersistentMap<K, V> other) {
+    List<Map.Entry<K, V>> found = new ArrayList<>();
+    collectNotIn(other, root, found);
+    return found;
+  }
+
+  private void collectNotIn(
+      PersistentMap<K, V> other, @Nullable Node<K, V> node, List<Map.Entry<K, V>> found) {
+    if (node == null) {
+      return;
+    }
+    Node<K, V> theirs = other.find(node.key);
+    if (theirs != node) {
+      collectNotIn(other, node.left, found);
+      if (theirs == null || theirs.value != node.value) {
+        found.add(Map.entry(node.key, node.value));
+      }
+      collectNotIn(other, node.right, found);
+    }
   }
 
   /** The values in key order. */

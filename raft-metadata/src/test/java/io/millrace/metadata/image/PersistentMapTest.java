@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PersistentMapTest {
@@ -42,6 +43,26 @@ class PersistentMapTest {
           .as("seed %d version %d", seed, i)
           .containsExactlyElementsOf(expected.entrySet());
       assertThat(versions.get(i).size()).isEqualTo(expected.size());
+    }
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("io.millrace.testing.Seeds#all")
+  void entriesNotInAnotherVersion_areThoseThatAScanFinds(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    List<PersistentMap<Integer, String>> versions = new ArrayList<>();
+    PersistentMap<Integer, String> map = PersistentMap.empty();
+    for (int step = 0; step < 200; step++) {
+      int key = random.nextInt(60);
+      map = random.nextInt(3) == 0 ? map.without(key) : map.with(key, "value " + step);
+      versions.add(map);
+      var one = versions.get(random.nextInt(versions.size()));
+      var other = versions.get(random.nextInt(versions.size()));
+
+      List<Map.Entry<Integer, String>> expected = new ArrayList<>();
+      one.forEach(expected::add);
+      other.forEach(expected::remove);
+      assertThat(one.entriesNotIn(other)).isEqualTo(expected);
     }
   }
 }

@@ -1,6 +1,5 @@
 package io.millrace.server.handler;
 
-import io.millrace.concurrent.BudgetUser;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.HeapAccount;
 import io.millrace.concurrent.HeapBudget;
@@ -18,7 +17,6 @@ import io.millrace.metadata.request.ControllerResponse;
 import io.millrace.metadata.request.CreateTopics;
 import io.millrace.metadata.request.RegisterBroker;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -51,8 +49,7 @@ public final class BudgetedMetadata implements MetadataClient {
 
   // Confined to the loop.
   private final HeapAccount measured;
-  private Map<BudgetUser, Long> charged = Map.of();
-  private long measuredRevision = -1;
+  private MetadataImage measuredImage = MetadataImage.EMPTY;
 
   private BudgetedMetadata(MetadataClient metadata, HeapBudget budget, EventLoop loop) {
     this.metadata = metadata;
@@ -71,11 +68,9 @@ public final class BudgetedMetadata implements MetadataClient {
   private void measure() {
     long finished = finishedBytes.getAndSet(0);
     MetadataImage image = image();
-    long bytes = image.revision() == measuredRevision ? measured.bytes() : MetadataSize.of(image);
-    if (image.revision() != measuredRevision) {
-      charge(MetadataSize.byUser(image));
-    }
-    measuredRevision = image.revision();
+    long bytes = measured.bytes() + MetadataSize.change(measuredImage, image);
+    MetadataSize.changeByUser(measuredImage, image).forEach(budget::attribute);
+    measuredImage = image;
     synchronized (this) {
       budget.add(-finished);
       measured.set(bytes);
@@ -103,12 +98,6 @@ public final class BudgetedMetadata implements MetadataClient {
         + partitions
         + ". Beyond that, "
         + cause;
-  }
-
-  private void charge(Map<BudgetUser, Long> users) {
-    users.forEach(budget::attribute);
-    charged.forEach((user, bytes) -> budget.attribute(user, -bytes));
-    charged = users;
   }
 
   /**

@@ -38,46 +38,69 @@ final class MetadataSize {
 
   private MetadataSize() {}
 
+  /** By how much the heap grows from one image to another. Visits only what has changed. */
+  static long change(MetadataImage before, MetadataImage after) {
+    return entriesNotIn(after, before)
+        - entriesNotIn(before, after)
+        + replicas(after)
+        - replicas(before);
+  }
+
   /** For the broker with the most replicas, because any broker can create topics for it. */
-  static long of(MetadataImage image) {
-    long bytes = 0;
-    Map<Integer, Integer> replicas = new HashMap<>();
-    for (TopicImage topic : image.topics().byName()) {
-      bytes += entry(topic.name().length()) + (long) ENTRY_BYTES * topic.partitions().size();
-      for (PartitionImage partition : topic.partitions()) {
-        partition.replicas().forEach(broker -> replicas.merge(broker, 1, Integer::sum));
-      }
+  private static long replicas(MetadataImage image) {
+    long most = 0;
+    for (int count : image.topics().replicas().counts().values()) {
+      most = Math.max(most, count);
     }
-    bytes += (long) REPLICA_BYTES * replicas.values().stream().max(Integer::compare).orElse(0);
-    for (var resource : image.configs().byResource()) {
+    return REPLICA_BYTES * most;
+  }
+
+  private static long entriesNotIn(MetadataImage image, MetadataImage other) {
+    long bytes = 0;
+    for (TopicImage topic : topicsNotIn(image, other)) {
+      bytes += entry(topic.name().length()) + (long) ENTRY_BYTES * topic.partitions().size();
+    }
+    for (var resource : image.configs().byResource().entriesNotIn(other.configs().byResource())) {
       for (var config : resource.getValue()) {
         bytes += config(resource.getKey(), config.getKey(), config.getValue());
       }
     }
-    for (var byPrincipal : image.acls().byPattern().values()) {
-      for (List<Acl> acls : byPrincipal.values()) {
+    for (var pattern : image.acls().byPattern().entriesNotIn(other.acls().byPattern())) {
+      for (List<Acl> acls : pattern.getValue().values()) {
         bytes += acls(acls);
       }
     }
-    for (var user : image.credentials().users()) {
+    for (var user : image.credentials().users().entriesNotIn(other.credentials().users())) {
       bytes += user(user.getKey());
     }
-    for (DelegationToken token : image.credentials().tokens().values()) {
-      bytes += token(token);
+    for (var token : image.credentials().tokens().entriesNotIn(other.credentials().tokens())) {
+      bytes += token(token.getValue());
     }
     return bytes;
   }
 
-  /** The part of the topics, by the users that they are charged to. */
-  static Map<BudgetUser, Long> byUser(MetadataImage image) {
+  /** The change in the part of the topics, by the users that they are charged to. */
+  static Map<BudgetUser, Long> changeByUser(MetadataImage before, MetadataImage after) {
+    // A broker's share of every topic depends on the number of brokers.
+    boolean allChange = openBrokers(before) != openBrokers(after);
     Map<BudgetUser, Long> bytes = new HashMap<>();
-    for (TopicImage topic : image.topics().byName()) {
-      bytes.merge(
-          userOf(topic.name()),
-          partitions(topic.partitions().size(), TopicSettings.replicationFactor(topic), image),
-          Long::sum);
+    for (TopicImage topic : topicsNotIn(after, allChange ? MetadataImage.EMPTY : before)) {
+      bytes.merge(userOf(topic.name()), shareOf(topic, after), Long::sum);
+    }
+    for (TopicImage topic : topicsNotIn(before, allChange ? MetadataImage.EMPTY : after)) {
+      bytes.merge(userOf(topic.name()), -shareOf(topic, before), Long::sum);
     }
     return bytes;
+  }
+
+  private static List<TopicImage> topicsNotIn(MetadataImage image, MetadataImage other) {
+    return image.topics().byId().entriesNotIn(other.topics().byId()).stream()
+        .map(Map.Entry::getValue)
+        .toList();
+  }
+
+  private static long shareOf(TopicImage topic, MetadataImage image) {
+    return partitions(topic.partitions().size(), TopicSettings.replicationFactor(topic), image);
   }
 
   static BudgetUser userOf(String topic) {
@@ -158,12 +181,16 @@ final class MetadataSize {
             image);
   }
 
-  private static long partitions(int count, int replicationFactor, MetadataImage image) {
+  private static int openBrokers(MetadataImage image) {
     int open = 0;
     for (BrokerImage broker : image.cluster().brokers().values()) {
       open += image.takesReplicas(broker.id()) ? 1 : 0;
     }
-    int brokers = Math.max(1, open);
+    return open;
+  }
+
+  private static long partitions(int count, int replicationFactor, MetadataImage image) {
+    int brokers = Math.max(1, openBrokers(image));
     long each =
         ENTRY_BYTES
             + (long) REPLICA_BYTES * Math.max(1, Math.min(replicationFactor, brokers)) / brokers;

@@ -2,16 +2,36 @@ package io.millrace.server.handler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.concurrent.BudgetUser;
 import io.millrace.concurrent.HeapBudget;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.ConfigsImage;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicsImage;
+import io.millrace.metadata.record.ImageReplay;
+import io.millrace.metadata.record.MetadataChange;
+import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.record.MetadataRecord.BrokerRecord;
+import io.millrace.metadata.record.MetadataRecord.BrokerStateRecord;
+import io.millrace.metadata.record.MetadataRecord.ConfigRecord;
+import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
+import io.millrace.metadata.record.MetadataRecord.TopicRecord;
 import io.millrace.metadata.request.AlterConfigs;
 import io.millrace.metadata.request.CreateTopics;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.acl.Acl;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Principal;
+import io.millrace.protocol.acl.Resource;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class MetadataSizeTest {
   private static final ConfigResource GROUP = ConfigResource.group("g");
@@ -39,7 +59,7 @@ class MetadataSizeTest {
   void newConfig_reservesWhatIsMeasuredLater() {
     assertThat(MetadataSize.growth(set("1"), MetadataImage.EMPTY))
         .isPositive()
-        .isEqualTo(MetadataSize.of(IMAGE));
+        .isEqualTo(MetadataSize.change(MetadataImage.EMPTY, IMAGE));
   }
 
   @Test
@@ -64,5 +84,57 @@ class MetadataSizeTest {
   void onlyTheTopicsOfClients_needRoom() {
     assertThat(topic("orders")).isGreaterThan(600_000);
     assertThat(topic("__consumer_offsets")).isZero();
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("io.millrace.testing.Seeds#all")
+  void changes_addUpToTheSizeOfTheLastImage(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    MetadataImage image = MetadataImage.EMPTY;
+    long bytes = 0;
+    Map<BudgetUser, Long> byUser = new HashMap<>();
+    for (int step = 1; step <= 100; step++) {
+      long revision = step;
+      ImageReplay replay = ImageReplay.after(image);
+      List<MetadataRecord> records = randomRecords(random);
+      if (random.nextInt(3) == 0) {
+        replay.apply(MetadataChange.delete(records.get(0).key()), revision);
+      } else {
+        records.forEach(one -> replay.apply(MetadataChange.put(one), revision));
+      }
+      MetadataImage next = replay.finish(revision, 1).image();
+      bytes += MetadataSize.change(image, next);
+      MetadataSize.changeByUser(image, next)
+          .forEach((user, more) -> byUser.merge(user, more, Long::sum));
+      byUser.values().removeIf(left -> left == 0);
+      image = next;
+
+      assertThat(bytes).isEqualTo(MetadataSize.change(MetadataImage.EMPTY, image));
+      assertThat(byUser).isEqualTo(MetadataSize.changeByUser(MetadataImage.EMPTY, image));
+    }
+  }
+
+  private static List<MetadataRecord> randomRecords(SplittableRandom random) {
+    int number = random.nextInt(5);
+    Uuid id = new Uuid(1, number);
+    String name = "t".repeat(1 + number);
+    List<Integer> replicas = random.ints(3, 0, 5).distinct().boxed().toList();
+    return switch (random.nextInt(4)) {
+      case 0 ->
+          List.of(
+              new BrokerRecord(number, id, id, null, List.of()),
+              new BrokerStateRecord(number, false, false));
+      case 1 -> List.of(new ConfigRecord(GROUP, name, "v".repeat(random.nextInt(50))));
+      case 2 ->
+          List.of(
+              new MetadataRecord.AclRecord(
+                  Acl.allow(
+                      Principal.user(name), AclOperation.READ, Resource.topic("t").literal())));
+      default ->
+          List.of(
+              new TopicRecord(id, name),
+              new PartitionRecord(
+                  id, new PartitionImage(0, replicas, replicas, replicas.get(0), 0, 0)));
+    };
   }
 }
