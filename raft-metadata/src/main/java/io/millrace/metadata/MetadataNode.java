@@ -280,7 +280,7 @@ public final class MetadataNode implements AutoCloseable {
               }
               return null;
             });
-    former.loop.close();
+    former.closeLoops();
   }
 
   /**
@@ -357,7 +357,7 @@ public final class MetadataNode implements AutoCloseable {
     if (own != null && open != null) {
       own.stop();
       open.close();
-      own.loop.close();
+      own.closeLoops();
     }
     clientThread.shutdown().completeOnTimeout(null, STOP_SECONDS, TimeUnit.SECONDS).join();
     if (known != null) {
@@ -370,11 +370,14 @@ public final class MetadataNode implements AutoCloseable {
   private final class Voter {
     final RatisQuorum quorum;
     final ThreadEventLoop loop;
+    final ThreadEventLoop auditLoop;
     final Controller controller;
 
     Voter(QuorumConfig quorumConfig) {
       quorum = new RatisQuorum(quorumConfig, new NetworkVoterDirectory(network), fatal);
       loop = new ThreadEventLoop("controller-" + config.nodeId(), clock, this::taskFailed);
+      auditLoop =
+          new ThreadEventLoop("metadata-audit-" + config.nodeId(), clock, this::auditFailed);
       quorum.watchController(loop);
       // A new seed for each start, because ids must be unique.
       SplittableRandom random = new SplittableRandom(new SecureRandom().nextLong());
@@ -386,7 +389,8 @@ public final class MetadataNode implements AutoCloseable {
               random,
               config.controller(),
               config.validator(),
-              new NetworkPortProbe(network.loops()));
+              new NetworkPortProbe(network.loops()),
+              auditLoop);
     }
 
     private void taskFailed(EventLoop on, Throwable failure) {
@@ -397,7 +401,17 @@ public final class MetadataNode implements AutoCloseable {
       }
     }
 
-    /** Stops the quorum and the controller. The loop is closed after the connections. */
+    private void auditFailed(EventLoop on, Throwable failure) {
+      LoopFailureHandler.log(on, failure);
+      failedTasks.increment();
+    }
+
+    void closeLoops() {
+      loop.close();
+      auditLoop.close();
+    }
+
+    /** Stops the quorum and the controller. The loops are closed after the connections. */
     void stop() {
       // The port stays open while leadership is transferred, because the votes use it.
       quorum

@@ -64,6 +64,7 @@ final class BatchWriter {
   private final MetadataLog log;
   private final EventLoop loop;
   private final Clock clock;
+  private final ChangeAudit audit;
   private final int maxPending;
   private final Runnable onDeposed;
   private final Deque<Operation<?>> pending = new ArrayDeque<>();
@@ -75,10 +76,17 @@ final class BatchWriter {
   /**
    * @param onDeposed called on the loop when a write shows that the term has ended
    */
-  BatchWriter(MetadataLog log, EventLoop loop, Clock clock, int maxPending, Runnable onDeposed) {
+  BatchWriter(
+      MetadataLog log,
+      EventLoop loop,
+      Clock clock,
+      ChangeAudit audit,
+      int maxPending,
+      Runnable onDeposed) {
     this.log = log;
     this.loop = loop;
     this.clock = clock;
+    this.audit = audit;
     this.maxPending = maxPending;
     this.onDeposed = onDeposed;
   }
@@ -142,6 +150,12 @@ final class BatchWriter {
       try {
         Decided<?> decided = operation.decide(working);
         List<MetadataChange> changes = decided.decision().changes();
+        if (!audit.hasRoomFor(changes)) {
+          operation.fail(
+              new ControllerUnavailableException(
+                  "the audit log does not keep up", ControllerUnavailableException.SAME_VOTER));
+          continue;
+        }
         int bytes = changes.stream().mapToInt(MetadataChange::maxBytes).sum();
         if (!batch.decided.isEmpty() && batch.bytes + bytes > MAX_BYTES) {
           pending.addFirst(operation); // else the others would fail with it if it is too large
@@ -267,7 +281,7 @@ final class BatchWriter {
     }
     inFlight = null;
     if (result.getStatus() == KvResult.Status.OK) {
-      batch.decided.forEach(new ChangeAudit(batch.before, result.getRevision())::write);
+      audit.write(batch.decided, batch.before, result.getRevision());
       batch.decided.forEach(one -> one.committed(result.getRevision()));
       return;
     }

@@ -1,6 +1,7 @@
 package io.millrace.metadata.controller;
 
 import com.google.protobuf.ByteString;
+import io.millrace.concurrent.ConfinedTo;
 import io.millrace.metadata.kv.KvView;
 import io.millrace.metadata.kv.proto.KvEntry;
 import io.millrace.metadata.record.Actor;
@@ -8,15 +9,22 @@ import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.RecordKey;
 import io.millrace.metadata.record.ValueText;
 import io.millrace.protocol.acl.AuditLine;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes committed changes to the audit log, whether or not their client still waits for the
- * answer.
+ * answer. The lines are written on another thread, so that a blocked log does not stop heartbeats
+ * and elections. None is dropped: while too many are waiting, audited changes are refused.
  */
+@ConfinedTo("the controller loop")
 final class ChangeAudit {
   /** The cluster changes these by itself all the time. Every other kind of key is audited. */
   private static final Set<Class<? extends RecordKey>> ROUTINE =
@@ -30,48 +38,104 @@ final class ChangeAudit {
           RecordKey.Partition.class,
           RecordKey.ProducerIds.class);
 
-  private final KvView before;
-  private final long revision;
+  /** The batch that reaches this limit may exceed it. */
+  static final int MAX_WAITING_BYTES = 4 << 20;
 
-  /** The values that earlier operations of the revision have written; null for a deletion. */
-  private final Map<String, @Nullable ByteString> written = new HashMap<>();
+  /** About what a waiting line and its request take besides their texts. */
+  private static final int LINE_BYTES = 1_000;
+
+  private final Executor writer;
+  private final AtomicLong waitingBytes = new AtomicLong();
 
   /**
-   * @param before the store before the revision
+   * @param writer runs its tasks in order, and may block
    */
-  ChangeAudit(KvView before, long revision) {
-    this.before = before;
-    this.revision = revision;
+  ChangeAudit(Executor writer) {
+    this.writer = writer;
   }
 
-  /** Called for each operation of the revision, in the order of their decisions. */
-  void write(Operation.Decided<?> decided) {
-    for (MetadataChange change : decided.decision().changes()) {
-      if (ROUTINE.contains(change.key().getClass())) {
-        continue;
+  boolean hasRoomFor(List<MetadataChange> changes) {
+    return waitingBytes.get() < MAX_WAITING_BYTES
+        || changes.stream().noneMatch(ChangeAudit::isAudited);
+  }
+
+  /**
+   * Queues the lines of a revision, and tells each operation when its own will have been written.
+   *
+   * @param before the store before the revision
+   */
+  void write(List<Operation.Decided<?>> decisions, KvView before, long revision) {
+    CompletableFuture<Void> written = new CompletableFuture<>();
+    List<Line> lines = new ArrayList<>();
+    Map<String, Line> lastByKey = new HashMap<>();
+    for (Operation.Decided<?> decided : decisions) {
+      Operation<?> operation = decided.operation();
+      for (MetadataChange change : decided.decision().changes()) {
+        if (isAudited(change)) {
+          String key = change.key().text();
+          Line last = lastByKey.get(key);
+          ByteString old = last == null ? valueIn(before, key) : last.value();
+          ByteString value = change.record() == null ? null : change.record().value();
+          Line line = new Line(operation.actor(), operation.name(), key, old, value);
+          lines.add(line);
+          lastByKey.put(key, line);
+          operation.auditedWhen(written);
+        }
       }
-      Actor actor = Actor.parse(decided.operation().actor());
-      String key = change.key().text();
-      ByteString old = valueOf(key);
-      ByteString value = change.record() == null ? null : change.record().value();
-      written.put(key, value);
+    }
+    if (!lines.isEmpty()) {
+      enqueue(lines, revision, written);
+    }
+  }
+
+  private void enqueue(List<Line> lines, long revision, CompletableFuture<Void> written) {
+    long bytes = lines.stream().mapToLong(Line::bytes).sum();
+    waitingBytes.addAndGet(bytes);
+    writer.execute(
+        () -> {
+          try {
+            lines.forEach(line -> line.write(revision));
+          } finally {
+            waitingBytes.addAndGet(-bytes);
+            written.complete(null);
+          }
+        });
+  }
+
+  private static boolean isAudited(MetadataChange change) {
+    return !ROUTINE.contains(change.key().getClass());
+  }
+
+  private static @Nullable ByteString valueIn(KvView store, String key) {
+    KvEntry stored = store.get(key);
+    return stored == null ? null : stored.getValue();
+  }
+
+  private record Line(
+      String actor,
+      String request,
+      String key,
+      @Nullable ByteString old,
+      @Nullable ByteString value) {
+    int bytes() {
+      return LINE_BYTES
+          + actor.length()
+          + key.length()
+          + (old == null ? 0 : old.size())
+          + (value == null ? 0 : value.size());
+    }
+
+    void write(long revision) {
+      Actor who = Actor.parse(actor);
       AuditLine.of("changed")
-          .with("principal", actor.principal())
-          .with(actor.principal() == null ? "by" : "address", actor.origin())
-          .with("client", actor.clientId())
-          .with("request", decided.operation().name())
+          .with("principal", who.principal())
+          .with(who.principal() == null ? "by" : "address", who.origin())
+          .with("client", who.clientId())
+          .with("request", request)
           .with("revision", revision)
           .with("key", key)
           .with("change", ValueText.difference(key, old, value).replace('"', '\''))
           .write();
     }
-  }
-
-  private @Nullable ByteString valueOf(String key) {
-    if (written.containsKey(key)) {
-      return written.get(key);
-    }
-    KvEntry stored = before.get(key);
-    return stored == null ? null : stored.getValue();
   }
 }

@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -92,11 +93,7 @@ public final class Controller implements AutoCloseable {
   private EventLoop.@Nullable Timer rebalanceTimer;
   private EventLoop.@Nullable Timer throttleTimer;
 
-  /**
-   * @param random the seed of ids and placement
-   * @param validator checks dynamic configs
-   * @param probe checks a broker whose connection has broken
-   */
+  /** A controller that writes the audit log on its own loop, as simulations need. */
   public Controller(
       MetadataLog log,
       EventLoop loop,
@@ -105,6 +102,24 @@ public final class Controller implements AutoCloseable {
       ControllerConfig config,
       ConfigValidator validator,
       PortProbe probe) {
+    this(log, loop, clock, random, config, validator, probe, Runnable::run);
+  }
+
+  /**
+   * @param random the seed of ids and placement
+   * @param validator checks dynamic configs
+   * @param probe checks a broker whose connection has broken
+   * @param auditWriter writes the audit log; it must run its tasks in order, and outlive the loop
+   */
+  public Controller(
+      MetadataLog log,
+      EventLoop loop,
+      Clock clock,
+      SplittableRandom random,
+      ControllerConfig config,
+      ConfigValidator validator,
+      PortProbe probe,
+      Executor auditWriter) {
     this.log = log;
     this.loop = loop;
     this.clock = clock;
@@ -119,6 +134,7 @@ public final class Controller implements AutoCloseable {
             log,
             loop,
             clock,
+            new ChangeAudit(auditWriter),
             config.maxPendingOperations(),
             () -> deactivate("a write was fenced"));
     this.sessions =
@@ -290,10 +306,10 @@ public final class Controller implements AutoCloseable {
               } else if (active && request.waitsForBrokers()) {
                 revisions
                     .reached(reply.revision(), clock.monotonicNanos())
-                    .thenRun(() -> answer.complete(reply));
+                    .runAfterBoth(operation.audited(), () -> answer.complete(reply));
                 checkRevisions();
               } else {
-                carryOut(request, reply, answer);
+                carryOut(request, reply, operation.audited(), answer);
               }
             });
     if (!writer.submit(operation)) {
@@ -302,13 +318,16 @@ public final class Controller implements AutoCloseable {
   }
 
   private <R extends ControllerResponse> void carryOut(
-      ControllerRequest<R> request, Reply<R> reply, CompletableFuture<Reply<R>> answer) {
+      ControllerRequest<R> request,
+      Reply<R> reply,
+      CompletableFuture<Void> audited,
+      CompletableFuture<Reply<R>> answer) {
     request
         .carryOut(reply.response(), log)
         .whenComplete(
             (response, failure) -> {
               if (failure == null) {
-                answer.complete(new Reply<>(response, reply.revision()));
+                audited.thenRun(() -> answer.complete(new Reply<>(response, reply.revision())));
               } else {
                 Throwable cause =
                     failure instanceof CompletionException && failure.getCause() != null

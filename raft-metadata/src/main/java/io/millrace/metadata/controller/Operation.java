@@ -17,6 +17,7 @@ final class Operation<R> {
   private final Function<MetadataImage, ControlDecision<R>> decide;
   private final BiFunction<R, Long, R> atCommit;
   private final CompletableFuture<Reply<R>> answer = new CompletableFuture<>();
+  private CompletableFuture<Void> audited = CompletableFuture.completedFuture(null);
   private int attempts;
 
   Operation(String name, Function<MetadataImage, ControlDecision<R>> decide) {
@@ -48,6 +49,15 @@ final class Operation<R> {
 
   CompletableFuture<Reply<R>> answer() {
     return answer;
+  }
+
+  /** Completes on any thread when the audit log has the changes. Valid once there is an answer. */
+  CompletableFuture<Void> audited() {
+    return audited;
+  }
+
+  void auditedWhen(CompletableFuture<Void> written) {
+    audited = written;
   }
 
   int countAttempt() {

@@ -42,7 +42,8 @@ class BatchWriterTest {
   private final SimulatedScheduler time = new SimulatedScheduler(new SplittableRandom(1));
   private final EventLoop loop = time.loop("controller");
   private final SizedLog log = new SizedLog();
-  private final BatchWriter writer = new BatchWriter(log, loop, time, 100, () -> {});
+  private final BatchWriter writer =
+      new BatchWriter(log, loop, time, new ChangeAudit(Runnable::run), 100, () -> {});
 
   private static Operation<String> naming(String clusterId) {
     return new Operation<>(

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** Three controllers on a simulated quorum, and brokers that only send heartbeats. */
@@ -44,6 +45,8 @@ final class SimulatedControllers {
 
   /** The result of every probe of a broker. */
   final CompletableFuture<Boolean> portsRefuse = new CompletableFuture<>();
+
+  Executor auditWriter = Runnable::run;
 
   private final MetadataLog recorded;
   private final EventLoop brokerLoop;
@@ -68,7 +71,8 @@ final class SimulatedControllers {
               random,
               config,
               ConfigValidator.PERMISSIVE,
-              endpoints -> portsRefuse);
+              endpoints -> portsRefuse,
+              lines -> auditWriter.execute(lines));
       controller.start();
       controllers.put(id, controller);
     }
