@@ -173,7 +173,7 @@ final class MetadataCommand implements Callable<Integer> {
     } while (seconds < least || (share >= WARM_COMPILER_SHARE && seconds < maxWarmUp));
     if (share >= WARM_COMPILER_SHARE) {
       System.out.printf(
-          "%s was not warm, as the compiler still took %.0f %% of the CPU. Raise --max-warm-up.%n",
+          "%s ended its warm-up while compilers took %.0f %% of the CPU of both sides. Raise --max-warm-up.%n",
           side, 100 * share);
     }
   }
