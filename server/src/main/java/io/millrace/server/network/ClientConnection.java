@@ -37,8 +37,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The connection of a client. Passes on its requests as they arrive, and sends the answers in the
  * order of the requests. Requests that follow an administrative change wait for its answer, so that
- * they see its effect and cannot overtake it, unless they are {@linkplain MergedConfigChanges
- * merged} with it. If the client closes the connection, its produce requests stop waiting.
+ * they see its effect and cannot overtake it. If the client closes the connection, its produce
+ * requests stop waiting.
  *
  * <p>It stops reading while too many requests wait for answers, the node's memory for requests is
  * used up, the client has exceeded a quota, or the peer does not read its answers. TCP then slows
@@ -90,10 +90,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   private final Peer peer;
   private final ReadPause pause;
   private final PendingResponses responses;
-  private final MergedConfigChanges merged;
 
-  /** The barriers without an answer. There are several only if they were merged. */
-  private int barriers;
+  /** Whether the last request is a barrier, and has no answer yet. */
+  private boolean atBarrier;
 
   private boolean reading;
   private boolean handlingHeld;
@@ -126,7 +125,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     this.decoder = decoder;
     this.frames = frames;
     this.responses = new PendingResponses(shared.responses());
-    this.merged = new MergedConfigChanges(shared.processor());
     this.pause = new ReadPause(shared.quotas(), shared.clock());
     this.lastArrivalNanos = shared.clock().monotonicNanos();
   }
@@ -151,7 +149,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
   }
 
   private boolean mayHandle(ChannelHandlerContext ctx, ByteBuf frame) {
-    if ((barriers > 0 && !joinsMerged(frame)) || !hasRoom(ctx)) {
+    if (atBarrier || !hasRoom(ctx)) {
       return false;
     }
     if (responses.mayBegin(ApiKey.forId(apiOf(frame)), sequencer.size())) {
@@ -169,25 +167,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
               TimeUnit.MILLISECONDS);
     }
     return false;
-  }
-
-  private boolean joinsMerged(ByteBuf frame) {
-    try {
-      return !merged.isEmpty()
-          && apiOf(frame) == ApiKey.INCREMENTAL_ALTER_CONFIGS.id()
-          && frame.readableBytes() <= MergedConfigChanges.MAX_REQUEST_BYTES
-          && merged.accepts(decoder.decode(frame.duplicate(), peer));
-    } catch (MalformedMessageException e) {
-      return false; // it is refused when its turn comes
-    }
-  }
-
-  /** Nothing is merged for a client with a quota, which is charged the time of each request. */
-  private boolean startsMerged(Slot slot, RequestDecoder.Decoded decoded) {
-    return handlingHeld
-        && !slot.allowance.isLimited()
-        && slot.requestBytes <= MergedConfigChanges.MAX_REQUEST_BYTES
-        && merged.accepts(decoded);
   }
 
   /** Whether there is room for another answer. */
@@ -219,7 +198,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
         }
       }
     } finally {
-      merged.process();
       handlingHeld = false;
     }
   }
@@ -253,15 +231,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
     peer.fetchSentAfter(sequencer.size() == 0 ? fetchAnsweredNanos : Peer.NEVER);
     peer.wasSilentFor(now - lastArrivalNanos);
     lastArrivalNanos = now;
-    barriers += isBarrier(context.apiKey()) ? 1 : 0;
+    atBarrier = isBarrier(context.apiKey());
     Slot slot = sequencer.open(context, bytes, now);
     slot.allowance = allowanceOf(context, decoded.request());
     peer.allow(slot.allowance);
     CompletableFuture<Reply> answer;
     try {
-      RequestMessage request = responses.begin(slot, decoded.request());
-      boolean merges = merged.isEmpty() ? startsMerged(slot, decoded) : merged.accepts(decoded);
-      answer = merges ? merged.add(context, request) : shared.processor().process(context, request);
+      answer = shared.processor().process(context, responses.begin(slot, decoded.request()));
     } catch (RuntimeException e) {
       answer = CompletableFuture.failedFuture(e);
     }
@@ -356,7 +332,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter {
       reply.release();
       return;
     }
-    barriers -= isBarrier(api) ? 1 : 0;
+    atBarrier = atBarrier && !isBarrier(slot.context.apiKey());
     if (!prepare(ctx, slot, reply)) {
       return;
     }

@@ -21,10 +21,6 @@ import io.millrace.protocol.message.AddPartitionsToTxnRequest;
 import io.millrace.protocol.message.CreateTopicsRequest;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
-import io.millrace.protocol.message.IncrementalAlterConfigsRequest;
-import io.millrace.protocol.message.IncrementalAlterConfigsRequest.AlterConfigsResource;
-import io.millrace.protocol.message.IncrementalAlterConfigsResponse;
-import io.millrace.protocol.message.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import io.millrace.protocol.message.ListGroupsRequest;
 import io.millrace.protocol.message.MetadataRequest;
 import io.millrace.protocol.message.MetadataResponse;
@@ -57,7 +53,6 @@ class ClientConnectionTest {
   private static final short FETCH_VERSION = 12;
 
   private final List<CompletableFuture<Reply>> answers = new ArrayList<>();
-  private final List<RequestMessage> requests = new ArrayList<>();
   private final List<Peer> peers = new ArrayList<>();
   private final List<String> heard = new ArrayList<>();
   private final List<EmbeddedChannel> channels = new ArrayList<>();
@@ -82,7 +77,6 @@ class ClientConnectionTest {
         public CompletableFuture<Reply> process(RequestContext context, RequestMessage request) {
           CompletableFuture<Reply> answer = new CompletableFuture<>();
           answers.add(answer);
-          requests.add(request);
           peers.add(context.peer());
           heard.add("request");
           return answer;
@@ -224,81 +218,6 @@ class ClientConnectionTest {
     answers.get(1).complete(Reply.NONE);
     client.runPendingTasks();
     assertThat(answers).hasSize(4);
-  }
-
-  @Test
-  void waitingConfigChanges_areMerged_untilATopicRepeatsOrAnotherRequestComes() {
-    EmbeddedChannel client = connect();
-    client.writeInbound(
-        alter("a"), alter("a"), alter("b"), alter("a"), alter("c"), fetch(), alter("d"));
-
-    assertThat(answerChange(client, ErrorCode.NONE)).containsExactly("a");
-    assertThat(answerChange(client, ErrorCode.NONE)).containsExactly("a", "b");
-    assertThat(answerChange(client, ErrorCode.NONE)).containsExactly("a", "c");
-    assertThat(requests.get(3)).isInstanceOf(FetchRequest.class);
-    assertThat(client.outboundMessages()).hasSize(5);
-  }
-
-  @Test
-  void configChangesOfBrokersAndDryRuns_areNotMerged() {
-    EmbeddedChannel client = connect();
-    client.writeInbound(
-        alter("a"),
-        alter("b"),
-        alter(ConfigResource.broker(1), false),
-        alter("c"),
-        alter(ConfigResource.topic("d"), true),
-        alter("e"));
-
-    for (String name : List.of("a", "b", "1", "c", "d", "e")) {
-      assertThat(answerChange(client, ErrorCode.NONE)).containsExactly(name);
-    }
-  }
-
-  @Test
-  void mergedChangesOverTheBudget_areRepeatedOneByOne() {
-    EmbeddedChannel client = connect();
-    client.writeInbound(alter("a"), alter("b"), alter("c"), fetch());
-    answerChange(client, ErrorCode.NONE);
-
-    assertThat(answerChange(client, ErrorCode.POLICY_VIOLATION)).containsExactly("b", "c");
-    assertThat(answerChange(client, ErrorCode.POLICY_VIOLATION)).containsExactly("b");
-    assertThat(answerChange(client, ErrorCode.NONE)).containsExactly("c");
-    assertThat(client.outboundMessages()).hasSize(3);
-  }
-
-  /** Answers the newest request, and returns the names of its resources. */
-  private List<String> answerChange(EmbeddedChannel client, ErrorCode error) {
-    int last = requests.size() - 1;
-    var results =
-        ((IncrementalAlterConfigsRequest) requests.get(last))
-            .resources().stream()
-                .map(
-                    one ->
-                        new AlterConfigsResourceResponse(
-                            error.code(), null, one.resourceType(), one.resourceName()))
-                .toList();
-    answers
-        .get(last)
-        .complete(Reply.of(IncrementalAlterConfigsResponse.builder().responses(results).build()));
-    ((ManualLoop) peers.get(last).loop()).runOne();
-    client.runPendingTasks();
-    return results.stream().map(AlterConfigsResourceResponse::resourceName).toList();
-  }
-
-  private static ByteBuf alter(String topic) {
-    return alter(ConfigResource.topic(topic), false);
-  }
-
-  private static ByteBuf alter(ConfigResource resource, boolean validateOnly) {
-    var change =
-        new AlterConfigsResource((byte) resource.type().code(), resource.name(), List.of());
-    return frame(
-        IncrementalAlterConfigsRequest.builder()
-            .resources(List.of(change))
-            .validateOnly(validateOnly)
-            .build(),
-        (short) 1);
   }
 
   @Test
