@@ -46,11 +46,9 @@ final class ZooKeeperCheck {
 
   private static String advice(Settings settings, int nodeId, String other) {
     String variable = settings.variableOf(KEY);
-    return """
-        the broker at %s uses the same ZooKeeper, but Millrace nodes cannot form a cluster through it.
-          On every broker, replace %s with a line that has the id and host of each:
-            %s: 1@HOST1:9191,2@HOST2:9192,3@HOST3:9193
-          This broker's id is %d. Then start them all with new volumes."""
+    return ("the broker at %s uses the same ZooKeeper, but Millrace nodes cannot form a cluster through it."
+            + " On every broker, replace %s with %s=1@HOST1:9191,2@HOST2:9192,3@HOST3:9193, using the id and host of each."
+            + " This broker's id is %d. Then start them all with new volumes.")
         .formatted(
             other,
             variable,

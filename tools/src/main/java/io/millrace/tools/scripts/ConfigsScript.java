@@ -21,6 +21,8 @@ final class ConfigsScript {
           "clients", "--client",
           "ips", "--ip");
 
+  private static final List<String> QUOTA_TYPES = List.of("users", "clients", "ips");
+
   /** A value with commas is in brackets. */
   private static final Pattern ENTRY =
       Pattern.compile("\\G\\s*([^=,\\s]+)=(?:\\[(.*?)]|([^,]*))(?:,|$)");
@@ -32,12 +34,16 @@ final class ConfigsScript {
 
   static List<String> translate(Arguments arguments) {
     boolean alters = arguments.takeAction("--describe", "--alter").equals("alter");
+    arguments.replace("--entity-default", "--entity-name", "<default>");
+    if (!alters && arguments.has("--entity-type") && !arguments.has("--entity-name")) {
+      return describe(arguments, QUOTA_TYPES.containsAll(arguments.takeAll("--entity-type")));
+    }
     translateEntities(arguments);
     boolean isQuota =
         Stream.of("--user", "--client", "--ip")
             .anyMatch(option -> arguments.has(option) || arguments.has(option + "-defaults"));
     if (!alters) {
-      return isQuota ? arguments.after("quotas", "list") : arguments.after("configs", "describe");
+      return describe(arguments, isQuota);
     }
     Map<String, String> added = entries(String.join(",", arguments.takeAll("--add-config")));
     if (added.keySet().stream().anyMatch(ConfigsScript::isScram)) {
@@ -51,9 +57,12 @@ final class ConfigsScript {
     return isQuota ? arguments.after("quotas", "set") : arguments.after("configs", "alter");
   }
 
+  private static List<String> describe(Arguments arguments, boolean isQuota) {
+    return isQuota ? arguments.after("quotas", "list") : arguments.after("configs", "describe");
+  }
+
   /** As in Kafka, the first type belongs to the first name, and so on. */
   private static void translateEntities(Arguments arguments) {
-    arguments.replace("--entity-default", "--entity-name", "<default>");
     List<String> types = arguments.takeAll("--entity-type");
     List<String> names = arguments.takeAll("--entity-name");
     if (types.size() != names.size()) {

@@ -31,6 +31,7 @@ final class KafkaScriptsTest {
           configs --alter --entity-type topics --entity-name t --add-config a=[b,c],d=1 | configs alter --topic t a=b,c d=1
           configs --describe --entity-type brokers --entity-default | configs describe --broker-defaults
           configs --alter --entity-type users --entity-default --entity-type clients --entity-name c --add-config a=1 | quotas set --user-defaults --client c a=1
+          configs --describe --entity-type brokers | configs describe
           configs --alter --user u --delete-config a,b | quotas remove --user u a b
           """)
   void script_becomesAValidCommand(String script, String expected) {
