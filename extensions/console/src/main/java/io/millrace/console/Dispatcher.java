@@ -114,8 +114,8 @@ final class Dispatcher {
 
   private CompletableFuture<Identity> identify(Request request) {
     return authentication.hasCredentials(request)
-        ? on(Kind.LOGIN, request, () -> authentication.require(request))
-        : CompletableFuture.completedFuture(authentication.require(request));
+        ? on(Kind.LOGIN, request, () -> authentication.withoutSession(request))
+        : CompletableFuture.completedFuture(authentication.withoutSession(request));
   }
 
   private CompletableFuture<Response> callAs(Identity user, Route route, Request request) {

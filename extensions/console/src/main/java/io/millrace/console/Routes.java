@@ -33,10 +33,10 @@ public final class Routes {
     router.add(
         "GET", "/health/safe-to-stop", Kind.PROBE, request -> node.get().probes.safeToStop());
     router.add("GET", "/health/cluster", Kind.PROBE, request -> node.get().probes.cluster());
-    router.open("GET", "/api/v1/session", request -> node.get().sessions.describe(request));
+    router.open("GET", "/api/v1/session", request -> node.get().sessions.describeAsync(request));
     router.add(
-        "POST", "/api/v1/session", Kind.LOGIN, request -> node.get().sessions.logIn(request));
-    router.open("DELETE", "/api/v1/session", request -> node.get().sessions.logOut(request));
+        "POST", "/api/v1/session", Kind.LOGIN, request -> node.get().sessions.logInAsync(request));
+    router.open("DELETE", "/api/v1/session", request -> node.get().sessions.logOutAsync(request));
     router.add("GET", "/metrics", Kind.SCRAPE, request -> node.get().scrapes.answer(request));
     router.get("/api/v1/history", request -> node.get().past.charts(request));
     router.get("/api/v1/decisions", request -> node.get().past.decisions(request));

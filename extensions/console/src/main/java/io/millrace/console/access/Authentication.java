@@ -45,13 +45,13 @@ public final class Authentication {
     this.sessions = new SharedSessions(context, cluster, listener.name());
   }
 
-  /** Whether {@link #require} has to check a password or a token, which is slow. */
+  /** Whether {@link #withoutSession} has to check a password or a token, which is slow. */
   public boolean hasCredentials(Request request) {
     return listener.usesSasl() && request.header("Authorization") != null;
   }
 
   /** The user of a request that has no session. */
-  public Identity require(Request request) {
+  public Identity withoutSession(Request request) {
     cluster.node();
     if (!listener.usesSasl()) {
       return listener.identify(request.remote());
@@ -76,18 +76,18 @@ public final class Authentication {
     return sessions.find(cookiesOf(request), request.remote().address());
   }
 
-  public CompletableFuture<SessionState> describe(Request request) {
+  public CompletableFuture<SessionState> describeAsync(Request request) {
     return session(request)
         .thenApply(
             found ->
                 state(
-                    (listener.usesSasl() ? found : Optional.of(require(request)))
+                    (listener.usesSasl() ? found : Optional.of(withoutSession(request)))
                         .filter(user -> !user.isAnonymous())
                         .map(user -> user.principal().name())
                         .orElse(null)));
   }
 
-  public CompletableFuture<Response> logIn(Request request) {
+  public CompletableFuture<Response> logInAsync(Request request) {
     cluster.node();
     if (!listener.usesSasl()) {
       throw new HttpException(409, "This node takes no passwords or tokens.");
@@ -105,10 +105,30 @@ public final class Authentication {
             ended -> Response.json(200, state(user.principal().name())).withCookies(cookies));
   }
 
-  public CompletableFuture<Response> logOut(Request request) {
+  public CompletableFuture<Response> logOutAsync(Request request) {
     List<SessionCookie> cookies = cookiesOf(request);
     List<String> cleared = cookies.stream().map(one -> one.clear(request)).toList();
     return sessions.end(cookies).thenApply(ended -> Response.empty(204).withCookies(cleared));
+  }
+
+  /** The user of a request. Blocks. */
+  public Identity require(Request request) {
+    return session(request).join().orElseGet(() -> withoutSession(request));
+  }
+
+  /** Waits for {@link #describeAsync}. */
+  public SessionState describe(Request request) {
+    return describeAsync(request).join();
+  }
+
+  /** Waits for {@link #logInAsync}. */
+  public Response logIn(Request request) {
+    return logInAsync(request).join();
+  }
+
+  /** Waits for {@link #logOutAsync}. */
+  public Response logOut(Request request) {
+    return logOutAsync(request).join();
   }
 
   private List<SessionCookie> cookiesOf(Request request) {
