@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  bench/run console COST --warm-up 20",
-      "  bench/run console LISTS --topics 50 --warm-up 12 --runs 3 --seconds 3"
+      "  bench/run console LISTS --topics 30 --warm-up 12 --runs 3 --seconds 3"
     })
 final class ConsoleCommand implements Callable<Integer> {
   enum Subject {
