@@ -17,6 +17,8 @@ import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
 import java.util.function.LongToIntFunction;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A file of batches and its index. The last segment of a log is active: the append loop writes to
@@ -28,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 @SingleWriter
 public final class Segment {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Segment.class);
 
   /**
    * A batch's location.
@@ -660,6 +664,11 @@ public final class Segment {
     try {
       return before(offset, false);
     } catch (IOException maybeTransient) {
+      LOG.warn(
+          "a read failed during a truncation; a batch that stays unreadable is removed and fetched again, segment={} offset={}",
+          path(SegmentFiles.LOG),
+          offset,
+          maybeTransient);
       return before(offset, true);
     }
   }
