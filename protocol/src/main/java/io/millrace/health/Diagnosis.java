@@ -36,11 +36,11 @@ public record Diagnosis(FindingKind kind, List<Finding> findings) {
   }
 
   public String effect() {
-    return fill(kind.effect(), Phrases::some);
+    return fill(kind.effect(), Phrases::listed);
   }
 
   public String advice() {
-    return fill(kind.advice(), Phrases::some);
+    return fill(kind.advice(), Phrases::listed);
   }
 
   /** The command for the first subject; empty if there is none. */

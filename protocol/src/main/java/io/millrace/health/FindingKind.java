@@ -9,7 +9,7 @@ package io.millrace.health;
  * @param title what the findings count, such as "partitions without a leader"
  * @param effect what users notice
  * @param advice what to do
- * @param command the command for the last step of the advice; empty if there is none
+ * @param command the next command to run; empty if there is none
  */
 public record FindingKind(
     String check, Severity severity, String title, String effect, String advice, String command) {

@@ -2,6 +2,7 @@ package io.millrace.health;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
@@ -18,6 +19,14 @@ public final class Phrases {
     String shown =
         items.stream().limit(SHOWN).map(String::valueOf).collect(Collectors.joining(", "));
     return items.size() > SHOWN ? shown + " and " + (items.size() - SHOWN) + " more" : shown;
+  }
+
+  /** Like {@link #some}, for the middle of a sentence: "a, b and c". */
+  static String listed(List<String> names) {
+    int last = names.size() - 1;
+    return last < 1 || last >= SHOWN
+        ? some(names)
+        : some(names.subList(0, last)) + " and " + names.get(last);
   }
 
   /** Such as "1 partition" or "3 partitions". */

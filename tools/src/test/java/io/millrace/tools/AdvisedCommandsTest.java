@@ -18,8 +18,7 @@ class AdvisedCommandsTest {
   void commandOfAFinding_exists(Check check) {
     Finding finding = check.found(new Subject(1, "orders", "billing"), "");
     String command = new HealthReport(List.of(finding)).diagnoses().get(0).command();
-    String[] words =
-        Stream.of(command.replace("NEW-ID", "4").split(" ")).skip(1).toArray(String[]::new);
+    String[] words = Stream.of(command.split(" ")).skip(1).toArray(String[]::new);
 
     assertThat(Main.commandLineFor(words).parseArgs(words).unmatched()).isEmpty();
   }

@@ -2,10 +2,13 @@ package io.millrace.server.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.concurrent.BudgetUser;
+import io.millrace.concurrent.HeapBudget;
 import io.millrace.concurrent.ManualClock;
 import io.millrace.concurrent.ShiftedClock;
 import io.millrace.health.Check;
 import io.millrace.health.Finding;
+import io.millrace.health.Phrases;
 import io.millrace.health.Subject;
 import io.millrace.server.metrics.HeapBudgets;
 import io.millrace.server.metrics.HeapShare;
@@ -57,6 +60,18 @@ class NodeFindingsTest {
     findings.add("its memory", new MemoryFindings(1, budgets));
 
     assertThat(checks()).isEqualTo(expected);
+  }
+
+  @Test
+  void shortBudget_namesItsBrokerAndItsLargestUser() {
+    var budgets = new HeapBudgets(metrics);
+    HeapBudget producers = budgets.of(HeapShare.PRODUCERS);
+    long bytes = producers.limit() * 905 / 1000;
+    producers.add(new BudgetUser("topic", "audit"), bytes);
+    findings.add("its memory", new MemoryFindings(2, budgets));
+
+    assertThat(findings.collect().join().get(0).cause())
+        .contains("Broker 2 uses 90%", "topic 'audit' with " + Phrases.bytes(bytes));
   }
 
   @Test

@@ -41,7 +41,7 @@ final class BrokerListCommand implements Callable<Integer> {
   public Integer call() {
     try (Admin admin = cluster.admin()) {
       BrokerSurvey survey = BrokerSurvey.read(cluster, admin);
-      HealthLookup.warnIfStale(admin, console);
+      boolean isStale = HealthLookup.warnIfStale(admin, console);
       Map<Integer, Long> sizes = survey.sizes(cluster, admin, survey.brokers());
       if (console.json()) {
         console.printJson(json(survey, sizes));
@@ -55,7 +55,7 @@ final class BrokerListCommand implements Callable<Integer> {
             broker.id(),
             broker.address(),
             broker.rack() == null ? "-" : broker.rack(),
-            broker.state(),
+            isStale ? "unknown" : broker.state(),
             survey.leaders(broker.id()),
             survey.replicas(broker.id()),
             size == null ? "unknown" : ByteCount.text(size));

@@ -29,7 +29,10 @@ export function nodesCard(view, { nodes, quorum }) {
             html`<a class="name" href=${path`#/nodes/${node.id}/configs`}>Node ${node.id}</a><small class="optional">${node.address}${node.rack && ` · ${node.rack}`}</small>`,
           "nowrap",
         ],
-        ["State", (node) => (quorum ? state(node) : badge(node.up ? "Running" : "No answer", node.up ? "warn" : "bad"))],
+        [
+          "State",
+          (node) => (quorum ? state(node) : badge(node.up ? "Running" : "No answer", node.up ? "warn" : "bad")),
+        ],
         ["Quorum", (node) => (quorum ? role(node.id, quorum) : "–"), "optional"],
         ["Leaders", (node) => count(quorum && node.leaders), "number optional"],
         ["Replicas", (node) => count(node.replicas), "number optional"],

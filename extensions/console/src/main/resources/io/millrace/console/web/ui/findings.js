@@ -15,7 +15,11 @@ const VERDICTS = {
   healthy: ["good", "The cluster is healthy", "Its nodes, disks, partitions and applications have passed all checks."],
   unknown: ["info", "The cluster's health is not fully known", "Nothing is wrong in the parts that could be checked."],
   degraded: ["warn", "The cluster needs attention", "Start with the first finding, because it may cause the others."],
-  critical: ["bad", "The cluster is not fully available", "Start with the first finding, because it may cause the others."],
+  critical: [
+    "bad",
+    "The cluster is not fully available",
+    "Start with the first finding, because it may cause the others.",
+  ],
 };
 
 /**
@@ -51,7 +55,9 @@ export function healthBanner(view) {
   const health = view.path === "/" ? {} : pollHealth(view);
   return () => {
     const worst = health.data?.findings.find((one) => one.severity === "critical");
-    return worst && !health.error ? notice("bad", worst.title, html`${worst.effect} <a href="#/">See what to do</a>`) : null;
+    return worst && !health.error
+      ? notice("bad", worst.title, html`${worst.effect} <a href="#/">See what to do</a>`)
+      : null;
   };
 }
 
