@@ -25,6 +25,9 @@ public final class FieldCondition {
   private static final Pattern NUMBER =
       Pattern.compile("-?\\d{1,100}(\\.\\d{1,100})?([eE][-+]?\\d{1,4})?");
 
+  /** Operators of other languages. Their last sign would silently become part of the value. */
+  private static final Pattern FOREIGN_OPERATOR = Pattern.compile("[^=!<>~]+(=>|=~|<>|[=!]==)");
+
   /** Records choose their field names, so the parser must not keep them. */
   private static final JsonFactory JSON =
       JsonFactory.builder().disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES).build();
@@ -37,7 +40,7 @@ public final class FieldCondition {
   private FieldCondition(String path, String operator, String operand) {
     this.path = path;
     this.operator = operator;
-    this.operand = operand.replaceFirst("(?s)^\"(.*)\"$", "$1");
+    this.operand = operand.replaceFirst("(?s)^([\"'])(.*)\\1$", "$2");
     this.number = numberIn(operand);
   }
 
@@ -62,7 +65,7 @@ public final class FieldCondition {
               + MAX_LENGTH);
     }
     Matcher parts = SYNTAX.matcher(text.strip());
-    if (!parts.matches()) {
+    if (!parts.matches() || FOREIGN_OPERATOR.matcher(text).lookingAt()) {
       throw new IllegalArgumentException(
           "the field condition is '"
               + text

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.stream.IntStream;
 
 /**
  * Rewrites JSON without escapes and with uniform spacing, so that a search does not depend on the
@@ -41,6 +42,27 @@ final class JsonText {
   /** With one space after each colon and comma. */
   static ByteBuffer spaced(byte[] json) {
     return new JsonText(json, 2 * json.length).rewrite(false, true);
+  }
+
+  /** Decodes the escapes that remain if a string holds JSON itself. Empty if there are none. */
+  static ByteBuffer nested(ByteBuffer compact) {
+    if (IntStream.range(0, compact.limit()).noneMatch(i -> compact.get(i) == '\\')) {
+      return ByteBuffer.allocate(0);
+    }
+    byte[] bytes = new byte[compact.limit()];
+    compact.get(0, bytes);
+    return new JsonText(bytes, bytes.length).unescapeAll();
+  }
+
+  private ByteBuffer unescapeAll() {
+    while (at < in.length) {
+      if (in[at] == '\\') {
+        unescape();
+      } else {
+        out.put(in[at++]);
+      }
+    }
+    return out.flip();
   }
 
   private ByteBuffer rewrite(boolean beginsInString, boolean spaced) {

@@ -36,7 +36,8 @@ public final class TextSearch {
         (prefix, bytes) ->
             contains(prefix, ByteBuffer.wrap(bytes), typed, fold, overlap)
                 || (JsonText.isLikely(bytes)
-                    && contains(prefix, JsonText.compact(bytes, false), inJson, fold, overlap)));
+                    && unescaped(bytes)
+                        .anyMatch(form -> contains(prefix, form, inJson, fold, overlap))));
   }
 
   /** Tries a pattern on the stored text, and on JSON also in its two usual spacings. */
@@ -46,7 +47,7 @@ public final class TextSearch {
           String stored = new String(bytes, UTF_8);
           return finds.test(prefix + stored)
               || (JsonText.isLikely(bytes)
-                  && Stream.of(JsonText.compact(bytes, false), JsonText.spaced(bytes))
+                  && Stream.concat(unescaped(bytes), Stream.of(JsonText.spaced(bytes)))
                       .map(TextSearch::decode)
                       .anyMatch(form -> !form.equals(stored) && finds.test(prefix + form)));
         });
@@ -72,6 +73,11 @@ public final class TextSearch {
   /** Lower case has two forms of sigma, depending on its place in a word. */
   static String foldCase(String text) {
     return text.toLowerCase(Locale.ROOT).replace('ς', 'σ');
+  }
+
+  private static Stream<ByteBuffer> unescaped(byte[] json) {
+    ByteBuffer compact = JsonText.compact(json, false);
+    return Stream.of(compact, JsonText.nested(compact)).filter(ByteBuffer::hasRemaining);
   }
 
   /** How the text can appear in compact JSON, since it may begin inside or outside of a string. */

@@ -24,6 +24,7 @@ class FieldConditionTest {
         "id=9007199254740993",
         "customer.name=Müller",
         "$.customer.name == \"Müller\"",
+        "customer.name='Müller'",
         "customer.name~MÜL",
         "customer.zip<10",
         "total=150",
@@ -64,7 +65,7 @@ class FieldConditionTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "name", "=1", "items[0].sku=a"})
+  @ValueSource(strings = {"", "name", "=1", "items[0].sku=a", "a=>1", "a<>1", "a !== 1", "a=~b"})
   void malformedCondition_isRefusedWithAnExample(String condition) {
     assertThatThrownBy(() -> FieldCondition.parse(condition))
         .hasMessageContaining("such as customer.city=Bern");

@@ -27,6 +27,7 @@ class TextSearchTest {
           {"url":"a\\/b"}            | a/b               | true
           {"path":"C:\\\\new"}       | C:\\new           | true
           {"a":"say \\"hi\\", Bo"}   | say "hi", Bo      | true
+          {"a":"[\\"\\\\u00fc\\"]"}  | ü                 | true
           {"a":[1,true]}             | [1, true]         | true
           {"cut":"\\u00fc\\u00       | ü                 | true
           {"a":"ΟΔΟΣΑ"}              | ΟΔΟΣ              | true
