@@ -68,7 +68,8 @@ function summary(topic) {
 function deleteTopic(view, name) {
   confirmAction(view, {
     title: `Delete topic ${name}?`,
-    effect: "All its records are deleted on all nodes. This cannot be undone.",
+    effect:
+      "All its records are deleted on all nodes. Only during the cluster's grace period, if it has one, can 'millrace topics undelete' bring them back.",
     action: "Delete",
     typeToConfirm: name,
     run: () => send("DELETE", path`/topics/${name}`),
