@@ -12,6 +12,9 @@ public record Diagnosis(FindingKind kind, List<Finding> findings) {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\{(node|topic|group)}");
   private static final Pattern SHELL_WORD = Pattern.compile("[\\w.:/@-]+");
 
+  /** Quotes do not help if a name would be read as an option, or has keys for the terminal. */
+  private static final Pattern UNSAFE = Pattern.compile("^-|[\\p{Cc}\\p{Cf}]");
+
   public String title() {
     return Phrases.capitalized(kind.title());
   }
@@ -45,7 +48,10 @@ public record Diagnosis(FindingKind kind, List<Finding> findings) {
 
   /** The command for the first subject; empty if there is none. */
   public String command() {
-    return fill(kind.command(), names -> names.isEmpty() ? "NAME" : quoted(names.get(0)));
+    return fill(
+        kind.command(),
+        names ->
+            names.isEmpty() || UNSAFE.matcher(names.get(0)).find() ? "NAME" : quoted(names.get(0)));
   }
 
   /** The effect, the advice and the command in one line. */

@@ -42,6 +42,15 @@ class HealthReportTest {
   }
 
   @Test
+  void nameThatQuotesCannotProtect_isLeftOutOfTheCommand() {
+    for (String name : List.of("--all", "a\nb", "a\3b")) {
+      Finding finding = Check.GROUP_BEHIND.found(Subject.ofGroup(name, "t"), "");
+      assertThat(new HealthReport(List.of(finding)).diagnoses().get(0).command())
+          .isEqualTo("millrace groups describe NAME");
+    }
+  }
+
+  @Test
   void drain_isBlockedWhileTheOnlySpareBrokerIsDown() {
     var topic =
         new TopicRules.Topic("t", false, List.of(new TopicRules.Partition(true, List.of(1), 1, 1)));
