@@ -149,6 +149,10 @@ public record ClusterHealth(
 
   /** The faults that these values show, with causes before their effects. */
   public List<Problem> problems() {
+    return Problem.of(faults());
+  }
+
+  public HealthReport faults() {
     Map<String, List<PartitionDescription>> byTopic =
         Stream.concat(leaderless.stream(), underReplicated.stream())
             .collect(
@@ -157,8 +161,7 @@ public record ClusterHealth(
     List<TopicDescription> troubled = new ArrayList<>();
     byTopic.forEach(
         (name, some) -> troubled.add(new TopicDescription(name, Uuid.ZERO, false, some)));
-    return Problem.of(
-        ObservedHealth.of(cluster.brokers(), quorum, troubled, Map.of(), disks.byBroker())
-            .only(one -> one.kind().isFault()));
+    return ObservedHealth.of(cluster.brokers(), quorum, troubled, Map.of(), disks.byBroker())
+        .only(one -> one.kind().isFault());
   }
 }

@@ -41,7 +41,7 @@ final class BrokerListCommand implements Callable<Integer> {
   public Integer call() {
     try (Admin admin = cluster.admin()) {
       BrokerSurvey survey = BrokerSurvey.read(cluster, admin);
-      boolean isStale = HealthLookup.warnIfStale(admin, console);
+      boolean isStale = HealthLookup.warnIfStale(admin, List.of(), console);
       Map<Integer, Long> sizes = survey.sizes(cluster, admin, survey.brokers());
       if (console.json()) {
         console.printJson(json(survey, sizes));

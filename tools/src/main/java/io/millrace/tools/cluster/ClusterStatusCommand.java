@@ -131,8 +131,10 @@ final class ClusterStatusCommand implements Callable<Integer> {
       ClusterHealth tables =
           report.has(Check.NO_CONTROLLER) ? null : cluster.await(ClusterHealth.read(admin));
       // The tables are newer than the report, so they can show a fault that it lacks.
-      boolean isSettled =
-          tables != null && tables.isHealthy() && tables.votersAnsweredWithin(waitedMs);
+      if (tables != null && !report.hasFaults()) {
+        report = report.plus(tables.faults().findings());
+      }
+      boolean isSettled = tables != null && tables.votersAnsweredWithin(waitedMs);
       if ((isSettled && !report.hasFaults()) || System.nanoTime() >= deadline) {
         return new State(report, tables);
       }

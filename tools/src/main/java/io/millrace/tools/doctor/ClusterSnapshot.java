@@ -18,6 +18,7 @@ import io.millrace.health.HealthReport;
 import io.millrace.health.Subject;
 import io.millrace.protocol.ErrorCode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -79,6 +80,12 @@ record ClusterSnapshot(
 
   HealthReport judge() {
     var unknown = new HealthReport(gaps);
+    if (unknown.has(Check.HIDDEN) && isCutOff(brokers, topics)) {
+      return unknown.plus(
+          List.of(
+              Check.NO_CONTROLLER.found(
+                  Subject.CLUSTER, "A broker has lost contact with the metadata quorum")));
+    }
     // Without a quorum the metadata are stale, and even running brokers count as fenced.
     return unknown.has(Check.NO_CONTROLLER)
         ? unknown
@@ -89,6 +96,17 @@ record ClusterSnapshot(
                 configs,
                 disks)
             .plus(gaps);
+  }
+
+  /**
+   * Tells a lost quorum without the permission to describe it. A broker that is cut off calls
+   * itself fenced, but no controller has taken it out of the in-sync replicas.
+   */
+  static boolean isCutOff(List<BrokerInfo> brokers, List<TopicDescription> topics) {
+    List<Integer> fenced = brokers.stream().filter(BrokerInfo::fenced).map(BrokerInfo::id).toList();
+    return topics.stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .anyMatch(one -> one.hasLeader() && !Collections.disjoint(fenced, one.inSyncReplicas()));
   }
 
   /** The finding for a part that could not be read. */

@@ -1,7 +1,10 @@
 package io.millrace.tools.doctor;
 
 import io.millrace.client.Admin;
+import io.millrace.client.BrokerInfo;
+import io.millrace.client.ClusterDescription;
 import io.millrace.client.MillraceException;
+import io.millrace.client.TopicDescription;
 import io.millrace.health.Check;
 import io.millrace.health.Finding;
 import io.millrace.health.HealthReport;
@@ -46,12 +49,24 @@ public final class HealthLookup {
    * For commands that list the metadata. Returns whether it has warned, which it does not if the
    * cluster will not tell.
    */
-  public static boolean warnIfStale(Admin admin, Console console) {
-    boolean isStale =
+  public static boolean warnIfStale(Admin admin, List<TopicDescription> topics, Console console) {
+    List<BrokerInfo> brokers =
         admin
-            .describeHealth()
-            .handle((report, failure) -> failure == null && report.has(Check.NO_CONTROLLER))
+            .describeCluster()
+            .thenApply(ClusterDescription::brokers)
+            .exceptionally(failure -> List.of())
             .join();
+    // The report costs every broker some work, and most users a refusal in the audit log.
+    boolean isStale =
+        brokers.stream().anyMatch(BrokerInfo::fenced)
+            && admin
+                .describeHealth()
+                .handle(
+                    (report, failure) ->
+                        failure == null
+                            ? report.has(Check.NO_CONTROLLER)
+                            : ClusterSnapshot.isCutOff(brokers, topics))
+                .join();
     if (isStale) {
       console
           .err()

@@ -90,7 +90,7 @@ final class TopicsDescribeCommand implements Callable<Integer> {
               .flatMap(topic -> topic.partitions().stream())
               .anyMatch(PartitionDescription::isUnderReplicated);
       Moves moves = mayBeMoving ? Moves.read(admin).join() : Moves.NONE;
-      boolean isStale = HealthLookup.warnIfStale(admin, console);
+      boolean isStale = HealthLookup.warnIfStale(admin, wanted, console);
       for (TopicDescription topic : wanted) {
         try {
           List<ConfigEntry> entries =

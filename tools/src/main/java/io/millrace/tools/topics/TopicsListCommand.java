@@ -68,7 +68,7 @@ final class TopicsListCommand implements Callable<Integer> {
       List<TopicDescription> topics = ListedTopics.describe(cluster, admin, names);
       print(
           topics.stream().map(moves.join()::withoutAddedReplicas).toList(),
-          HealthLookup.warnIfStale(admin, console));
+          HealthLookup.warnIfStale(admin, topics, console));
       return ExitCode.OK;
     }
   }
