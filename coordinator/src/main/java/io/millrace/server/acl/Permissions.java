@@ -46,6 +46,15 @@ public interface Permissions {
         : check(AclOperation.CREATE, Resource.topic(topic));
   }
 
+  /**
+   * The users of memory are families of names, which no ACL describes. So only brokers learn them,
+   * and those who could grant themselves any permission.
+   */
+  default boolean seesUsersOfMemory() {
+    return allows(AclOperation.ALTER, Resource.CLUSTER)
+        || allows(AclOperation.CLUSTER_ACTION, Resource.CLUSTER);
+  }
+
   /** Whether the client may know that a topic exists. */
   default boolean sees(String topic) {
     return allows(AclOperation.DESCRIBE, Resource.topic(topic));

@@ -19,6 +19,8 @@ public record MemoryFindings(int nodeId, HeapBudgets budgets) implements NodeFin
   /** A budget refuses what does not fit, so it can stop just below its limit. */
   private static final int FULL_PERCENT = 99;
 
+  private static final String LARGEST_USER = ", and the largest user is ";
+
   private record Remedy(String advice, String command) {}
 
   /** For the budgets that refuse clients. The others only slow them down. */
@@ -50,16 +52,20 @@ public record MemoryFindings(int nodeId, HeapBudgets budgets) implements NodeFin
     }
   }
 
+  /** Other findings are returned as they are. */
+  static Finding withoutLargestUser(Finding one) {
+    int start =
+        one.is(Check.MEMORY) || one.is(Check.MEMORY_FULL) ? one.cause().indexOf(LARGEST_USER) : -1;
+    return start < 0
+        ? one
+        : new Finding(one.kind(), one.subject(), one.count(), one.cause().substring(0, start));
+  }
+
   private Finding shortage(HeapBudget budget, long percent, @Nullable Remedy remedy) {
     String largest =
         budget
             .largestUser()
-            .map(
-                user ->
-                    ", and the largest user is "
-                        + user
-                        + " with "
-                        + Phrases.bytes(budget.usedBy(user)))
+            .map(user -> LARGEST_USER + user + " with " + Phrases.bytes(budget.usedBy(user)))
             .orElse("");
     String cause =
         "Broker %s uses %s%% of the %s in its memory budget '%s'%s"

@@ -19,7 +19,11 @@ public final class Visibility {
 
   public static HealthReport restrict(HealthReport report, Permissions user) {
     if (user.allows(AclOperation.DESCRIBE, Resource.CLUSTER)) {
-      return report.hiding(subject -> !sees(user, subject));
+      HealthReport shown = report.hiding(subject -> !sees(user, subject));
+      return user.seesUsersOfMemory()
+          ? shown
+          : new HealthReport(
+              shown.findings().stream().map(MemoryFindings::withoutLargestUser).toList());
     }
     return report
         .only(

@@ -5,6 +5,7 @@ import io.millrace.client.OffsetAndMetadata;
 import io.millrace.client.ProducerRecord;
 import io.millrace.client.TopicPartition;
 import io.millrace.client.Transaction;
+import io.millrace.concurrent.BudgetUser;
 import io.millrace.concurrent.HeapBudget;
 import io.millrace.health.Check;
 import io.millrace.health.Severity;
@@ -175,11 +176,12 @@ final class BadStates {
     return () -> end.complete(null);
   }
 
-  private static Runnable fillBudget(WatchedCluster cluster, int percent) {
+  static Runnable fillBudget(WatchedCluster cluster, int percent) {
     HeapBudget budget = cluster.context(3).budgets().of(HeapShare.PRODUCERS);
     long bytes = budget.limit() * percent / 100;
-    budget.add(bytes);
-    return () -> budget.add(-bytes);
+    BudgetUser user = BudgetUser.topic("shop-clicks");
+    budget.add(user, bytes);
+    return () -> budget.add(user, -bytes);
   }
 
   private static Runnable wrongClock(WatchedCluster cluster) {

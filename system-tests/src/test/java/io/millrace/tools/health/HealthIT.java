@@ -81,6 +81,22 @@ class HealthIT {
   }
 
   @Test
+  void largestUserOfMemory_isNamedOnlyToAnAdministrator() throws Throwable {
+    Runnable repair = BadStates.fillBudget(cluster, 85);
+    try {
+      eventually(
+          () -> {
+            assertThat(admin.get("/api/v1/health").body()).contains("shop-clicks");
+            assertThat(operator.get("/api/v1/health").body())
+                .contains("Broker 3 uses")
+                .doesNotContain("shop-clicks");
+          });
+    } finally {
+      repair.run();
+    }
+  }
+
+  @Test
   void withoutAQuorum_noListCallsATopicHealthy() throws Throwable {
     cluster.create("shop-news");
     cluster.kill(2, 3);
@@ -93,6 +109,11 @@ class HealthIT {
                 .containsOnlyOnce("true")
                 .contains("\"id\":1,\"up\":true");
             assertThat(admin.command("topics list").out()).containsPattern("shop-news .* unknown");
+            assertThat(developer.command("topics list").out())
+                .containsPattern("shop-news .* unknown");
+            assertThat(developer.command("cluster status").out())
+                .contains("No controller answers")
+                .doesNotContain("Broker 1 is stopped");
             assertThat(admin.get("/metrics").body())
                 .contains("quorum_has_leader 0")
                 .doesNotContain("leaderless_partitions");

@@ -32,14 +32,15 @@ public final class DescribeMemoryHandler implements RequestHandler<DescribeMemor
 
   @Override
   public CompletableFuture<Reply> handle(RequestContext context, DescribeMemoryRequest request) {
+    boolean named = context.permissions().seesUsersOfMemory();
     List<DescribedBudget> all =
-        Arrays.stream(HeapShare.values()).map(share -> describe(budgets.of(share))).toList();
+        Arrays.stream(HeapShare.values()).map(share -> describe(budgets.of(share), named)).toList();
     return CompletableFuture.completedFuture(
         Reply.of(DescribeMemoryResponse.builder().budgets(all).build()));
   }
 
-  private static DescribedBudget describe(HeapBudget budget) {
-    Optional<BudgetUser> largest = budget.largestUser();
+  private static DescribedBudget describe(HeapBudget budget, boolean named) {
+    Optional<BudgetUser> largest = named ? budget.largestUser() : Optional.empty();
     return new DescribedBudget(
         budget.name(),
         budget.used(),
