@@ -38,6 +38,12 @@ public enum Check {
       "Other brokers do the work of broker {node}.",
       "Check the disks, CPU and network of its machine. It gets its work back when it has recovered.",
       "millrace broker list"),
+  LOCAL_ADDRESS(
+      Severity.WARNING,
+      "brokers whose only address is localhost",
+      "Other machines cannot reach broker {node}.",
+      "Set advertised.listeners in its configuration, and restart it.",
+      ""),
   CLOCK(
       Severity.WARNING,
       "clocks in doubt",
@@ -152,7 +158,7 @@ public enum Check {
       Severity.WARNING,
       "groups that are behind",
       "The records of {topic} are processed late, and retention may delete them first.",
-      "Start the consumers, restart one that is stuck, or add more. If the group is no longer used, delete it.",
+      "Start the consumers, restart one that is stuck, or add more. If the group no longer reads the topic, use 'millrace groups delete-offsets'.",
       "millrace groups describe {group}"),
   QUEUE_BEHIND(
       Severity.WARNING,
@@ -186,6 +192,18 @@ public enum Check {
       "New TLS connections to node {node} fail.",
       "Renew the certificate, or replace your own files. No restart is needed.",
       "millrace secure renew"),
+  CERTIFICATE_REVOKED(
+      Severity.PROBLEM,
+      "revoked certificates",
+      "The other nodes refuse node {node}.",
+      "Invite it again from the first node.",
+      "millrace secure invite --help"),
+  TOKEN_ISSUER(
+      Severity.WARNING,
+      "token issuers whose keys cannot be loaded",
+      "Logins with OAuth tokens fail on broker {node}.",
+      "Check that the broker can reach sasl.oauthbearer.jwks.endpoint.url. Its audit log has the reason for each failed login.",
+      ""),
   CERTIFICATE(
       Severity.WARNING,
       "certificates that expire soon",

@@ -11,6 +11,7 @@ import io.millrace.server.health.DescribeHealthHandler;
 import io.millrace.server.health.HealthMonitor;
 import io.millrace.server.health.LogFindings;
 import io.millrace.server.health.MemoryFindings;
+import io.millrace.server.health.MetadataDiskFindings;
 import io.millrace.server.health.MetricFindings;
 import io.millrace.server.health.NodeFindings;
 import io.millrace.server.health.TransactionFindings;
@@ -40,6 +41,13 @@ final class HealthService implements NodeService {
     NodeFindings own = context.health();
     own.add(
         "its services", new MetricFindings(context.nodeId(), context.metrics(), context.clock()));
+    var storage = context.config().storage();
+    own.add(
+        "the disk of its metadata",
+        new MetadataDiskFindings(
+            context.nodeId(),
+            storage.metadataDir(),
+            broker == null ? List.of() : storage.logDirs()));
     var monitor =
         new HealthMonitor(
             context.config(),
@@ -62,12 +70,22 @@ final class HealthService implements NodeService {
     var logs = new LogFindings(id, runtime.logs(), metadata::image);
 
     own.add("its clock", this::checkClock);
+    own.add("the issuer of its tokens", this::checkIssuer);
     own.add("its memory", new MemoryFindings(id, context.budgets()));
     own.add("its replicas", logs::replicas);
     own.add("its disks", logs::disks);
     own.add(
         "its transactions", new TransactionFindings(runtime.registry(), maxAgeMs, context.clock()));
     own.add("its groups and queues", new BacklogFindings(id, () -> lags.get(maxSeries), maxAgeMs));
+  }
+
+  private void checkIssuer(Consumer<Finding> out) {
+    if (!context.broker().orElseThrow().logins().hasIssuerKeys()) {
+      out.accept(
+          Check.TOKEN_ISSUER.found(
+              Subject.ofNode(context.nodeId()),
+              "Broker " + context.nodeId() + " has no keys to check tokens with"));
+    }
   }
 
   private void checkClock(Consumer<Finding> out) {

@@ -3,6 +3,9 @@ package io.millrace.server;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.IdleThreadExecutor;
+import io.millrace.health.Check;
+import io.millrace.health.Finding;
+import io.millrace.health.Subject;
 import io.millrace.metadata.network.NodeLogin;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.protocol.acl.Principal;
@@ -34,6 +37,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -187,6 +191,15 @@ final class NodeSecurity {
   void follow(MetadataClient metadata) {
     if (revocations != null) {
       metadata.addListener(revocations);
+    }
+  }
+
+  void checkRevocation(Consumer<Finding> out) {
+    if (revocations != null && revocations.isOwnKeyRevoked()) {
+      int id = config.quorum().nodeId();
+      out.accept(
+          Check.CERTIFICATE_REVOKED.found(
+              Subject.ofNode(id), "A certificate of node " + id + " is revoked"));
     }
   }
 

@@ -37,6 +37,7 @@ final class NodeStart {
     ListenerHosts.check(config);
     var security = new NodeSecurity(config, context.auditLog(), context.clock());
     security.start(context.loops(), context.metrics());
+    context.health().add("its certificates", security::checkRevocation);
     var directories = new DirectoryService(context);
     var discovery = new VoterDiscovery(context, config.quorum().bootstrapServers());
     var quorum = new QuorumService(context, security, directories, discovery);

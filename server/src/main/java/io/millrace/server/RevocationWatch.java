@@ -74,10 +74,15 @@ final class RevocationWatch implements ImageListener {
     }
   }
 
+  /** Any thread. */
+  boolean isOwnKeyRevoked() {
+    return contexts.stream().anyMatch(TlsContext::isRevoked);
+  }
+
   private void apply() {
     List<String> hashes = keys.stream().map(RevokedKey::hash).toList();
     contexts.forEach(context -> context.revoke(hashes));
-    if (contexts.stream().anyMatch(TlsContext::isRevoked)) {
+    if (isOwnKeyRevoked()) {
       LOG.error(
           "This node's certificate is revoked, so the other nodes refuse it. For a new one, run 'millrace secure invite' on the first node");
     }

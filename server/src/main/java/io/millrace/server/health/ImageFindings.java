@@ -11,6 +11,7 @@ import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.Slowness;
 import io.millrace.metadata.image.StorageHold;
 import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.replication.TopicSettings;
 import io.millrace.server.handler.InternalTopics;
 import java.util.ArrayList;
@@ -45,6 +46,7 @@ final class ImageFindings {
     image.cluster().brokers().values().forEach(one -> brokers.add(broker(image, one)));
     List<Finding> found = new ArrayList<>(NodeRules.judgeBrokers(brokers));
 
+    found.addAll(localOnly(brokers));
     var settings = new TopicSettings(nodeId, () -> image, topicDefaults);
     var rules = new TopicRules(brokers);
     image.topics().byName().forEach(one -> found.addAll(rules.judge(topic(settings, one))));
@@ -59,6 +61,20 @@ final class ImageFindings {
               "The store has been on hold since the " + hold.name().toLowerCase(Locale.ROOT)));
     }
     return found;
+  }
+
+  /** Localhost is fine as long as all brokers use it. */
+  static List<Finding> localOnly(List<NodeRules.Broker> brokers) {
+    List<Finding> local =
+        brokers.stream()
+            .filter(one -> one.hosts().stream().allMatch(VoterAddress::isLoopback))
+            .map(
+                one ->
+                    Check.LOCAL_ADDRESS.found(
+                        Subject.ofNode(one.id()),
+                        "Broker " + one.id() + " advertises only localhost"))
+            .toList();
+    return local.size() == brokers.size() ? List.of() : local;
   }
 
   private static NodeRules.Broker broker(MetadataImage image, BrokerImage broker) {

@@ -41,6 +41,8 @@ final class IssuerKeys {
   private static final Map<Curve, String> EDWARDS_PREFIXES =
       Map.of(Curve.Ed25519, "302a300506032b6570032100", Curve.Ed448, "3043300506032b6571033a00");
 
+  private static final JWKSelector ALL = new JWKSelector(new JWKMatcher.Builder().build());
+
   private final JWKSource<SecurityContext> source;
 
   /** Loads the keys, so that logins work if the issuer goes down before the first one. */
@@ -53,7 +55,7 @@ final class IssuerKeys {
             .outageTolerant(config.refreshMs() + TOLERATED_OUTAGE_MS)
             .build();
     try {
-      source.get(new JWKSelector(new JWKMatcher.Builder().build()), null);
+      source.get(ALL, null);
     } catch (KeySourceException e) {
       LOG.warn(
           "OAUTHBEARER logins fail until the issuer's keys can be loaded. Check sasl.oauthbearer.jwks.endpoint.url: {}",
@@ -71,6 +73,15 @@ final class IssuerKeys {
     }
     if (keys.stream().noneMatch(key -> hasSigned(key, token))) {
       throw LoginFailure.refused("the token has an invalid signature");
+    }
+  }
+
+  /** Asks the issuer only if a login would. */
+  boolean areAvailable() {
+    try {
+      return !source.get(ALL, null).isEmpty();
+    } catch (KeySourceException e) {
+      return false;
     }
   }
 

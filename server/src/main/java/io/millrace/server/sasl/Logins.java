@@ -12,9 +12,11 @@ import io.millrace.server.identity.Identity;
 import io.millrace.server.metrics.Metric;
 import io.millrace.server.metrics.ServerMetrics;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -41,6 +43,7 @@ public final class Logins {
   private final Executor passwordThreads;
   private final Executor oauthThreads; // separate, so that a slow issuer delays no other mechanism
   private final Map<String, Map<String, Offer>> offers = new HashMap<>();
+  private final List<OAuthExchange> oauth = new ArrayList<>();
   private final Map<Event, LongAdder> counts = new EnumMap<>(Event.class);
 
   /** What is counted, with Kafka's names for the metrics. */
@@ -120,10 +123,18 @@ public final class Logins {
               passwordThreads,
               () -> new PlainExchange(listener.plainUsers(), accounts));
       case OAUTHBEARER -> {
-        Exchange shared = new OAuthExchange(Objects.requireNonNull(listener.oauth()), clock);
+        var shared = new OAuthExchange(Objects.requireNonNull(listener.oauth()), clock);
+        oauth.add(shared);
         yield new Offer(name, sessionMs, oauthThreads, () -> shared);
       }
     };
+  }
+
+  /**
+   * Whether every listener with OAuth has the keys of its issuer. Blocks while they are fetched.
+   */
+  public boolean hasIssuerKeys() {
+    return oauth.stream().allMatch(OAuthExchange::hasKeys);
   }
 
   public SaslConfig config() {

@@ -45,6 +45,10 @@ final class OAuthExchange implements Exchange {
     expected.setMaxClockSkew(config.clockSkewSeconds());
   }
 
+  boolean hasKeys() {
+    return keys.areAvailable();
+  }
+
   @Override
   public Step respond(String message) {
     Matcher parts = MESSAGE.matcher(message);

@@ -8,6 +8,7 @@ import io.millrace.concurrent.ManualClock;
 import io.millrace.concurrent.ShiftedClock;
 import io.millrace.health.Check;
 import io.millrace.health.Finding;
+import io.millrace.health.NodeRules;
 import io.millrace.health.Phrases;
 import io.millrace.health.Subject;
 import io.millrace.server.metrics.HeapBudgets;
@@ -15,6 +16,7 @@ import io.millrace.server.metrics.HeapShare;
 import io.millrace.server.metrics.Metric;
 import io.millrace.server.metrics.ServerMetrics;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -72,6 +74,18 @@ class NodeFindingsTest {
 
     assertThat(findings.collect().join().get(0).cause())
         .contains("Broker 2 uses 90%", "topic 'audit' with " + Phrases.bytes(bytes));
+  }
+
+  @Test
+  void localhost_isReportedOnlyBesideOtherAddresses() {
+    var local = new NodeRules.Broker(1, List.of("localhost"), null, false, false, null);
+    var remote =
+        new NodeRules.Broker(2, List.of("localhost", "example.com"), null, false, false, null);
+
+    assertThat(ImageFindings.localOnly(List.of(local))).isEmpty();
+    assertThat(ImageFindings.localOnly(List.of(local, remote)))
+        .extracting(Finding::subject)
+        .containsExactly(Subject.ofNode(1));
   }
 
   @Test

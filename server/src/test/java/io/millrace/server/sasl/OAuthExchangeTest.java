@@ -96,6 +96,16 @@ class OAuthExchangeTest {
     assertRefused(exchange(published, "", List.of("other")), token);
   }
 
+  @Test
+  void keys_areMissing_untilTheIssuerHasAnsweredOnce() throws Exception {
+    var url = directory.resolve("none").toUri().toURL();
+    var config = new OAuthConfig(url, 600_000, "", List.of(), "sub", 0);
+    var key = new ECKeyGenerator(Curve.P_256).generate().toPublicJWK().toJSONObject();
+
+    assertThat(new OAuthExchange(config, Clock.system()).hasKeys()).isFalse();
+    assertThat(exchange(key, "", List.of()).hasKeys()).isTrue();
+  }
+
   /** The key set also has an unreadable key, and is available only at the start. */
   private OAuthExchange exchange(Map<String, Object> key, String issuer, List<String> audiences)
       throws Exception {

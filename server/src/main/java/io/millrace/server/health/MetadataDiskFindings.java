@@ -1,0 +1,31 @@
+package io.millrace.server.health;
+
+import io.millrace.health.DiskRules;
+import io.millrace.health.Finding;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Judges the space for the metadata, unless they are in a log directory, which {@link LogFindings}
+ * covers.
+ */
+public record MetadataDiskFindings(int nodeId, Path directory, List<Path> logDirectories)
+    implements NodeFindings.Source {
+
+  @Override
+  public void report(Consumer<Finding> out) {
+    if (logDirectories.stream().noneMatch(directory::startsWith)) {
+      File disk = directory.toFile();
+      DiskRules.judge(
+              new DiskRules.Disk(
+                  nodeId, disk.getPath(), false, 0, disk.getTotalSpace(), disk.getUsableSpace()))
+          .map(
+              low ->
+                  low.withAdvice(
+                      "Add space, because a voter cannot work without room for its metadata.", ""))
+          .ifPresent(out);
+    }
+  }
+}
