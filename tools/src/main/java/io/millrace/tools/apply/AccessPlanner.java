@@ -11,10 +11,12 @@ import io.millrace.protocol.acl.Hosts;
 import io.millrace.protocol.acl.PatternType;
 import io.millrace.protocol.acl.Principal;
 import io.millrace.protocol.acl.ResourcePattern;
+import io.millrace.protocol.acl.ResourceType;
 import io.millrace.protocol.quota.QuotaEntity;
 import io.millrace.protocol.quota.QuotaType;
 import io.millrace.protocol.sasl.ScramCredential;
 import io.millrace.protocol.sasl.ScramText;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -183,27 +186,44 @@ final class AccessPlanner {
     }
     Set<Acl> existing = new LinkedHashSet<>(enforced.orElse(List.of()));
     Comparator<Acl> denyLast = Comparator.comparing(acl -> acl.permission() == AclPermission.DENY);
-    for (Acl acl :
+    List<Acl> added =
         file.acls().keySet().stream()
             .filter(one -> !existing.contains(one))
             .sorted(denyLast.reversed())
-            .toList()) {
+            .toList();
+    List<Acl> removed = new ArrayList<>();
+    existing.stream()
+        .filter(one -> !file.acls().containsKey(one))
+        .sorted(denyLast)
+        .forEach(one -> plan.prune(Section.ACLS, () -> removed.add(one)));
+
+    // The ACLs of the cluster decide whether the caller may go on, so they change last and
+    // together.
+    Predicate<Acl> onCluster = acl -> acl.pattern().type() == ResourceType.CLUSTER;
+    added.stream().filter(onCluster.negate()).map(List::of).forEach(this::createAcls);
+    removed.stream().filter(onCluster.negate()).map(List::of).forEach(this::deleteAcls);
+    createAcls(added.stream().filter(onCluster).toList());
+    deleteAcls(removed.stream().filter(onCluster).toList());
+  }
+
+  private void createAcls(List<Acl> acls) {
+    if (!acls.isEmpty()) {
+      List<String> warnings = acls.stream().flatMap(acl -> warnings(acl).stream()).toList();
+      plan.add(Change.create("acl", names(acls), warnings, admin -> admin.createAcls(acls)));
+    }
+  }
+
+  private void deleteAcls(List<Acl> acls) {
+    if (!acls.isEmpty()) {
+      List<AclFilter> filters = acls.stream().map(AclFilter::of).toList();
       plan.add(
-          Change.create(
-              "acl", acl.toString(), warnings(acl), admin -> admin.createAcls(List.of(acl))));
+          Change.delete(
+              "acl", names(acls), admin -> admin.deleteAcls(filters).thenAccept(deleted -> {})));
     }
-    for (Acl acl :
-        existing.stream().filter(one -> !file.acls().containsKey(one)).sorted(denyLast).toList()) {
-      plan.prune(
-          Section.ACLS,
-          () ->
-              plan.add(
-                  Change.delete(
-                      "acl",
-                      acl.toString(),
-                      admin ->
-                          admin.deleteAcls(List.of(AclFilter.of(acl))).thenAccept(deleted -> {}))));
-    }
+  }
+
+  private static String names(List<Acl> acls) {
+    return acls.stream().map(Acl::toString).collect(Collectors.joining("; "));
   }
 
   /** These are not errors, because brokers accept such ACLs and an export may have them. */

@@ -87,6 +87,12 @@ final class RetentionModel {
         && DataLoss.value(after, hold) < DataLoss.value(cluster.configs(resource), hold)) {
       losses.add("records expire sooner by a clock that is in doubt");
     }
+    ConfigKey<Integer> cleaners = DynamicBrokerConfigs.CLEANER_THREADS;
+    if (!topics.isEmpty()
+        && DataLoss.value(cluster.configs(resource), cleaners) == 0
+        && DataLoss.value(after, cleaners) > 0) {
+      losses.add("compaction was turned off, and starts again");
+    }
     return losses;
   }
 

@@ -7,6 +7,7 @@ import io.millrace.tools.CommandNode.Ended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -195,6 +196,35 @@ class ApplyCommandTest {
     assertThat(refused("topics:", "--prune")).contains("topic a: all its records");
     assertThat(apply(EMPTY, "--prune-only", "users")).contains("- user other", "Made 1 change.");
     assertThat(apply("users:", "--prune")).isEqualTo("Nothing to change.\n");
+  }
+
+  @Test
+  void compactionThatWasTurnedOff_resumesOnlyWithTheFlag() throws IOException {
+    apply("{brokerDefaults: {log.cleaner.threads: 0}, topics: {a: }}");
+    assertThat(refused("brokerDefaults:")).contains("compaction was turned off");
+  }
+
+  @Test
+  void callerWhoIsNoSuperUser_keepsItsPermissionUntilTheLastStep(@TempDir Path home)
+      throws Exception {
+    String first =
+        """
+        acls:
+          - {user: monitor, cluster: true, allow: Describe}
+          - {user: ANONYMOUS, cluster: true, allow: All}
+          - {user: shop, topic: orders, allow: Read, deny: Delete}
+        """;
+    String handOver = "acls: [{user: next, cluster: true, allow: All}]";
+    var settings =
+        Map.of("authorizer.class.name", "standard", "allow.everyone.if.no.acl.found", "true");
+    try (CommandNode open = new CommandNode(home, settings)) {
+      for (String text : List.of(first, handOver)) {
+        Path file = Files.writeString(home.resolve("acls.yaml"), text);
+        Ended ended = open.run("apply --timeout-ms=60000 --prune", file.toString());
+        assertThat(ended.code()).as(ended.err()).isZero();
+        assertThat(ended.out()).contains("monitor", "ANONYMOUS", "shop");
+      }
+    }
   }
 
   private static String apply(String text, String... options) throws IOException {
