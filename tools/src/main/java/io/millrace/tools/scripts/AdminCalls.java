@@ -28,9 +28,12 @@ final class AdminCalls {
   void ready(@Mixin ClusterOptions cluster, @Parameters(paramLabel = "BROKERS") int expected) {
     Deadline deadline = new Deadline(Duration.ofMillis(cluster.timeoutMs()));
     try (Admin admin = cluster.admin()) {
-      int found;
+      long found;
       do {
-        found = cluster.await(admin.describeCluster()).brokers().size();
+        found =
+            cluster.await(admin.describeCluster()).brokers().stream()
+                .filter(one -> !one.fenced())
+                .count();
       } while (found < expected && deadline.pause());
       if (found < expected) {
         throw new CommandFailure("only " + found + " of " + expected + " brokers are ready");
