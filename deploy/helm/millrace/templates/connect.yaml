@@ -48,7 +48,7 @@ spec:
           {{- include "millrace.container" (dict "Chart" .Chart "Values" (dict "image" .Values.image "resources" $connect.resources)) | nindent 10 }}
           command:
             - bash
-            - /etc/millrace/chart/connect/start.sh
+            - /etc/millrace/chart/start.sh
             {{- range $key, $value := $connect.config }}
             - {{ printf "--set=%s=%s" $key (kindIs "string" $value | ternary $value (toJson $value)) | quote }}
             {{- end }}
@@ -74,12 +74,7 @@ spec:
             {{- include "millrace.mounts" . | nindent 12 }}
             {{- with $connect.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
-        - name: chart
-          configMap:
-            name: {{ $name }}
-            items:
-              - {key: start.sh, path: connect/start.sh}
-              - {key: write-client-settings.sh, path: write-client-settings.sh}
+        - {name: chart, configMap: {name: {{ $name }}}}
         {{- include "millrace.clientVolumes" . | nindent 8 }}
         {{- with $connect.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
   volumeClaimTemplates:

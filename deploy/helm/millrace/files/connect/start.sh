@@ -2,7 +2,8 @@
 # Starts a Connect worker. The arguments are passed on to it.
 set -euo pipefail
 
-bash "${0%/*}/../write-client-settings.sh" "$BROKERS"
+# The ConfigMap has both scripts side by side, also for a pod of an older chart that restarts during an update.
+bash "${0%/*}/write-client-settings.sh" "$BROKERS"
 
 read -ra plugins <<<"${PLUGINS:-}"
 if [ ${#plugins[@]} -gt 0 ]; then
