@@ -1,4 +1,4 @@
-# Each node applies this when it starts, so that a new password in the Secret takes effect.
+# A node applies this when it starts and finds a new password in the Secret.
 users:
   admin:
     passwordFile: /etc/millrace/auth/password

@@ -45,10 +45,23 @@ if [ -n "${HTTP_HOSTS:-}" ]; then
   export MILLRACE_HTTP_ALLOWED_HOSTS=${MILLRACE_HTTP_ALLOWED_HOSTS:-$HTTP_HOSTS}$own_names
 fi
 
-# The image of 1.0.0 has no such command, and would refuse the variable.
-if [[ $PROTOCOL = SASL_SSL && $(millrace --help) = *'  apply  '* ]]; then
-  export MILLRACE_APPLY_FILE=${MILLRACE_APPLY_FILE:-/etc/millrace/chart/admin.yaml}
-fi
+# Only a change of the Secret sets the password, so that a restart does not undo one that was set with a command.
+follow_secret() {
+  local file=$VOLUME/secret-checksum checksum
+  checksum=$({ echo "$POD_NAME" && cat "$MILLRACE_ADMIN_PASSWORD_FILE"; } | sha256sum | cut -c 1-8)
+  if [ ! -s "$file" ]; then
+    echo "$checksum" >"$file" || true
+  # The image of 1.0.0 has no such command, and would refuse the variable.
+  elif [[ $(<"$file") != "$checksum" && $(millrace --help) = *'  apply  '* ]]; then
+    export MILLRACE_APPLY_FILE=${MILLRACE_APPLY_FILE:-/etc/millrace/chart/admin.yaml}
+    # If the node ends before it is ready, the next start tries again.
+    {
+      until curl --silent --fail --noproxy '*' --max-time 5 --output /dev/null http://localhost:8092/health/ready; do sleep 1; done
+      echo "$checksum" >"$file"
+    } &
+  fi
+}
+[[ $PROTOCOL != SASL_SSL || -z ${VOLUME:-} ]] || follow_secret
 
 export MILLRACE_NODE_ID=$id MILLRACE_PROCESS_ROLES=$roles MILLRACE_LISTENERS=$listeners MILLRACE_ADVERTISED_LISTENERS=$advertised
 exec millrace node start --from-env /etc/millrace/chart/node.properties
