@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Three voters, and a fourth broker once it has been added. */
@@ -138,13 +139,25 @@ final class Cluster {
     for (Machine machine : machines) {
       machine.disk.end();
       machine.storeLink.end();
-      machine.start();
     }
-    for (Machine machine : machines) {
-      machine.start().get(Timeline.PATIENCE.toSeconds(), TimeUnit.SECONDS);
-    }
+    startAll().get(Timeline.PATIENCE.toSeconds(), TimeUnit.SECONDS);
     machines.forEach(machine -> machine.clock.setError(Duration.ZERO));
     time.eventually("every replica gets back in sync, and every move ends", this::checkReplicas);
+  }
+
+  /** Fails with the first node that does, because the others may wait for that one. */
+  private CompletableFuture<Void> startAll() {
+    var starts = machines.stream().map(Machine::start).toList();
+    var all = CompletableFuture.allOf(starts.toArray(CompletableFuture<?>[]::new));
+    for (var start : starts) {
+      start.whenComplete(
+          (node, failure) -> {
+            if (failure != null) {
+              all.completeExceptionally(failure);
+            }
+          });
+    }
+    return all;
   }
 
   private void checkReplicas() {
