@@ -50,7 +50,7 @@ class TextWaysTest {
               "ApplyCommand ConfigOptions ConnectorFile LeadersElectCommand PasswordOptions ResetTargetOptions SecureJoinCommand SendCommand",
           "java.lang.System.console", "PasswordOptions",
           "java.lang.System.getenv",
-              "ApplyCommand ClusterOptions ConfigOption Daemon ProcessText TypedPaths WorkerOption",
+              "ApplyCommand Brokers ClusterOptions ConfigOption Daemon ProcessText TypedPaths WorkerOption",
           "java.nio.charset.Charset.defaultCharset", "LeadersElectCommand",
           "java.(lang.System|io.FileDescriptor).(out|err)",
               "ConsumeCommand GroupsResetOffsetsCommand Main MessageWriter QueueReceiveCommand",
