@@ -93,7 +93,8 @@ public final class TopicConfigs {
           1,
           1,
           Integer.MAX_VALUE,
-          "Replicas that must be in sync for a write with acks=all.");
+          "Replicas that must be in sync for a write with acks=all; when not set, 2 with three or"
+              + " more replicas, otherwise 1.");
   public static final ConfigKey<Long> RETENTION_MS =
       ConfigKey.bigInteger(
           "retention.ms",
@@ -316,7 +317,7 @@ public final class TopicConfigs {
     works(keys, GZIP_LEVEL, "compression.gzip.level");
     works(keys, LZ4_LEVEL, "compression.lz4.level");
     works(keys, ZSTD_LEVEL, "compression.zstd.level");
-    works(keys, MIN_IN_SYNC, "min.insync.replicas");
+    keys.add(new TopicConfigKey(MIN_IN_SYNC, MIN_IN_SYNC, true));
     works(keys, RETENTION_MS, "log.retention.ms");
     works(keys, RETENTION_BYTES, "log.retention.bytes");
     works(keys, SEGMENT_BYTES, "log.segment.bytes");

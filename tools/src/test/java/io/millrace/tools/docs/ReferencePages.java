@@ -136,9 +136,6 @@ final class ReferencePages {
   }
 
   private static String topicRow(TopicConfigKey topicKey) {
-    if (!topicKey.implemented()) {
-      return keyRow(topicKey.key(), " Only the default is accepted.");
-    }
     ConfigKey<?> nodeKey = topicKey.nodeKey();
     return keyRow(
         topicKey.key(),
