@@ -29,12 +29,16 @@ record QuorumLoss(Life life) {
         "the quorum gets its voters back",
         () ->
             assertThat(life.cluster.admin.describeQuorum().join().voters()).hasSameSizeAs(voters));
+    setRebalancing(true);
     life.checks.all();
     life.releaseStore();
   }
 
   private void loseTwoDisks(List<Machine> voters, Dice dice) throws Exception {
     Machine survivor = voters.get(0);
+    // Otherwise the controller could move replicas away from the survivor again.
+    setRebalancing(false);
+    life.cluster.heal();
     for (TopicImage topic : life.cluster.image().topics().byName()) {
       for (PartitionImage partition : topic.partitions()) {
         if (!partition.replicas().contains(survivor.id())) {
@@ -61,6 +65,12 @@ record QuorumLoss(Life life) {
       FileTree.delete(voter.directory().resolve("__metadata"));
     }
     recover(voters.get(0), backup);
+  }
+
+  private void setRebalancing(boolean enabled) throws InterruptedException {
+    life.time.eventually(
+        "a default can be changed",
+        () -> life.cluster.run("configs alter --broker-defaults auto.rebalance.enable=" + enabled));
   }
 
   private void writeAndCrash(Dice dice) throws Exception {
