@@ -193,7 +193,7 @@ final class AccessPlanner {
             .toList();
     List<Acl> removed = new ArrayList<>();
     existing.stream()
-        .filter(one -> !file.acls().containsKey(one))
+        .filter(one -> !file.acls().containsKey(one) && !isOwnPermission(one))
         .sorted(denyLast)
         .forEach(one -> plan.prune(Section.ACLS, () -> removed.add(one)));
 
@@ -204,6 +204,13 @@ final class AccessPlanner {
     removed.stream().filter(onCluster.negate()).map(List::of).forEach(this::deleteAcls);
     createAcls(added.stream().filter(onCluster).toList());
     deleteAcls(removed.stream().filter(onCluster).toList());
+  }
+
+  /** Without these, the caller could neither repeat the run nor apply a corrected file. */
+  private boolean isOwnPermission(Acl acl) {
+    return acl.permission() == AclPermission.ALLOW
+        && !logins.self().isEmpty()
+        && acl.principal().equals(Principal.user(logins.self()));
   }
 
   private void createAcls(List<Acl> acls) {

@@ -189,7 +189,8 @@ final class ClusterFileReader {
   private static String config(ConfigResource resource, String key, YamlValue value) {
     if (LiveCluster.belongsToAnOperation(key)) {
       throw value.error(
-          key + " is the state of a move, a drain or a revocation, which a file cannot set");
+          key
+              + " is the state of a move, a drain or a revocation, which a file cannot set. Leave it out");
     }
     String given =
         value instanceof YamlValue.Sequence

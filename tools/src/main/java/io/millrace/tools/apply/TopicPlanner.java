@@ -64,7 +64,8 @@ final class TopicPlanner {
                 mentioned.add(
                     one.values().getOrDefault(ShareSettings.DEAD_LETTER_TOPIC.name(), "")));
     for (TopicDescription topic : cluster.userTopics()) {
-      if (!mentioned.contains(topic.name())) {
+      // By convention, an underscore marks the state of another program, such as _schemas.
+      if (!mentioned.contains(topic.name()) && !topic.name().startsWith("_")) {
         Change deletion =
             Change.delete("topic", topic.name(), admin -> admin.deleteTopic(topic.name()));
         plan.prune(

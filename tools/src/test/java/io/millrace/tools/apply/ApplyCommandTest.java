@@ -199,6 +199,34 @@ class ApplyCommandTest {
   }
 
   @Test
+  void prune_sparesTheTopicOfASchemaRegistry() throws IOException {
+    apply("topics: {_schemas: , a_b: }");
+    assertThat(apply("topics:", "--prune", "--allow-data-loss"))
+        .contains("- topic a_b", "Made 1 change.");
+    assertThat(node.run("topics delete _schemas").code()).isZero();
+  }
+
+  @Test
+  void prune_sparesTheCallersPermissions() throws IOException {
+    apply(
+        """
+        acls:
+          - {user: ci, cluster: true, allow: Alter, deny: Create}
+          - {user: ci, topic: a, allow: Read}
+          - {user: other, cluster: true, allow: Alter}
+        """);
+    apply(
+        "acls:",
+        "--prune",
+        "-Xsasl.username=ci",
+        "-Xsasl.password=unused",
+        "-Xsecurity.protocol=PLAINTEXT");
+    assertThat(export())
+        .contains("user: ci", "allow: [Alter]", "allow: [Read]")
+        .doesNotContain("other", "deny");
+  }
+
+  @Test
   void compactionThatWasTurnedOff_resumesOnlyWithTheFlag() throws IOException {
     apply("{brokerDefaults: {log.cleaner.threads: 0}, topics: {a: }}");
     assertThat(refused("brokerDefaults:")).contains("compaction was turned off");
