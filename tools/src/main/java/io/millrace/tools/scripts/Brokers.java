@@ -44,6 +44,7 @@ record Brokers(Optional<String> addresses, Optional<String> zooKeeper) {
 
   private static String lookUp(String servers, Deadline deadline) {
     return Optional.ofNullable(System.getenv("MILLRACE_BOOTSTRAP_SERVER"))
+        .map(String::strip)
         .or(() -> ZooKeeperEntry.read(servers, deadline.left()))
         .orElseThrow(
             () ->
