@@ -21,7 +21,7 @@ _hosts_lock = threading.Lock()
 @functools.cache
 def image() -> tuple[Path, Any]:
     """The file system and the configuration of the image. The clone's build replaces the Dockerfile's first stage."""
-    buildah = ["buildah", "--root", WORK / "images", "--runroot", WORK / "run", "--storage-driver", "overlay"]
+    buildah = ["buildah", "--root", WORK / "images", "--runroot", WORK / "run", "--storage-driver", "vfs"]
     base = run(*buildah, "from", "scratch").strip()
     run("tar", "-xf", DEBIAN, "--exclude=./dev/*", "-C", run(*buildah, "mount", base).strip())
     run(*buildah, "commit", "--rm", base, "base")
