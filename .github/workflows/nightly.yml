@@ -53,6 +53,18 @@ jobs:
           name: coverage
           path: system-tests/target/site/jacoco-aggregate
 
+  javadoc:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: mvn package -Prelease -Dquickly -DskipTests -pl '!bench,!system-tests'
+
   fuzz:
     runs-on: ubuntu-24.04
     timeout-minutes: 120

@@ -10,7 +10,7 @@ public interface PluginCheck {
    * Returns the classes of the plugin's connectors, or if it has none, of its converters,
    * transformations and the like. Adds service files to a plugin that is too old to have them.
    *
-   * @throws ConnectFailure if it does not load
+   * @throws io.millrace.connect.ConnectFailure if it does not load
    */
   List<String> load(Path plugin) throws IOException;
 }
