@@ -263,8 +263,8 @@ public interface Admin extends AutoCloseable {
   }
 
   /**
-   * What is wrong with the cluster, and what could not be checked. It needs Describe on the
-   * cluster, and works without a quorum. Only Millrace brokers after 1.0.0 answer.
+   * What is wrong with the cluster, and what could not be checked, as far as this user may know. It
+   * works without a quorum. Only Millrace brokers after 1.0.0 answer.
    */
   default CompletableFuture<HealthReport> describeHealth() {
     return CompletableFuture.failedFuture(new UnsupportedOperationException("describeHealth"));

@@ -1,6 +1,9 @@
 package io.millrace.health;
 
+import java.util.Arrays;
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Everything that can be wrong, with causes before their effects. The arguments are those of {@link
@@ -82,6 +85,12 @@ public enum Check {
       "A full disk takes its replicas out of service.",
       "Add space, add a broker, or lower the retention of large topics.",
       "millrace configs alter --topic TOPIC retention.bytes=BYTES"),
+  METADATA_SNAPSHOT(
+      Severity.WARNING,
+      "voters that cannot write snapshots",
+      "The metadata log of node {node} keeps growing.",
+      "Check the space and the permissions of metadata.log.dir. The node's log has the error.",
+      ""),
   REPLICA_DAMAGED(
       Severity.PROBLEM,
       "damaged replicas",
@@ -114,6 +123,12 @@ public enum Check {
       "The records of {topic} have fewer copies than they should.",
       "Stop no other broker until the replicas are back and have caught up.",
       "millrace cluster status --wait-s 300"),
+  MOVES_STUCK(
+      Severity.WARNING,
+      "replicas that have nowhere to move",
+      "A drain or the rebuild of lost replicas cannot finish.",
+      "Start or add a broker, or free space on one.",
+      "millrace broker list"),
   DRAIN_BLOCKED(
       Severity.WARNING,
       "partitions that cannot leave a draining broker",
@@ -178,6 +193,18 @@ public enum Check {
       "These messages will never be processed.",
       "Raise the retention of the queues with the oldest messages, or add receivers.",
       "millrace queue list"),
+  STREAMS_TOPIC(
+      Severity.WARNING,
+      "topics of Streams applications that cannot be created",
+      "The application {group} cannot start to process records.",
+      "Correct the application's settings, or add the brokers that it needs.",
+      "millrace groups describe {group}"),
+  APPLY(
+      Severity.WARNING,
+      "cluster files that were not applied",
+      "Topics, users or permissions in the file may be missing.",
+      "The log of node {node} has the reason. Correct it, and restart the node.",
+      "millrace apply --help"),
   CONNECTOR(
       Severity.WARNING,
       "connectors that do not work",
@@ -268,6 +295,12 @@ public enum Check {
       ""),
 
   // ---- gaps in the checks
+  TIMED_OUT(
+      Severity.UNKNOWN,
+      "checks that have timed out",
+      "A disk or a thread of node {node} may hang.",
+      "If this lasts, check the disks and the load of its machine.",
+      ""),
   INCOMPLETE(
       Severity.UNKNOWN,
       "checks that could not be made",
@@ -281,12 +314,20 @@ public enum Check {
       "Ask an administrator for the permission Describe on the cluster.",
       "millrace acls add --user NAME --cluster --operation Describe");
 
+  private static final Map<String, Check> BY_ID =
+      Arrays.stream(values()).collect(Collectors.toMap(Check::id, check -> check));
+
   @SuppressWarnings("ImmutableEnumChecker") // a record of strings
   private final FindingKind kind;
 
   Check(Severity severity, String title, String effect, String advice, String command) {
     String id = name().toLowerCase(Locale.ROOT).replace('_', '-');
     this.kind = new FindingKind(id, severity, title, effect, advice, command);
+  }
+
+  /** {@link #INCOMPLETE} for a check that only a later release has. */
+  public static Check withId(String id) {
+    return BY_ID.getOrDefault(id, INCOMPLETE);
   }
 
   /** The name in JSON and in metrics, such as {@code no-leader}. */

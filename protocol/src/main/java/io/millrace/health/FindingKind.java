@@ -24,7 +24,8 @@ public record FindingKind(
         || severity == Severity.PROBLEM
         || is(Check.UNDER_REPLICATED)
         || is(Check.BROKER_SLOW)
-        || is(Check.BROKER_SILENT);
+        || is(Check.BROKER_SILENT)
+        || is(Check.TIMED_OUT);
   }
 
   FindingKind withTexts(String newEffect, String newAdvice, String newCommand) {

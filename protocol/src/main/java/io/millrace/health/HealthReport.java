@@ -1,21 +1,16 @@
 package io.millrace.health;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The answer to "is it healthy?". The findings are in the order of {@link Check}. */
 public record HealthReport(List<Finding> findings) {
-
-  private static final Map<String, Check> CHECKS =
-      Arrays.stream(Check.values()).collect(Collectors.toMap(Check::id, check -> check));
 
   /** The verdict in one word. */
   public enum Status {
@@ -32,9 +27,7 @@ public record HealthReport(List<Finding> findings) {
   public HealthReport {
     findings =
         findings.stream()
-            .sorted(
-                Comparator.comparing(
-                    one -> CHECKS.getOrDefault(one.kind().check(), Check.INCOMPLETE)))
+            .sorted(Comparator.comparing(one -> Check.withId(one.kind().check())))
             .toList();
   }
 

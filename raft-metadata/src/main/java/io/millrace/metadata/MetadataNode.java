@@ -41,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,6 +77,7 @@ public final class MetadataNode implements AutoCloseable {
   private volatile List<VoterAddress> voters;
   private volatile @Nullable List<VoterAddress> learned;
   private volatile boolean joined;
+  private volatile Map<String, Integer> findings = Map.of();
   // Written under the lock.
   private volatile @Nullable Voter voter;
   private volatile boolean closed;
@@ -250,7 +252,11 @@ public final class MetadataNode implements AutoCloseable {
   private CompletableFuture<?> serve(Voter next, QuorumConfig quorum) {
     VoterService service =
         new QuorumVoterService(
-            next.quorum, next.controller, () -> client.image().cluster().clusterId(), () -> voters);
+            next.quorum,
+            next.controller,
+            () -> client.image().cluster().clusterId(),
+            () -> voters,
+            () -> findings);
     ControllerListener open = listener;
     if (open != null) {
       open.replaceService(service);
@@ -309,6 +315,37 @@ public final class MetadataNode implements AutoCloseable {
   /** How often a task of the controller, a replay or a listener has thrown. */
   public long failedTasks() {
     return failedTasks.sum() + client.failedTasks();
+  }
+
+  /** Whether this voter's last attempt to write a snapshot has failed. */
+  public boolean snapshotsFail() {
+    Voter own = voter;
+    return own != null && own.quorum.snapshotsFail();
+  }
+
+  /** See {@link Controller#stuckMoves}. 0 unless this node is the active controller. */
+  public int stuckMoves() {
+    Voter own = voter;
+    return own == null ? 0 : own.controller.stuckMoves();
+  }
+
+  /** Sets the counts, by health check, that other nodes get from {@link #findingsOfControllers}. */
+  public void publishFindings(Map<String, Integer> counts) {
+    findings = Map.copyOf(counts);
+  }
+
+  /** Asks the other voters that are not brokers. The keys are their ids. */
+  public Map<Integer, CompletableFuture<Map<String, Integer>>> findingsOfControllers() {
+    var directory = new NetworkVoterDirectory(network);
+    return voters.stream()
+        .filter(
+            one ->
+                one.nodeId() != config.nodeId() && image().cluster().broker(one.nodeId()) == null)
+        .collect(
+            Collectors.toMap(
+                VoterAddress::nodeId,
+                one -> directory.probe(one).thenApply(VoterStatus::getFindingsMap),
+                (first, second) -> first));
   }
 
   /** Gives access to the metadata and the controller. */

@@ -13,6 +13,7 @@ import io.millrace.metadata.quorum.proto.RaftCall;
 import io.millrace.metadata.quorum.proto.VoterIdentity;
 import io.millrace.metadata.quorum.proto.VoterStatus;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,12 +23,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clusterId the cluster that this node belongs to; returns null while it is unknown
  * @param voters the current voters, as far as this node knows
+ * @param findings see {@link MetadataNode#publishFindings}
  */
 record QuorumVoterService(
     RatisQuorum quorum,
     Controller controller,
     Supplier<@Nullable String> clusterId,
-    Supplier<List<VoterAddress>> voters)
+    Supplier<List<VoterAddress>> voters,
+    Supplier<Map<String, Integer>> findings)
     implements VoterService {
 
   @Override
@@ -37,7 +40,7 @@ record QuorumVoterService(
 
   @Override
   public VoterStatus voterStatus() {
-    VoterStatus status = quorum.voterStatus();
+    VoterStatus status = quorum.voterStatus().toBuilder().putAllFindings(findings.get()).build();
     if (quorum.isVoter() || clusterId.get() == null) {
       return status;
     }

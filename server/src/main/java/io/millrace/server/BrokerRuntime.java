@@ -143,6 +143,7 @@ final class BrokerRuntime {
     this.dispatcher =
         Handlers.create(
             config,
+            node.health(),
             BudgetedMetadata.start(metadata, budgets.of(HeapShare.METADATA), timers),
             registry,
             access,

@@ -31,6 +31,7 @@ import io.millrace.server.handler.topic.TopicRoutes;
 import io.millrace.server.handler.transaction.TransactionRoutes;
 import io.millrace.server.handler.view.QueueViews;
 import io.millrace.server.handler.view.ViewContext;
+import io.millrace.server.health.NodeFindings;
 import io.millrace.server.metrics.HeapBudgets;
 import io.millrace.server.metrics.HeapShare;
 import java.util.ArrayList;
@@ -51,6 +52,7 @@ final class Handlers {
    */
   static GuardedDispatcher create(
       NodeConfig config,
+      NodeFindings health,
       MetadataClient metadata,
       PartitionRegistry registry,
       AccessControl access,
@@ -68,6 +70,8 @@ final class Handlers {
     ControllerCalls controller = new ControllerCalls(metadata);
     var dispatcher =
         new GuardedDispatcher(new Guards(config.acls().enabled(), access, metadata::image));
+    var streamsTopics = new StreamsTopicCreator(metadata, config.topics(), clock);
+    health.add("the topics of Streams applications", streamsTopics::report);
     List<Route<?>> routes = new ArrayList<>();
     routes.addAll(
         RecordRoutes.of(
@@ -82,12 +86,7 @@ final class Handlers {
             budgets.reads()));
     routes.addAll(ShareRecordRoutes.of(shares.partitions(), shares.coordinator(), metadata::image));
     routes.addAll(TopicRoutes.of(config, metadata, controller, registry::settled, clock));
-    routes.addAll(
-        GroupRoutes.of(
-            groups,
-            shares.leaders(),
-            new StreamsTopicCreator(metadata, config.topics(), clock)::create,
-            metadata::image));
+    routes.addAll(GroupRoutes.of(groups, shares.leaders(), streamsTopics::create, metadata::image));
     routes.addAll(LoginRoutes.of(config, metadata::image, controller, clock));
     routes.addAll(
         ShareAdminRoutes.of(groups, shares.leaders(), shares.partitions(), metadata::image));

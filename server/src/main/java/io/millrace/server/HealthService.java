@@ -1,9 +1,10 @@
 package io.millrace.server;
 
+import io.millrace.concurrent.EventLoop;
 import io.millrace.health.Check;
 import io.millrace.health.Finding;
 import io.millrace.health.Subject;
-import io.millrace.metadata.publish.MetadataClient;
+import io.millrace.metadata.MetadataNode;
 import io.millrace.server.config.HealthConfig;
 import io.millrace.server.config.HttpConfig;
 import io.millrace.server.health.BacklogFindings;
@@ -15,6 +16,7 @@ import io.millrace.server.health.MetadataDiskFindings;
 import io.millrace.server.health.MetricFindings;
 import io.millrace.server.health.NodeFindings;
 import io.millrace.server.health.TransactionFindings;
+import io.millrace.server.health.VoterFindings;
 import io.millrace.server.measure.GroupLags;
 import java.util.List;
 import java.util.function.Consumer;
@@ -24,13 +26,13 @@ import org.jspecify.annotations.Nullable;
 final class HealthService implements NodeService {
 
   private final NodeContext context;
-  private final MetadataClient metadata;
+  private final MetadataNode metadata;
   private final @Nullable BrokerRuntime broker;
 
   /**
    * @param broker null on a node that is only a controller
    */
-  HealthService(NodeContext context, MetadataClient metadata, @Nullable BrokerRuntime broker) {
+  HealthService(NodeContext context, MetadataNode metadata, @Nullable BrokerRuntime broker) {
     this.context = context;
     this.metadata = metadata;
     this.broker = broker;
@@ -48,17 +50,23 @@ final class HealthService implements NodeService {
             context.nodeId(),
             storage.metadataDir(),
             broker == null ? List.of() : storage.logDirs()));
+    var voters = new VoterFindings(context.nodeId(), metadata);
+    own.add("its part in the quorum", voters);
     var monitor =
         new HealthMonitor(
             context.config(),
-            metadata,
+            metadata.client(),
             own,
+            voters,
             broker == null ? null : broker.brokers(),
             context.clock());
     context.monitor(monitor);
     if (broker != null) {
       addSources(own, broker);
       broker.dispatcher().add(List.of(new DescribeHealthHandler(monitor).route()));
+    } else {
+      EventLoop loop = context.loops().start("health");
+      loop.execute(() -> voters.publish(own, loop));
     }
   }
 
@@ -67,7 +75,7 @@ final class HealthService implements NodeService {
     long maxAgeMs = HealthConfig.of(context.config()).maxUnreadAgeMs();
     int maxSeries = HttpConfig.of(context.config()).maxSeries();
     GroupLags lags = context.broker().orElseThrow().lags();
-    var logs = new LogFindings(id, runtime.logs(), metadata::image);
+    var logs = new LogFindings(id, runtime.logs(), metadata.client()::image);
 
     own.add("its clock", this::checkClock);
     own.add("the issuer of its tokens", this::checkIssuer);
@@ -76,7 +84,8 @@ final class HealthService implements NodeService {
     own.add("its disks", logs::disks);
     own.add(
         "its transactions", new TransactionFindings(runtime.registry(), maxAgeMs, context.clock()));
-    own.add("its groups and queues", new BacklogFindings(id, () -> lags.get(maxSeries), maxAgeMs));
+    own.addRemote(
+        "its groups and queues", new BacklogFindings(id, () -> lags.get(maxSeries), maxAgeMs));
   }
 
   private void checkIssuer(Consumer<Finding> out) {

@@ -61,11 +61,11 @@ final class NodeStart {
       services.start(
           new BackupService(
               context, objects.store(), broker.runtime(), listeners.server().budgets()));
-      services.start(new HealthService(context, metadata, broker.runtime()));
+      services.start(new HealthService(context, quorum.metadata(), broker.runtime()));
       services.start(new RegistrationService(context, listeners, logs, quorum, broker, clusterId));
     } else {
       quorum.join();
-      services.start(new HealthService(context, quorum.metadata().client(), null));
+      services.start(new HealthService(context, quorum.metadata(), null));
     }
     services.start(new JmxMetrics(context));
     return new Node(context, services, listeners.bound(), quorum.metadata());

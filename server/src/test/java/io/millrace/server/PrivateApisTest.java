@@ -15,6 +15,7 @@ import io.millrace.protocol.legacy.LegacyForms;
 import io.millrace.protocol.message.ActForUserRequest;
 import io.millrace.protocol.message.ApiVersionsRequest;
 import io.millrace.protocol.message.ApiVersionsResponse;
+import io.millrace.protocol.message.DescribeHealthRequest;
 import io.millrace.protocol.message.DescribeTiersRequest;
 import io.millrace.protocol.message.PrivateRequest;
 import io.millrace.protocol.message.PrivateResponse;
@@ -69,8 +70,21 @@ class PrivateApisTest {
     return Arrays.stream(ApiKey.values()).filter(ApiKey::isPrivate);
   }
 
+  static Stream<ApiKey> guardedApis() {
+    return privateApis().filter(api -> api != ApiKey.DESCRIBE_HEALTH);
+  }
+
+  @Test
+  void userWithoutPermissions_learnsOnlyThatTheHealthIsHidden() {
+    broker.grant();
+
+    assertThat(broker.send(new DescribeHealthRequest(false)).toString())
+        .contains("hidden")
+        .doesNotContain(GuardedNode.TOPIC, "one-replica", "one voter");
+  }
+
   @ParameterizedTest
-  @MethodSource("privateApis")
+  @MethodSource("guardedApis")
   void userWithoutPermissions_getsOnlyARefusal_inEveryForm(ApiKey api) {
     broker.grant();
     var request =
@@ -91,7 +105,9 @@ class PrivateApisTest {
   @MethodSource("privateApis")
   void keyAndPermissions_areThoseOfTheManual(ApiKey api) throws IOException {
     var request = (PrivateRequest) broker.request(api, api.highestVersion(), Map.of());
-    StringJoiner needs = new StringJoiner(", ").setEmptyValue("a super user");
+    StringJoiner needs =
+        new StringJoiner(", ")
+            .setEmptyValue(RequiredPermission.isOpen(request) ? "any user" : "a super user");
     RequiredPermission.of(request)
         .forEach(
             one -> needs.add(one.operation().title() + " on " + one.resource().type().title()));

@@ -681,4 +681,9 @@ public final class Controller implements AutoCloseable {
       endMoveThrottleLater();
     }
   }
+
+  /** How many partitions have to move, but fit on no broker. Any thread. */
+  public int stuckMoves() {
+    return balancing.stuckMoves();
+  }
 }

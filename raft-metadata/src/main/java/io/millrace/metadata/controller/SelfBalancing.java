@@ -82,7 +82,7 @@ final class SelfBalancing {
   private List<Host> hosts = List.of();
   private Set<Replica> failedReplicas = Set.of();
   private boolean nothingToDo;
-  private boolean warnedOfStuck;
+  private volatile int stuckMoves;
   private long plannedRevision = -1;
   private long nextPlanNanos;
   private long nextLookNanos;
@@ -104,7 +104,7 @@ final class SelfBalancing {
     sizes.clear();
     hosts = List.of();
     failedReplicas = Set.of();
-    warnedOfStuck = false;
+    stuckMoves = 0;
     forgetPlan();
     nextPlanNanos = clock.monotonicNanos();
     nextLookNanos = nextPlanNanos;
@@ -197,13 +197,18 @@ final class SelfBalancing {
 
   private void warnIfStuck(AutomaticMoves.Plan plan) {
     boolean stuck = plan.stuck() > 0 && plan.moves().isEmpty();
-    if (stuck && !warnedOfStuck) {
+    if (stuck && stuckMoves == 0) {
       LOG.warn(
           "Replicas have to move, but no other broker is up and has room for them, partitions={} roomBytes={}",
           plan.stuck(),
           sizes.room());
     }
-    warnedOfStuck = stuck;
+    stuckMoves = stuck ? plan.stuck() : 0;
+  }
+
+  /** Any thread. */
+  int stuckMoves() {
+    return stuckMoves;
   }
 
   private static boolean isUnchanged(Host.Use use) {

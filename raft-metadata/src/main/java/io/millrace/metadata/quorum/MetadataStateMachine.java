@@ -285,4 +285,8 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     void onFatal(String what, @Nullable Throwable cause);
   }
+
+  boolean snapshotsFail() {
+    return snapshots.isFailing();
+  }
 }

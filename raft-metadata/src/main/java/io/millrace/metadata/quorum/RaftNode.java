@@ -492,4 +492,8 @@ final class RaftNode implements LeaderWatch.Raft, HandOver.Raft {
   private interface Call {
     CompletableFuture<RaftClientReply> run() throws IOException;
   }
+
+  boolean snapshotsFail() {
+    return machine.snapshotsFail();
+  }
 }

@@ -419,6 +419,12 @@ public final class RatisQuorum implements MetadataLog, AutoCloseable {
         : running.receiver().receive(call);
   }
 
+  /** Whether the last attempt to write a snapshot has failed. */
+  public boolean snapshotsFail() {
+    RaftNode running = node;
+    return running != null && running.snapshotsFail();
+  }
+
   /** The answer to {@link VoterDirectory#probe}. */
   public VoterStatus voterStatus() {
     VoterFile file = voterFile;

@@ -43,6 +43,7 @@ final class SnapshotFiles {
   private final SimpleStateMachineStorage storage;
   private final ExecutorService writer;
   private final Runnable onWritten;
+  private volatile boolean failing;
   private final Object lock = new Object();
   // All guarded by the lock.
   private boolean writing;
@@ -97,6 +98,11 @@ final class SnapshotFiles {
     writer.shutdown();
   }
 
+  /** Whether the last attempt to write a snapshot has failed. Any thread. */
+  boolean isFailing() {
+    return failing;
+  }
+
   private void write(TermIndex position, KvSnapshot frozen, int mine) {
     boolean written = false;
     File file = storage.getSnapshotFile(position.getTerm(), position.getIndex());
@@ -118,9 +124,11 @@ final class SnapshotFiles {
                   new FileInfo(file.toPath(), checksum), position.getTerm(), position.getIndex()));
           finished = position.getIndex();
           written = true;
+          failing = false;
         }
       }
     } catch (IOException e) {
+      failing = true;
       LOG.error(
           "Cannot write a metadata snapshot, index={}; the log keeps its entries",
           position.getIndex(),

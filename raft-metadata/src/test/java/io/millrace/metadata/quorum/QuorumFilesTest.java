@@ -93,9 +93,11 @@ class QuorumFilesTest {
     SnapshotFiles snapshots = new SnapshotFiles(storage, writer, () -> {});
     try {
       assertThat(takeSnapshot(snapshots, writer, 10)).isEqualTo(RaftLog.INVALID_LOG_INDEX);
+      assertThat(snapshots.isFailing()).isTrue();
 
       Files.createDirectory(missing);
       assertThat(takeSnapshot(snapshots, writer, 20)).isEqualTo(20);
+      assertThat(snapshots.isFailing()).isFalse();
     } finally {
       snapshots.close();
     }

@@ -35,6 +35,7 @@ public final class HealthMonitor {
   private final ImageFindings images;
   private final SharedLookup<Optional<QuorumStatus>> quorum;
   private final SharedLookup<List<Finding>> peers;
+  private final SharedLookup<List<Finding>> controllers;
 
   /** Keeps the work off the loops on which the answers arrive. */
   private final Executor thread;
@@ -46,6 +47,7 @@ public final class HealthMonitor {
       NodeConfig config,
       MetadataClient metadata,
       NodeFindings own,
+      VoterFindings voters,
       @Nullable BrokerDialer brokers,
       Clock clock) {
     this.nodeId = config.quorum().nodeId();
@@ -59,6 +61,7 @@ public final class HealthMonitor {
             brokers == null
                 ? () -> CompletableFuture.completedFuture(List.of())
                 : new PeerFindings(brokers)::collect);
+    this.controllers = new SharedLookup<>(clock, voters::collect);
     this.thread = new IdleThreadExecutor("health@" + nodeId);
   }
 
@@ -76,9 +79,11 @@ public final class HealthMonitor {
             status -> status.map(this::judge).orElseGet(this::withoutController), thread);
   }
 
-  /** What the metadata, this node and all other brokers know. */
+  /** What the metadata, this node and all other nodes know. */
   public CompletableFuture<HealthReport> ofCluster() {
-    return withoutPeers().thenCombineAsync(peers.get(), HealthReport::plus, thread);
+    return withoutPeers()
+        .thenCombineAsync(peers.get(), HealthReport::plus, thread)
+        .thenCombineAsync(controllers.get(), HealthReport::plus, thread);
   }
 
   /** What the metadata and this node know. Metrics use it, because every node is scraped. */

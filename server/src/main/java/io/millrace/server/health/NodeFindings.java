@@ -51,11 +51,25 @@ public final class NodeFindings {
    * @param subject completes "Node 1 could not check", such as "its disks"
    */
   public void add(String subject, Source source) {
+    add(subject, source, Check.TIMED_OUT);
+  }
+
+  /**
+   * For a source that waits for other nodes or programs, so that being late is no fault of this
+   * node.
+   */
+  public void addRemote(String subject, Source source) {
+    add(subject, source, Check.INCOMPLETE);
+  }
+
+  private void add(String subject, Source source, Check whenLate) {
     var running = new AtomicBoolean();
     sources.add(
         new SharedLookup<>(
             clock,
-            () -> start(source, running).exceptionally(failure -> unknown(subject, failure))));
+            () ->
+                start(source, running)
+                    .exceptionally(failure -> unknown(subject, failure, whenLate))));
   }
 
   /** Never fails, and ends within {@link #TIMEOUT}. */
@@ -83,11 +97,11 @@ public final class NodeFindings {
         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private List<Finding> unknown(String subject, Throwable failure) {
+  private List<Finding> unknown(String subject, Throwable failure, Check whenLate) {
     // The reason stays out of the finding, because it may name a topic.
     LOG.debug("cannot check {}", subject, failure);
+    Check check = failure instanceof TimeoutException ? whenLate : Check.INCOMPLETE;
     return List.of(
-        Check.INCOMPLETE.found(
-            Subject.ofNode(nodeId), "Node " + nodeId + " could not check " + subject));
+        check.found(Subject.ofNode(nodeId), "Node " + nodeId + " could not check " + subject));
   }
 }

@@ -58,6 +58,8 @@ class ApplyAtStartIT {
           .contains("not known for every broker");
       cluster.restart(List.of(3));
       assertThat(CommandNode.execute(export).out()).isEqualTo(state);
+      assertThat(CommandNode.execute(List.of("doctor", "-b", cluster.address(3))).out())
+          .contains("Node 3 could not apply");
     }
   }
 }

@@ -108,6 +108,10 @@ class HealthIT {
             assertThat(developer.get("/api/v1/topics/shop-news/brokers").body())
                 .containsOnlyOnce("true")
                 .contains("\"id\":1,\"up\":true");
+            assertThat(developer.command("broker list").out())
+                .contains("unknown")
+                .doesNotContain("alive");
+            assertThat(admin.get("/api/v1/cluster").body()).contains("\"leaderless\":null");
             assertThat(admin.command("topics list").out()).containsPattern("shop-news .* unknown");
             assertThat(developer.command("topics list").out())
                 .containsPattern("shop-news .* unknown");
@@ -129,7 +133,7 @@ class HealthIT {
 
   /** Returns all that the user has seen. */
   private static String checkShown(Surfaces user, HealthReport expected) {
-    CommandNode.Ended status = user.command("cluster status");
+    CommandNode.Ended status = user.command("cluster status --timeout-ms 6000");
     String doctor = user.command("doctor").out();
     String api = user.get("/api/v1/health").body();
     String overview = user.get("/api/v1/cluster").body();
@@ -149,18 +153,17 @@ class HealthIT {
   }
 
   private void checkPartlyShown(HealthReport expected) {
-    String api = developer.get("/api/v1/health").body();
-    expected
-        .only(one -> one.subject().hasNames() || one.is(Check.NO_CONTROLLER))
-        .diagnoses()
-        .forEach(one -> assertThat(api).contains(one.title()));
-    assertThat(
-            List.of(
-                api,
-                developer.command("cluster status").toString(),
-                developer.command("doctor").out()))
-        .allSatisfy(
-            text -> assertThat(text).contains("that need a permission").doesNotContain("healthy"));
+    for (String text :
+        List.of(
+            developer.get("/api/v1/health").body(),
+            developer.command("cluster status").toString(),
+            developer.command("doctor").out())) {
+      assertThat(text).contains("that need a permission").doesNotContain("healthy");
+      expected
+          .only(one -> one.subject().hasNames() || one.is(Check.NO_CONTROLLER))
+          .diagnoses()
+          .forEach(one -> assertThat(text).containsIgnoringCase(one.title()));
+    }
   }
 
   private static void checkHealthy(Surfaces user, BadStates.State state) {

@@ -2,6 +2,9 @@ package io.millrace.tools.apply;
 
 import io.millrace.client.Admin;
 import io.millrace.client.MillraceException;
+import io.millrace.health.Check;
+import io.millrace.health.Finding;
+import io.millrace.health.Subject;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.network.NetworkLoops;
@@ -103,10 +106,19 @@ public final class ApplyAtStart implements NodeExtension {
           if (attempt == ATTEMPTS
               || (e instanceof RefusedFileException && node.image().revision() == revision)) {
             LOG.error("cannot apply {}, the node starts anyway: {}", VARIABLE, e.getMessage());
+            reportFailure();
             return;
           }
         }
       }
+    }
+
+    private void reportFailure() {
+      Finding finding =
+          Check.APPLY.found(
+              Subject.ofNode(context.nodeId()),
+              "Node " + context.nodeId() + " could not apply " + VARIABLE + " at its start");
+      context.health().add("its cluster file", out -> out.accept(finding));
     }
 
     private void apply(Node node, Admin admin) {

@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
       "",
       "CHECKED is the progress of the background check that reads all stored records to find"
           + " damaged ones.",
-      "Exits with 4 if a finding is critical or a problem, a replica is out of sync, a broker is slow or silent, or you may not describe the cluster.",
+      "Exits with 4 if a finding is critical or a problem, a replica is out of sync, a broker is slow or does not answer in time, or you may not describe the cluster.",
       "Exits with 0 otherwise, so that other warnings, such as a group that is behind, do not hold up maintenance."
     })
 final class ClusterStatusCommand implements Callable<Integer> {
@@ -127,6 +127,11 @@ final class ClusterStatusCommand implements Callable<Integer> {
       HealthReport report = HealthLookup.read(admin, cluster::await);
       if (report.has(Check.HIDDEN)) {
         return new State(report, null);
+      }
+      // An election can take longer than the report waits, so the quorum gets the whole timeout.
+      if (report.has(Check.NO_CONTROLLER)
+          && admin.describeQuorum().handle((quorum, failure) -> failure == null).join()) {
+        report = HealthLookup.read(admin, cluster::await);
       }
       ClusterHealth tables =
           report.has(Check.NO_CONTROLLER) ? null : cluster.await(ClusterHealth.read(admin));

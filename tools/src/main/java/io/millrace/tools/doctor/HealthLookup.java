@@ -21,8 +21,8 @@ public final class HealthLookup {
   private HealthLookup() {}
 
   /**
-   * Asks the cluster for its own report. If it has none, or not for this user, the same rules judge
-   * what Kafka's APIs show.
+   * Asks the cluster for its own report. If it has none, the same rules judge what Kafka's APIs
+   * show.
    *
    * @param await waits for the first answer, and throws if it has failed
    */
@@ -35,13 +35,12 @@ public final class HealthLookup {
     if (error == ErrorCode.NONE) {
       return own.join();
     }
-    String unchecked = "memory, clocks, uploads and applications";
     Finding gap =
-        error == ErrorCode.UNSUPPORTED_VERSION
-            ? Check.INCOMPLETE
-                .found(Subject.CLUSTER, "The broker does not report on " + unchecked)
-                .withAdvice("These checks need a release of Millrace after 1.0.0.", "")
-            : Check.HIDDEN.found(Subject.CLUSTER, "Could not check " + unchecked);
+        Check.INCOMPLETE
+            .found(
+                Subject.CLUSTER,
+                "The broker does not report on memory, clocks, uploads and applications")
+            .withAdvice("These checks need a release of Millrace after 1.0.0.", "");
     return ClusterSnapshot.read(admin).judge().plus(List.of(gap));
   }
 
@@ -56,7 +55,7 @@ public final class HealthLookup {
             .thenApply(ClusterDescription::brokers)
             .exceptionally(failure -> List.of())
             .join();
-    // The report costs every broker some work, and most users a refusal in the audit log.
+    // The report costs every broker some work.
     boolean isStale =
         brokers.stream().anyMatch(BrokerInfo::fenced)
             && admin
@@ -78,8 +77,7 @@ public final class HealthLookup {
 
   private static CompletableFuture<ErrorCode> refusal(Throwable failure) {
     return failure.getCause() instanceof MillraceException refused
-            && (refused.error() == ErrorCode.UNSUPPORTED_VERSION
-                || refused.error() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
+            && refused.error() == ErrorCode.UNSUPPORTED_VERSION
         ? CompletableFuture.completedFuture(refused.error())
         : CompletableFuture.failedFuture(failure);
   }

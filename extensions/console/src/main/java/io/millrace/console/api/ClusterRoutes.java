@@ -37,8 +37,8 @@ final class ClusterRoutes {
       List<ClusterHealth.Problem> problems,
       int topics,
       int partitions,
-      int leaderless,
-      int underReplicated,
+      @Nullable Integer leaderless,
+      @Nullable Integer underReplicated,
       List<Node> nodes,
       @Nullable Quorum quorum) {}
 
@@ -91,8 +91,8 @@ final class ClusterRoutes {
         ClusterHealth.Problem.of(report),
         (int) topics.stream().filter(topic -> !topic.internal()).count(),
         health.partitions(),
-        report.count(Check.NO_LEADER),
-        report.count(Check.UNDER_REPLICATED),
+        report.has(Check.NO_CONTROLLER) ? null : report.count(Check.NO_LEADER),
+        report.has(Check.NO_CONTROLLER) ? null : report.count(Check.UNDER_REPLICATED),
         cluster.brokers().stream()
             .sorted(Comparator.comparingInt(BrokerInfo::id))
             .map(broker -> node(broker, health, isUp(broker.id(), request, report)))

@@ -50,7 +50,7 @@ public final class ConnectorWatch implements NodeExtension {
 
     @Override
     public void ready(Node node) {
-      context.health().add("the connectors", out -> report(node.image(), out));
+      context.health().addRemote("the connectors", out -> report(node.image(), out));
     }
 
     private void report(MetadataImage image, Consumer<Finding> out) {

@@ -1046,8 +1046,8 @@ components:
         problems: { type: array, items: { $ref: "#/components/schemas/Problem" } }
         topics: { type: integer, description: Without internal topics }
         partitions: { type: integer }
-        leaderless: { type: integer }
-        underReplicated: { type: integer }
+        leaderless: { type: [integer, "null"] }
+        underReplicated: { type: [integer, "null"] }
         nodes: { type: array, items: { $ref: "#/components/schemas/Node" } }
         quorum:
           anyOf: [{ $ref: "#/components/schemas/Quorum" }, { type: "null" }]

@@ -40,6 +40,8 @@ public final class SampleCluster implements AutoCloseable {
                     Map.of(
                         "remote.storage.url",
                         directory.resolve("store").toUri().toString(),
+                        "health.max.unread.age.ms", // some sample records are from 1970
+                        Long.toString(Long.MAX_VALUE),
                         "remote.storage.max.lag.ms",
                         "1000",
                         "transaction.state.log.num.partitions",

@@ -14,6 +14,8 @@ import io.millrace.client.Producer;
 import io.millrace.client.ProducerRecord;
 import io.millrace.client.TopicPartition;
 import io.millrace.console.HttpNodes;
+import io.millrace.health.Check;
+import io.millrace.health.Subject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -169,6 +171,19 @@ class MonitoringIT {
             "millrace_topic_produced_records_total{topic=\"idle\"} 0.0",
             "millrace_requests_total{api=\"DeleteTopics\"} 0.0",
             "millrace_request_errors_total{api=\"Produce\",error=\"MESSAGE_TOO_LARGE\"} 0.0");
+  }
+
+  @Test
+  void findingOfAController_reachesTheBrokers() {
+    nodes
+        .context(4)
+        .health()
+        .add("a test", out -> out.accept(Check.METADATA_SNAPSHOT.found(Subject.ofNode(4), "")));
+
+    eventually(
+        () ->
+            assertThat(nodes.http(1).get("/api/v1/health").body())
+                .contains("metadata log of node 4"));
   }
 
   @Test

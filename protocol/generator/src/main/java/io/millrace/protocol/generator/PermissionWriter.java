@@ -15,7 +15,15 @@ final class PermissionWriter {
     out.line("public record RequiredPermission(AclOperation operation, Resource resource) {")
         .line("");
     out.line(
-        "/** The client needs all of these. Empty if only super users may send the request. */");
+        "/** Whether every user may send the request, because its handler filters the answer. */");
+    out.line("public static boolean isOpen(PrivateRequest request) {");
+    out.line("return switch (request.apiKey()) {");
+    apis.stream()
+        .filter(PrivateApi::open)
+        .forEach(api -> out.line("case " + Names.apiConstant(api.request()) + " -> true;"));
+    out.line("default -> false;").line("};").line("}");
+    out.line(
+        "/** The client needs all of these. Empty if the request is open, or only for super users. */");
     out.line("public static List<RequiredPermission> of(PrivateRequest request) {");
     out.line("return switch (request.apiKey()) {");
     for (PrivateApi api : apis) {

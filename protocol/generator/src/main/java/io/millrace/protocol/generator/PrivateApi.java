@@ -12,10 +12,13 @@ import java.util.List;
  * One of Millrace's own APIs, from a file in {@code apis/}. The format is described in
  * docs/protocol.md.
  *
- * @param needs all permissions that a client must have; empty if only super users may use the API
+ * @param needs all permissions that a client must have; empty if it is open, or only for super
+ *     users
+ * @param open whether every user may send it, because its handler filters the answer
  * @param changes whether later requests of the connection must wait for the answer
  */
-record PrivateApi(Schema request, Schema response, List<Need> needs, boolean changes) {
+record PrivateApi(
+    Schema request, Schema response, List<Need> needs, boolean open, boolean changes) {
   static final int FIRST_KEY = 20_000;
   static final int LAST_KEY = 20_999;
 
@@ -35,6 +38,7 @@ record PrivateApi(Schema request, Schema response, List<Need> needs, boolean cha
         schema(file, name + "Request", "request", JsonNodeFactory.instance.arrayNode()),
         schema(file, name + "Response", "response", startOfResponse()),
         needs(name, file.path("needs")),
+        file.path("needs").asText().equals("anyUser"),
         file.path("changes").asBoolean());
   }
 
@@ -81,7 +85,7 @@ record PrivateApi(Schema request, Schema response, List<Need> needs, boolean cha
       }
       needs.add(need);
     }
-    if (needs.isEmpty() && !declared.asText().equals("superUser")) {
+    if (needs.isEmpty() && !declared.asText().matches("superUser|anyUser")) {
       throw new IllegalArgumentException(
           api + " has no guard: set \"needs\" to a list of permissions or to \"superUser\"");
     }

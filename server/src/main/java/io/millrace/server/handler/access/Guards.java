@@ -97,7 +97,8 @@ public final class Guards {
         (arrived, request) -> {
           RequestContext context = arrived.with(permissionsOf(arrived));
           PrivateRequest own = (PrivateRequest) request;
-          Result refusal = check(context, RequiredPermission.of(own));
+          Result refusal =
+              RequiredPermission.isOpen(own) ? null : check(context, RequiredPermission.of(own));
           return refusal == null
               ? route.handler().handle(context, request)
               : Call.answer(own.failed(refusal.error(), refusal.message()));

@@ -1,6 +1,9 @@
 package io.millrace.server.handler.topic;
 
 import io.millrace.concurrent.Clock;
+import io.millrace.health.Check;
+import io.millrace.health.Finding;
+import io.millrace.health.Subject;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.metadata.request.CreateTopics;
 import io.millrace.metadata.request.CreateTopics.CreatedTopic;
@@ -17,6 +20,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,16 +35,22 @@ public final class StreamsTopicCreator {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  /** Longer than the time between two attempts of an application that still runs. */
+  private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
   /**
    * @param endNanos when the topic can be tried again
    * @param problem null while the answer is awaited
    */
   private record Attempt(long endNanos, @Nullable String problem) {}
 
+  private record Failure(long atNanos, Finding finding) {}
+
   private final MetadataClient metadata;
   private final TopicDefaults defaults;
   private final Clock clock;
   private final Map<String, Attempt> attempts = new HashMap<>();
+  private final Map<String, Failure> failures = new HashMap<>();
 
   public StreamsTopicCreator(MetadataClient metadata, TopicDefaults defaults, Clock clock) {
     this.metadata = metadata;
@@ -57,6 +67,7 @@ public final class StreamsTopicCreator {
   public synchronized SortedMap<String, String> create(String group, List<TopicInfo> topics) {
     long now = clock.monotonicNanos();
     attempts.values().removeIf(attempt -> attempt.endNanos() - now <= 0);
+    forgetOldFailures();
     SortedMap<String, String> problems = new TreeMap<>();
     List<NewTopic> untried = new ArrayList<>();
     for (TopicInfo topic : topics) {
@@ -84,6 +95,22 @@ public final class StreamsTopicCreator {
               });
     }
     return problems;
+  }
+
+  /** Reports the topics that applications are still waiting for. */
+  public synchronized void report(Consumer<Finding> out) {
+    forgetOldFailures();
+    failures.values().forEach(failure -> out.accept(failure.finding()));
+  }
+
+  private void forgetOldFailures() {
+    long now = clock.monotonicNanos();
+    failures
+        .entrySet()
+        .removeIf(
+            one ->
+                now - one.getValue().atNanos() > REPORT_NANOS
+                    || metadata.image().topics().topic(one.getKey()) != null);
   }
 
   private NewTopic newTopic(TopicInfo topic) {
@@ -115,5 +142,10 @@ public final class StreamsTopicCreator {
         topic,
         problem);
     attempts.put(topic, new Attempt(clock.monotonicNanos() + RETRY_NANOS, problem));
+    failures.put(
+        topic,
+        new Failure(
+            clock.monotonicNanos(),
+            Check.STREAMS_TOPIC.found(Subject.ofGroup(group, topic), topic + ": " + problem)));
   }
 }

@@ -49,8 +49,8 @@ function totals(cluster) {
     "Nodes up": cluster.quorum ? `${cluster.nodes.filter((node) => node.up).length} of ${cluster.nodes.length}` : "–",
     Topics: count(cluster.topics),
     "All partitions": count(cluster.partitions),
-    "Under-replicated": count(cluster.quorum && cluster.underReplicated),
-    "Without leader": count(cluster.quorum && cluster.leaderless),
+    "Under-replicated": count(cluster.underReplicated),
+    "Without leader": count(cluster.leaderless),
     Stored: bytes(cluster.quorum && isMeasured ? stored : null),
   });
 }

@@ -1,0 +1,83 @@
+package io.millrace.server.health;
+
+import io.millrace.concurrent.EventLoop;
+import io.millrace.concurrent.Futures;
+import io.millrace.health.Check;
+import io.millrace.health.Finding;
+import io.millrace.health.Phrases;
+import io.millrace.health.Subject;
+import io.millrace.metadata.MetadataNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * The findings of voters. One that is only a controller has no port for DescribeHealth, so it adds
+ * their numbers to its status.
+ */
+public record VoterFindings(int nodeId, MetadataNode metadata) implements NodeFindings.Source {
+
+  private static final long PUBLISH_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  @Override
+  public void report(Consumer<Finding> out) {
+    if (metadata.snapshotsFail()) {
+      out.accept(
+          Check.METADATA_SNAPSHOT.found(
+              Subject.ofNode(nodeId), "The last snapshot of node " + nodeId + " has failed"));
+    }
+    int stuck = metadata.stuckMoves();
+    if (stuck > 0) {
+      out.accept(
+          Check.MOVES_STUCK.found(
+              Subject.CLUSTER,
+              stuck,
+              "No running broker has room for " + Phrases.count(stuck, "partition")));
+    }
+  }
+
+  /** Keeps this node's status current until the loop ends. Call it on the loop. */
+  public void publish(NodeFindings own, EventLoop loop) {
+    own.collect()
+        .thenAccept(
+            found ->
+                metadata.publishFindings(
+                    found.stream()
+                        .collect(
+                            Collectors.toMap(
+                                one -> one.kind().check(), Finding::count, Integer::sum))));
+    loop.schedule(() -> publish(own, loop), PUBLISH_NANOS);
+  }
+
+  /** What the other nodes that are only controllers have published. Never fails. */
+  CompletableFuture<List<Finding>> collect() {
+    List<CompletableFuture<List<Finding>>> answers = new ArrayList<>();
+    metadata
+        .findingsOfControllers()
+        .forEach(
+            (id, answer) ->
+                answers.add(
+                    answer
+                        .orTimeout(NodeFindings.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                        .handle(
+                            (counts, failure) -> failure == null ? read(id, counts) : silent(id))));
+    return Futures.all(answers).thenApply(all -> all.stream().flatMap(List::stream).toList());
+  }
+
+  private static List<Finding> read(int id, Map<String, Integer> counts) {
+    String cause = "Node " + id + ", which is only a controller, reports this";
+    return counts.entrySet().stream()
+        .map(one -> Check.withId(one.getKey()).found(Subject.ofNode(id), one.getValue(), cause))
+        .toList();
+  }
+
+  private List<Finding> silent(int id) {
+    return List.of(
+        Check.INCOMPLETE.found(
+            Subject.ofNode(id), "Voter " + id + " does not answer node " + nodeId));
+  }
+}
