@@ -121,11 +121,18 @@ public final class Main {
     commandLine.setUsageHelpAutoWidth(true);
     commandLine.setAbbreviatedSubcommandsAllowed(false);
     shortenSynopsis(commandLine);
+    provideVersion(commandLine);
     CommandLine completion = commandLine.getSubcommands().get("generate-completion");
     if (completion != null) {
       describeCompletion(completion, out);
     }
     return commandLine;
+  }
+
+  /** Every command offers --version, but nested ones do not inherit its text. */
+  private static void provideVersion(CommandLine command) {
+    command.getCommandSpec().versionProvider(new Version());
+    command.getSubcommands().values().forEach(Main::provideVersion);
   }
 
   private static void describeCompletion(CommandLine completion, PrintWriter out) {
