@@ -209,7 +209,7 @@ groups:
           summary: "{{ $labels.directory }} on {{ $labels.instance }} is running out of space"
           description: >-
             It is 90 % full, or will be full within four hours. Lower retention.ms or retention.bytes of the largest
-            topics, enlarge the disk, or add a broker.
+            topics, enlarge the disk, or add a broker. The console makes no forecast, so it warns only from 90 %.
           console: "http://{{ $labels.instance }}/"
 
       - alert: MillraceSlowDisk

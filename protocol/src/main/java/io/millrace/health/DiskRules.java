@@ -6,6 +6,7 @@ import java.util.Optional;
 public final class DiskRules {
 
   private static final int LOW_PERCENT = 10;
+  private static final double MIB = 1 << 20;
 
   private DiskRules() {}
 
@@ -31,12 +32,26 @@ public final class DiskRules {
     if (disk.offline) {
       String state =
           disk.missingBytes > 0
-              ? " is full (" + left + ") and needs " + Phrases.bytes(disk.missingBytes) + " more"
+              ? " is full (" + left + ") and needs " + roundedUp(disk.missingBytes) + " more"
               : " has failed, and the node's log says why";
       return Optional.of(Check.DISK_OFFLINE.found(subject, name + state));
     }
     return disk.usableBytes >= 0 && disk.usableBytes < disk.totalBytes / 100 * LOW_PERCENT
         ? Optional.of(Check.DISK_SPACE.found(subject, name + " has " + left))
         : Optional.empty();
+  }
+
+  /** A directory that was full and has enough space now, but is not back in service yet. */
+  public static Finding reopening(int broker, String path) {
+    return Check.DISK_OFFLINE
+        .found(Subject.ofNode(broker), path + " on broker " + broker + " has space again")
+        .withAdvice(
+            "Wait until the broker has opened the directory. If this lasts, its log says why.",
+            "millrace cluster status --wait-s 300");
+  }
+
+  /** Freeing just the amount that is shown must be enough. */
+  private static String roundedUp(long bytes) {
+    return (long) Math.ceil(bytes / MIB) + " MiB";
   }
 }

@@ -51,6 +51,13 @@ class HealthReportTest {
   }
 
   @Test
+  void spaceThatAFullDiskNeeds_isRoundedUp() {
+    var disk = new DiskRules.Disk(1, "/data", true, (51 << 20) + 1, 1 << 30, 0);
+
+    assertThat(DiskRules.judge(disk).orElseThrow().cause()).endsWith("needs 52 MiB more");
+  }
+
+  @Test
   void drain_isBlockedWhileTheOnlySpareBrokerIsDown() {
     var topic =
         new TopicRules.Topic("t", false, List.of(new TopicRules.Partition(true, List.of(1), 1, 1)));

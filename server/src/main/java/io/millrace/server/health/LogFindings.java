@@ -20,6 +20,10 @@ public record LogFindings(int nodeId, LogManager logs, Supplier<MetadataImage> i
   /** Waits for the file systems. */
   public void disks(Consumer<Finding> out) {
     for (DirectoryStatus one : logs.directories()) {
+      if (one.hasRoomAgain()) {
+        out.accept(DiskRules.reopening(nodeId, one.path()));
+        continue;
+      }
       long missingBytes = one.full() ? Math.max(0, one.reserveBytes() - one.usableBytes()) : 0;
       DiskRules.judge(
               new DiskRules.Disk(
