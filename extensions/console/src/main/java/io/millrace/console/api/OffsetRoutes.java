@@ -30,6 +30,7 @@ final class OffsetRoutes {
       @Nullable Long endOffset,
       @Nullable Long lag,
       @Nullable Long lagMs,
+      @Nullable Long deleted,
       @Nullable String clientId) {}
 
   record Planned(String topic, int partition, @Nullable Long committed, long offset, String note) {}
@@ -71,6 +72,7 @@ final class OffsetRoutes {
         row.offsets() == null ? null : row.offsets().end(),
         row.lag(),
         row.lagMillis(),
+        row.offsets() == null ? null : row.offsets().lost(),
         row.member() == null ? null : row.member().clientId());
   }
 

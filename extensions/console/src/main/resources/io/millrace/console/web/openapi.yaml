@@ -1316,7 +1316,7 @@ components:
         reason: { type: [string, "null"] }
     Position:
       type: object
-      required: [topic, partition, committed, endOffset, lag, lagMs, clientId]
+      required: [topic, partition, committed, endOffset, lag, lagMs, deleted, clientId]
       properties:
         topic: { type: string }
         partition: { type: integer }
@@ -1324,6 +1324,7 @@ components:
         endOffset: { type: [string, "null"], format: int64 }
         lag: { type: [string, "null"], format: int64 }
         lagMs: { type: [string, "null"], format: int64 }
+        deleted: { type: [string, "null"], format: int64, description: The part of the lag that is no longer in the log. }
         clientId: { type: [string, "null"] }
     PlannedOffset:
       type: object

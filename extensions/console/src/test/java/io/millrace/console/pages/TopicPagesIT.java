@@ -16,6 +16,7 @@ class TopicPagesIT extends SamplePages {
     cluster.send(ProducerRecord.of("customers", "{\"name\": \"M\\u00fcller\", \"age\": 9}"));
     cluster.commit("mailing", "customers", 1);
 
+    open("/groups/mailing").see("Group 'mailing' is 4 records", "Start the consumers");
     open("/topics").click("Size");
     eventually(() -> assertThat(browser.text()).containsSubsequence("customers", "audit"));
     browser
@@ -49,6 +50,7 @@ class TopicPagesIT extends SamplePages {
         .fill("confirmation", "customers")
         .click("Delete all records")
         .see("Searched 0 of 0");
+    open("/groups/mailing").see("5 already deleted").checkLayout("deleted-lag");
     open("/nodes/2/configs").see("node.id Set at the start").checkLayout("broker-configs");
   }
 }

@@ -62,10 +62,11 @@ export function membersPage(view, id) {
 }
 
 /** @param {Api["Position"]} position */
-function unread({ topic, partition, committed, lag }) {
+function unread({ topic, partition, committed, lag, deleted }) {
   const records = withQuery(path`#/topics/${topic}`, { partition, offset: committed, order: "oldest" });
+  const note = Number(deleted) > 0 ? html`<small>${count(deleted)} already deleted</small>` : null;
   return Number(lag) > 0
-    ? html`<a href=${records} title="Show the unread records">${count(lag)}</a>`
+    ? html`<a href=${records} title="Show the unread records">${count(lag)}</a>${note}`
     : measured(lag, count);
 }
 

@@ -54,11 +54,22 @@ export function healthReport({ status, findings }) {
 export function healthBanner(view) {
   const health = view.path === "/" ? {} : pollHealth(view);
   return () => {
-    const worst = health.data?.findings.find((one) => one.severity === "critical");
-    return worst && !health.error
+    if (!health.data || health.error) return null;
+    const worst = health.data.findings.find((one) => one.severity === "critical");
+    return worst
       ? notice("bad", worst.title, html`${worst.effect} <a href="#/">See what to do</a>`)
-      : null;
+      : health.data.findings.map((one) => groupNotice(view, one));
   };
+}
+
+/**
+ * Repeats a finding on the page of its group, whose state can be "Stable" although it reads nothing.
+ * @param {View} view
+ * @param {Api["Finding"]} one
+ */
+function groupNotice(view, { severity, causes, advice }) {
+  const cause = causes.find((each) => each.group && view.path === path`/groups/${each.group}`);
+  return cause && notice(TONES[severity] ?? "info", cause.text, advice);
 }
 
 /** @param {Api["Finding"]} one */
