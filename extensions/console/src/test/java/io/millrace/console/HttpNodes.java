@@ -1,5 +1,6 @@
 package io.millrace.console;
 
+import io.millrace.log.storage.LogStorage;
 import io.millrace.server.Node;
 import io.millrace.server.NodeContext;
 import io.millrace.server.NodeEnvironment;
@@ -8,6 +9,9 @@ import io.millrace.server.NodeProgress;
 import io.millrace.server.config.NodeConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,6 +31,8 @@ import java.util.stream.IntStream;
 /** Nodes with HTTP in this process. All are voters. */
 public final class HttpNodes implements AutoCloseable {
   public static final String ADMIN_PASSWORD = "admin-secret";
+
+  private static final long DISK_BYTES = 100L << 30;
 
   private final Path directory;
   private final IntFunction<Map<String, String>> settings;
@@ -102,9 +108,30 @@ public final class HttpNodes implements AutoCloseable {
             NodeConfig.from(file),
             NodeProgress.SILENT,
             new NodeEnvironment(
-                Map.of("MILLRACE_ADMIN_PASSWORD", ADMIN_PASSWORD),
-                (what, cause) -> {},
-                List.of(console))));
+                    Map.of("MILLRACE_ADMIN_PASSWORD", ADMIN_PASSWORD),
+                    (what, cause) -> {},
+                    List.of(console))
+                .withDisks(HttpNodes::halfEmpty)));
+  }
+
+  /** Hides how full the machine's disk is, because a nearly full one makes a cluster degraded. */
+  private static LogStorage halfEmpty(LogStorage files) {
+    InvocationHandler handler =
+        (proxy, method, arguments) -> {
+          try {
+            return switch (method.getName()) {
+              case "equals" -> proxy == arguments[0];
+              case "totalBytes" -> DISK_BYTES;
+              case "usableBytes" -> DISK_BYTES / 2;
+              default -> method.invoke(files, arguments);
+            };
+          } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+          }
+        };
+    return (LogStorage)
+        Proxy.newProxyInstance(
+            LogStorage.class.getClassLoader(), new Class<?>[] {LogStorage.class}, handler);
   }
 
   public Node node(int id) {
