@@ -72,6 +72,27 @@ class HealthReportTest {
   }
 
   @Test
+  void broker_isSlowOnlyWhileItHasTheMark() {
+    var marked = new NodeRules.Broker(1, List.of(), null, false, false, "it answers late");
+    var recovered = new NodeRules.Broker(1, List.of(), null, false, false, null);
+
+    assertThat(NodeRules.judgeBrokers(List.of(marked)))
+        .singleElement()
+        .matches(one -> one.is(Check.BROKER_SLOW));
+    assertThat(NodeRules.judgeBrokers(List.of(recovered))).isEmpty();
+  }
+
+  @Test
+  void quorum_isARiskUntilItHasThreeVoters() {
+    var voters = Stream.of(1, 2, 3).map(id -> new NodeRules.Voter(id, "localhost", true)).toList();
+
+    assertThat(NodeRules.judgeVoters(voters.subList(0, 2)))
+        .singleElement()
+        .matches(one -> one.is(Check.QUORUM));
+    assertThat(NodeRules.judgeVoters(voters)).isEmpty();
+  }
+
+  @Test
   void missingPod_pointsToItsVolume() {
     var pod =
         new NodeRules.Broker(

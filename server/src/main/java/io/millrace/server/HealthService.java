@@ -48,7 +48,7 @@ final class HealthService implements NodeService {
         "the disk of its metadata",
         new MetadataDiskFindings(
             context.nodeId(),
-            storage.metadataDir(),
+            storage.metadataDir().toFile(),
             broker == null ? List.of() : storage.logDirs()));
     var voters = new VoterFindings(context.nodeId(), metadata);
     own.add("its part in the quorum", voters);

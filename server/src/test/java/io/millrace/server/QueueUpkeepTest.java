@@ -2,6 +2,8 @@ package io.millrace.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.health.Check;
+import io.millrace.server.config.NodeConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a node does for queues that nobody reads. */
 @NullUnmarked // an unexpected null fails the test
 class QueueUpkeepTest {
+  private final NodeHealth health = new NodeHealth();
   private Properties config;
   private Node node;
   private Admin admin;
@@ -57,7 +60,9 @@ class QueueUpkeepTest {
   }
 
   private void start() {
-    node = TestNodes.start(config);
+    node =
+        TestNodes.await(
+            Node.start(NodeConfig.from(config), NodeProgress.SILENT, health.environment()));
     admin = Admin.create(client());
   }
 
@@ -84,6 +89,29 @@ class QueueUpkeepTest {
 
   @Test
   void pendingDeadLetter_isWrittenAfterARestartWithoutAFetch() throws Exception {
+    rejectWithoutADeadLetterTopic();
+
+    stop();
+    config.put("errors.deadletterqueue.auto.create.topics.enable", "true");
+    start();
+
+    TestNodes.awaitTrue(() -> node.metrics().getValues().get("share-dead-letters-written") == 1);
+  }
+
+  @Test
+  void queue_isStalled_untilItsDeadLetterTopicExists() throws Exception {
+    rejectWithoutADeadLetterTopic();
+    health.awaitFound(Check.QUEUE_STALLED);
+
+    var configs = Map.of("errors.deadletterqueue.group.enable", "true");
+    admin
+        .createTopics(List.of(new NewTopic("dlq.jobs", 1, (short) 1).configs(configs)))
+        .all()
+        .get();
+    health.awaitCleared(Check.QUEUE_STALLED);
+  }
+
+  private void rejectWithoutADeadLetterTopic() throws Exception {
     createQueue("jobs", "cleanup.policy", "delete");
     var deadLetters =
         new AlterConfigOp(
@@ -98,12 +126,6 @@ class QueueUpkeepTest {
       consumer.acknowledge(receive(consumer), AcknowledgeType.REJECT);
       consumer.commitSync();
     }
-
-    stop();
-    config.put("errors.deadletterqueue.auto.create.topics.enable", "true");
-    start();
-
-    TestNodes.awaitTrue(() -> node.metrics().getValues().get("share-dead-letters-written") == 1);
   }
 
   @Test

@@ -347,11 +347,13 @@ class SelfBalancingTest {
     drain(cluster, 14, true);
     settle(cluster);
     assertThat(replicas(cluster)).isEqualTo(Map.of(11, 20, 12, 24, 13, 24, 14, 4));
+    assertThat(cluster.leader().stuckMoves()).isEqualTo(4);
 
     reportRoom(cluster, 11, 4 * PARTITION_BYTES);
     settle(cluster);
 
     assertThat(replicas(cluster)).doesNotContainKey(14);
+    assertThat(cluster.leader().stuckMoves()).isZero();
   }
 
   @Test

@@ -11,16 +11,20 @@ import java.util.function.Consumer;
  * Judges the space for the metadata, unless they are in a log directory, which {@link LogFindings}
  * covers.
  */
-public record MetadataDiskFindings(int nodeId, Path directory, List<Path> logDirectories)
+public record MetadataDiskFindings(int nodeId, File directory, List<Path> logDirectories)
     implements NodeFindings.Source {
 
   @Override
   public void report(Consumer<Finding> out) {
-    if (logDirectories.stream().noneMatch(directory::startsWith)) {
-      File disk = directory.toFile();
+    if (logDirectories.stream().noneMatch(directory.toPath()::startsWith)) {
       DiskRules.judge(
               new DiskRules.Disk(
-                  nodeId, disk.getPath(), false, 0, disk.getTotalSpace(), disk.getUsableSpace()))
+                  nodeId,
+                  directory.getPath(),
+                  false,
+                  0,
+                  directory.getTotalSpace(),
+                  directory.getUsableSpace()))
           .map(
               low ->
                   low.withAdvice(

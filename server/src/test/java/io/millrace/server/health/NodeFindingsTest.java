@@ -5,16 +5,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.concurrent.BudgetUser;
 import io.millrace.concurrent.HeapBudget;
 import io.millrace.concurrent.ManualClock;
+import io.millrace.concurrent.ManualLoop;
 import io.millrace.concurrent.ShiftedClock;
 import io.millrace.health.Check;
 import io.millrace.health.Finding;
 import io.millrace.health.NodeRules;
 import io.millrace.health.Phrases;
 import io.millrace.health.Subject;
+import io.millrace.log.LogConfig;
+import io.millrace.log.LogDirectory;
+import io.millrace.log.LogManager;
+import io.millrace.log.LogManagerConfig;
+import io.millrace.log.TopicPartitionId;
+import io.millrace.log.directory.DirectoryLogManager;
+import io.millrace.log.simulated.SimulatedStorage;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.protocol.Uuid;
+import io.millrace.server.coordinator.share.partition.ShareMetric;
+import io.millrace.server.measure.QueueMetrics;
 import io.millrace.server.metrics.HeapBudgets;
 import io.millrace.server.metrics.HeapShare;
 import io.millrace.server.metrics.Metric;
 import io.millrace.server.metrics.ServerMetrics;
+import java.io.File;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -88,6 +102,70 @@ class NodeFindingsTest {
         .containsExactly(Subject.ofNode(1));
   }
 
+  @ParameterizedTest
+  @CsvSource({"metadata, 99, disk-space", "metadata, 100, ''", "logs/metadata, 99, ''"})
+  void metadataDisk_isJudgedUnlessALogDirectoryCoversIt(String path, long free, String expected) {
+    @SuppressWarnings("serial") // never serialized
+    File directory =
+        new File(path) {
+          @Override
+          public long getTotalSpace() {
+            return 1000;
+          }
+
+          @Override
+          public long getUsableSpace() {
+            return free;
+          }
+        };
+    findings.add("its disk", new MetadataDiskFindings(1, directory, List.of(Path.of("logs"))));
+
+    assertThat(checks()).isEqualTo(expected);
+  }
+
+  @Test
+  void logOfAnUnknownTopic_isStray_untilItIsDeleted() {
+    var time = new ManualClock(0);
+    var loop = new ManualLoop("disk", time);
+    var disk =
+        new LogDirectory(
+            new SimulatedStorage("disk"), loop, List.of(loop), List.of(loop), loop, Runnable::run);
+    LogManager logs = DirectoryLogManager.open(LogManagerConfig.DEFAULT, List.of(disk), time);
+    var id = new TopicPartitionId(new Uuid(1, 2), "orders", 0);
+    logs.getOrCreate(id, LogConfig.DEFAULT);
+    findings.add("its replicas", new LogFindings(1, logs, () -> MetadataImage.EMPTY)::replicas);
+    assertThat(checks()).isEqualTo("stray-logs");
+
+    var deleted = logs.delete(id);
+    ManualLoop.runAll(loop);
+    clock.skip(Duration.ofSeconds(1));
+    assertThat(deleted).isCompleted();
+    assertThat(checks()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"group", "transaction", "share"})
+  void coordinator_isReportedWhileItLoads(String kind) {
+    var shards = new AtomicLong(1);
+    metrics.add(Metric.COORDINATOR_SHARDS.with(kind, "loading"), "loading", shards::get);
+    findings.add("its services", new MetricFindings(1, metrics, clock));
+    assertThat(checks()).isEqualTo("coordinator-loading");
+
+    shards.set(0);
+    clock.skip(Duration.ofSeconds(1));
+    assertThat(checks()).isEmpty();
+  }
+
+  @Test
+  void lostMessages_areReportedForTenMinutes() {
+    metrics.add(QueueMetrics.seriesOf(ShareMetric.RECORDS_LOST_TO_RETENTION), "lost", () -> 3);
+    findings.add("its services", new MetricFindings(1, metrics, clock));
+    assertThat(checks()).isEqualTo("queue-loss");
+
+    clock.skip(Duration.ofMinutes(11));
+    assertThat(checks()).isEmpty();
+  }
+
   @Test
   void event_isReportedForTenMinutes_eachTime() {
     var failures = new AtomicLong(1);
@@ -109,8 +187,11 @@ class NodeFindingsTest {
     "TLS_CERTIFICATE_REMAINING_SECONDS, 2591999, certificate",
     "TLS_CERTIFICATE_REMAINING_SECONDS, -1, certificate-expired",
     "TLS_RELOADS_FAILING, 1, certificate-files",
+    "TLS_RELOADS_FAILING, 0, ''",
     "CLEANER_UNCLEANABLE_PARTITIONS, 1, compaction",
-    "CONNECTIONS_PLAIN, 1, plain-connections"
+    "CLEANER_UNCLEANABLE_PARTITIONS, 0, ''",
+    "CONNECTIONS_PLAIN, 1, plain-connections",
+    "CONNECTIONS_PLAIN, 0, ''"
   })
   void numberOfAService_becomesItsFinding(Metric metric, long value, String expected) {
     metrics.add(metric, "any", () -> value);

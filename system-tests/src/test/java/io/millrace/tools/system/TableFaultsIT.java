@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.connect.api.Presets;
+import io.millrace.health.Check;
 import io.millrace.tools.CommandNode.Ended;
 import io.millrace.tools.cli.ExitCode;
 import java.io.IOException;
@@ -106,10 +107,17 @@ class TableFaultsIT {
       assertOk(shop.source("blocked", "blocked", "--wait-s 0"));
 
       shop.worker.awaitFailure("waits for older transactions");
+      shop.await(TableFaultsIT::isAStallReported, true);
     }
 
     shop.awaitSnapshot("blocked");
     shop.await(() -> shop.worker.run("connectors list").code(), ExitCode.OK);
+    shop.await(TableFaultsIT::isAStallReported, false);
+  }
+
+  private static boolean isAStallReported() {
+    return shop.node.admin().describeHealth().join().findings().stream()
+        .anyMatch(one -> one.is(Check.CONNECTOR) && one.cause().contains("stalled task"));
   }
 
   @Test
