@@ -3,17 +3,21 @@ package io.millrace.bench;
 import io.millrace.bench.client.KafkaLibrary;
 import io.millrace.bench.client.Library;
 import io.millrace.bench.client.MillraceLibrary;
+import io.millrace.bench.client.OtherBuild;
 import io.millrace.bench.client.Shape;
 import io.millrace.bench.client.Traffic;
 import io.millrace.bench.cluster.Cluster;
 import io.millrace.bench.cluster.Distribution;
 import io.millrace.bench.report.Comparison;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -57,6 +61,13 @@ final class ClientsCommand implements Callable<Integer> {
       description = "A setting for both producers, which otherwise have their defaults.")
   Map<String, String> settings = new HashMap<>();
 
+  @Option(
+      names = "--baseline-lib",
+      paramLabel = "DIR",
+      description =
+          "Compare with the client in another build's tools/target/dist/lib, instead of kafka-clients.")
+  @Nullable Path baselineLib;
+
   @Mixin Series series;
   @Spec CommandSpec spec;
 
@@ -66,8 +77,8 @@ final class ClientsCommand implements Callable<Integer> {
         names.isEmpty() ? Shape.ALL : names.stream().distinct().map(this::shape).toList();
     series.check();
     Library ours = new MillraceLibrary();
-    Library theirs = new KafkaLibrary();
-    var results = new Comparison(ours.name(), theirs.name());
+    Library theirs = baselineLib == null ? new KafkaLibrary() : baseline(baselineLib);
+    var results = new Comparison(ours.name(), baselineLib == null ? theirs.name() : "baseline");
     try (var cluster = new Cluster(broker(), 1, series.out)) {
       cluster.format();
       cluster.start();
@@ -97,6 +108,13 @@ final class ClientsCommand implements Callable<Integer> {
     }
     System.out.print(results.table());
     return 0;
+  }
+
+  private Library baseline(Path lib) throws IOException, ReflectiveOperationException {
+    if (!Files.isDirectory(lib)) {
+      throw new ParameterException(spec.commandLine(), "--baseline-lib is not a directory: " + lib);
+    }
+    return OtherBuild.client(lib);
   }
 
   private Shape shape(String name) {
