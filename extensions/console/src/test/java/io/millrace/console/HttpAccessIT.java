@@ -46,7 +46,9 @@ class HttpAccessIT {
             .startAll()) {
       RawHttp http = nodes.http(1);
       assertThat(http.get("/api/v1/groups").status()).isEqualTo(200);
-      assertThat(http.get("/metrics").body()).contains("ListGroups").doesNotContain("AlterConfigs");
+      assertThat(http.get("/metrics").body().lines().filter(line -> !line.endsWith(" 0.0")))
+          .anyMatch(line -> line.contains("ListGroups"))
+          .noneMatch(line -> line.contains("ActForUser") || line.contains("AlterConfigs"));
 
       assertThat(List.of("localhost:1", "127.0.0.1", "[::1]:80", "Console.test"))
           .allMatch(host -> http.with("Host", host).get(API).status() == 200);

@@ -207,6 +207,10 @@ class SecuredHttpIT {
               if (LISTS.contains(one.getKey())) {
                 assertThat(one.getValue().status()).isEqualTo(200);
                 assertThat(one.getValue().body()).doesNotContain("hidden");
+              } else if (one.getKey().equals("GET /health")) {
+                assertThat(one.getValue().body())
+                    .contains("\"status\":\"unknown\"")
+                    .doesNotContain(TOPIC, GROUP);
               } else {
                 assertThat(one.getValue().status()).isEqualTo(403);
               }
