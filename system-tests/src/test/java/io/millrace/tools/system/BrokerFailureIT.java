@@ -200,9 +200,9 @@ class BrokerFailureIT {
           List.of(
               "broker", "list", "-b", "localhost:" + Objects.requireNonNull(brokers.get(2)).port());
       Await.until(
-          "a broker is shown as fenced",
+          "the state of the brokers is unknown",
           LIMIT,
-          () -> CommandNode.execute(list).out().contains("fenced"));
+          () -> CommandNode.execute(list).out().contains("unknown"));
     }
   }
 
