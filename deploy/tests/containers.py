@@ -1,5 +1,6 @@
 """Builds the image with buildah, and runs it with bubblewrap on hosts that are network namespaces."""
 
+import contextlib
 import functools
 import itertools
 import json
@@ -119,12 +120,15 @@ class Container:
 
     def stop(self, how: signal.Signals = signal.SIGTERM) -> int:
         self.was_stopped = True
-        if self.is_running():
+        # The container may end at any moment, for example because a test and the kubelet both stop it.
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
             os.kill(self._pid(), how)
         return self.wait()
 
     def _pid(self) -> int:
         parent = self._process.pid
         children = Path(f"/proc/{parent}/task/{parent}/children")
-        wait_for("the container's process", children.read_text)
-        return int(children.read_text())
+        wait_for("the container's process", lambda: not self.is_running() or children.read_text())
+        if not self.is_running() or not (child := children.read_text()):
+            raise ProcessLookupError(f"The container has ended:\n{self.log()}")
+        return int(child)
