@@ -31,7 +31,12 @@ public final class SampleCluster implements AutoCloseable {
   private final Admin admin;
   private final Producer<String, String> producer;
 
+  /** No group counts as behind, although some sample records are from 1970. */
   public SampleCluster(Path directory) {
+    this(directory, Duration.ofMillis(Long.MAX_VALUE));
+  }
+
+  public SampleCluster(Path directory, Duration maxUnreadAge) {
     nodes =
         new HttpNodes(
                 directory,
@@ -40,8 +45,8 @@ public final class SampleCluster implements AutoCloseable {
                     Map.of(
                         "remote.storage.url",
                         directory.resolve("store").toUri().toString(),
-                        "health.max.unread.age.ms", // some sample records are from 1970
-                        Long.toString(Long.MAX_VALUE),
+                        "health.max.unread.age.ms",
+                        Long.toString(maxUnreadAge.toMillis()),
                         "remote.storage.max.lag.ms",
                         "1000",
                         "transaction.state.log.num.partitions",

@@ -19,7 +19,11 @@ abstract class SamplePages {
   void start(@TempDir Path temporary) {
     directory = temporary;
     browser = new Browser(directory);
-    cluster = new SampleCluster(directory);
+    cluster = newCluster();
+  }
+
+  SampleCluster newCluster() {
+    return new SampleCluster(directory);
   }
 
   @AfterEach

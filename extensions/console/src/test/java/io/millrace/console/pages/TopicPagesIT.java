@@ -4,10 +4,17 @@ import static io.millrace.console.HttpNodes.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.ProducerRecord;
+import io.millrace.console.api.SampleCluster;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** One short path through the pages of a topic, which every build runs. */
 class TopicPagesIT extends SamplePages {
+  @Override
+  SampleCluster newCluster() {
+    return new SampleCluster(directory, Duration.ofDays(1));
+  }
+
   @Test
   void record_isFoundResentDownloadedAndDeleted() {
     cluster.createTopic("audit", 1, 0);
