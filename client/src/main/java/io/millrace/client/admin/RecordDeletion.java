@@ -73,7 +73,8 @@ final class RecordDeletion {
   /** The response has no field for a message. */
   private static @Nullable String reason(short error) {
     return switch (ErrorCode.forCode(error)) {
-      case POLICY_VIOLATION -> "the topic's cleanup.policy does not include 'delete'";
+      case POLICY_VIOLATION ->
+          "the topic's cleanup.policy does not include 'delete', or it is a mirror. 'millrace link status' shows a mirror's link and source";
       case INVALID_TOPIC_EXCEPTION -> "records of internal topics cannot be deleted";
       default -> null;
     };
