@@ -9,6 +9,7 @@ import io.millrace.client.network.Failures;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.VerifyMirrorRequest;
 import io.millrace.protocol.message.VerifyMirrorResponse;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -61,16 +62,19 @@ final class LinkVerification {
       result.complete(List.copyOf(finished));
     } else {
       compare(
-          new MirrorComparison(partitions.get(finished.size()), -1, 0, 0, null), Long.MAX_VALUE);
+          new MirrorComparison(partitions.get(finished.size()), -1, 0, 0, null),
+          Long.MAX_VALUE,
+          ByteBuffer.allocate(0));
     }
   }
 
-  private void compare(MirrorComparison soFar, long end) {
+  private void compare(MirrorComparison soFar, long end, ByteBuffer continuation) {
     TopicPartition id = soFar.partition();
     progress.update(finished.size(), partitions.size(), id + " at offset " + soFar.toOffset());
     calls
         .sendToAny(
-            new VerifyMirrorRequest(id.topic(), id.partition(), soFar.toOffset(), end),
+            new VerifyMirrorRequest(
+                id.topic(), id.partition(), soFar.toOffset(), end, continuation),
             VerifyMirrorResponse.class)
         .thenAccept(piece -> add(soFar, piece))
         .handle(
@@ -86,8 +90,9 @@ final class LinkVerification {
             piece.nextOffset(),
             soFar.records() + piece.equalRecords(),
             piece.difference());
-    if (sum.isEqual() && piece.nextOffset() < piece.endOffset()) {
-      compare(sum, piece.endOffset());
+    if (sum.isEqual()
+        && (piece.nextOffset() < piece.endOffset() || piece.continuation().hasRemaining())) {
+      compare(sum, piece.endOffset(), piece.continuation());
     } else {
       finished.add(sum);
       nextPartition();

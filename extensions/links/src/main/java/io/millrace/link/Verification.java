@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares a piece of a mirror with its source, as consumers get them. Each cluster compacts at its
- * own time, so of a compacted topic only the records that both have are compared. Blocks.
+ * own time, so a record of a compacted topic may be in only one; see {@link UnpairedRecords}.
+ * Blocks.
  */
 final class Verification {
 
@@ -35,6 +36,7 @@ final class Verification {
 
   private final TopicPartition partition;
   private final boolean compacted;
+  private final UnpairedRecords unpaired;
   private long from;
   private long next;
   private long end;
@@ -43,6 +45,7 @@ final class Verification {
   private Verification(VerifyMirrorRequest request, boolean compacted) {
     this.partition = new TopicPartition(request.topic(), request.partition());
     this.compacted = compacted;
+    this.unpaired = UnpairedRecords.decode(request.continuation());
     this.from = request.fromOffset();
     this.next = from;
     this.end = request.endOffset();
@@ -70,6 +73,7 @@ final class Verification {
         .endOffset(piece.end)
         .equalRecords(piece.equalRecords)
         .difference(difference)
+        .continuation(piece.unpaired.encode())
         .build();
   }
 
@@ -98,6 +102,11 @@ final class Verification {
     end =
         Math.min(end, hasSwitched ? mirror.ends().get(partition.partition()).offset() : here.end());
     from = Math.min(end, Math.max(from, Math.max(here.start(), there.start())));
+    // After a switch, each cluster replaces records that the other keeps.
+    boolean pairsKeys = compacted && !hasSwitched;
+    if (!pairsKeys || Math.max(from, there.start()) > unpaired.nextOffset()) {
+      unpaired.clear(); // the records that could explain them are out of reach
+    }
     next = from;
     if (there.end() < end) {
       return "the source ends at offset " + there.end() + ", and the mirror at " + end;
@@ -105,9 +114,33 @@ final class Verification {
     long began = clock.monotonicNanos();
     String difference = null;
     while (difference == null && next < end && clock.monotonicNanos() - began < PIECE_NANOS) {
-      difference = compareBatches(source.batch(), copy.batch());
+      long start = next;
+      RecordBatch original = source.batch(start);
+      RecordBatch copied = copy.batch(start);
+      difference = compareBatches(original, copied);
+      if (pairsKeys) {
+        unpaired.compare(original, copied, start, next);
+      }
     }
-    return difference;
+    return difference != null || next < end || unpaired.isEmpty()
+        ? difference
+        : findUnexplained(source, clock);
+  }
+
+  /** Reads on in the source, because newer records may have replaced the unpaired ones. */
+  private @Nullable String findUnexplained(Reader source, Clock clock) {
+    long sourceEnd = source.cluster.bounds(partition).join().end();
+    long began = clock.monotonicNanos();
+    while (unpaired.nextOffset() < sourceEnd && !unpaired.isEmpty()) {
+      if (clock.monotonicNanos() - began > PIECE_NANOS) {
+        return null; // the next piece goes on
+      }
+      unpaired.explainBy(source.batch(unpaired.nextOffset()));
+    }
+    return unpaired.isEmpty()
+        ? null
+        : "only one of the clusters has the record at offset %d, which is the newest of its key"
+            .formatted(unpaired.firstOffset().orElseThrow());
   }
 
   private @Nullable String compareBatches(RecordBatch original, RecordBatch copy) {
@@ -170,18 +203,18 @@ final class Verification {
       this.view = cluster.view(List.of(partition.topic())).join();
     }
 
-    /** The first one that reaches the next offset. */
-    RecordBatch batch() {
+    /** The first one that reaches the offset. */
+    RecordBatch batch(long offset) {
       int fetches = 0;
-      while (current == null || current.lastOffset() < next) {
+      while (current == null || current.lastOffset() < offset) {
         if (fetched.hasNext()) {
           current = fetched.next();
         } else if (fetches++ < MAX_EMPTY_FETCHES) {
-          fetched = cluster.read(view, partition, next, FETCH_BYTES).batches().iterator();
+          fetched = cluster.read(view, partition, offset, FETCH_BYTES).batches().iterator();
         } else {
           throw new MillraceException(
               ErrorCode.REQUEST_TIMED_OUT,
-              "no records arrive for offset " + next + " of " + partition);
+              "no records arrive for offset " + offset + " of " + partition);
         }
       }
       return current;

@@ -10,6 +10,7 @@ import io.millrace.client.ConfigChange;
 import io.millrace.client.ConfigEntry;
 import io.millrace.client.ConfigResource;
 import io.millrace.client.LinkDescription;
+import io.millrace.client.MirrorComparison;
 import io.millrace.client.NewLink;
 import io.millrace.client.OffsetAndMetadata;
 import io.millrace.client.OffsetSpec;
@@ -108,6 +109,32 @@ class MirroringTest {
   }
 
   @Test
+  void verify_findsAKeyWhoseDeletionTheMirrorHasMissed_butAcceptsAReplacedOne() {
+    String topic = "missed";
+    source.create(
+        topic,
+        "cleanup.policy=compact",
+        "internal.segment.bytes=150",
+        "min.cleanable.dirty.ratio=0.01",
+        "delete.retention.ms=0");
+    source.send(topic, "a1", "b1");
+    target.follow(source.link(topic));
+    target.awaitEnd(topic, 2);
+    await(target.admin.pauseLink(topic, List.of()));
+
+    source.send(topic, "a2", "c1", "d1");
+    eventually(() -> assertThat(source.read(topic)).doesNotContain("0=a1"));
+    assertThat(target.verify(topic)).singleElement().matches(MirrorComparison::isEqual);
+
+    try (var producer = source.producer(Map.of())) {
+      await(producer.send(new ProducerRecord<>(topic, 0, null, "b", null, List.of())));
+    }
+    source.send(topic, "e1", "f1");
+    eventually(() -> assertThat(source.read(topic)).doesNotContain("1=b1", "5=null"));
+    assertThat(target.verify(topic).get(0).difference()).contains("offset 1", "newest of its key");
+  }
+
+  @Test
   void newTopicsPartitionsConfigsAndOffsets_arePickedUp() {
     source.create("new-a");
     source.send("new-a", "a", "b", "c");
@@ -151,7 +178,7 @@ class MirroringTest {
             () -> await(target.admin.createPartitions(Map.of("locked", 2), false).get("locked")))
         .hasMessageContaining("link 'locked'");
     assertThatThrownBy(() -> target.deleteBefore("locked", 1))
-        .hasMessageContaining("POLICY_VIOLATION");
+        .hasMessageContainingAll("POLICY_VIOLATION", "it is a mirror");
     try (var producer = target.producer(Map.of("transactional.id", "locked"))) {
       var transaction = producer.beginTransaction();
       assertThatThrownBy(() -> await(transaction.send(ProducerRecord.of("locked", "c"))))

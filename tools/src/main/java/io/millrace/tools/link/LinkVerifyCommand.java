@@ -25,7 +25,7 @@ import picocli.CommandLine.Mixin;
       "  millrace link verify old",
       "  millrace link verify old --topics orders --json",
       "",
-      "The brokers read both clusters in full, and applications can keep running. Only offsets that both have are compared. The exit code is 1 if a partition differs or cannot be read."
+      "The brokers read both clusters in full, and applications can keep running. Only the range of offsets that both have is compared. The exit code is 1 if a partition differs or cannot be read."
     })
 final class LinkVerifyCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster;
