@@ -94,6 +94,37 @@ class SwitchingTest {
     eventually(() -> assertThat(west.health()).contains("link-late-writes"));
     assertThat(west.verify("move"))
         .containsExactly(new MirrorComparison(first("move"), 0, 4, 4, null));
+    east.create("move-empty");
+    east.create("move-forgotten");
+    east.send("move-forgotten", "late");
+    eventually(
+        () ->
+            assertThat(west.health())
+                .contains("topic move-forgotten: it was created in the source"));
+    assertThat(west.health()).doesNotContain("move-empty");
+  }
+
+  @Test
+  void topicThatAppearsDuringAPause_isLateOnlyAfterAFailover() {
+    east.create("rest");
+    west.follow(east.link("rest"));
+    west.awaitEnd("rest", 0);
+    await(west.admin.pauseLink("rest", List.of()));
+    writeAndAwaitRound("rest", 1);
+    east.create("rest-new");
+    east.send("rest-new", "a");
+    writeAndAwaitRound("rest", 2);
+    writeAndAwaitRound("rest", 3);
+    assertThat(await(west.admin.describeLink("rest")).problems()).isEmpty();
+
+    west.failOver("rest");
+
+    eventually(() -> assertThat(west.health()).contains("topic rest-new: it was created"));
+  }
+
+  private static void writeAndAwaitRound(String pausedTopic, long lag) {
+    east.send(pausedTopic, "a");
+    eventually(() -> assertThat(west.mirror(pausedTopic).lag()).isEqualTo(lag));
   }
 
   @Test

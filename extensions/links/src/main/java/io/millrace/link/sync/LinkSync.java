@@ -1,8 +1,6 @@
 package io.millrace.link.sync;
 
-import io.millrace.client.IsolationLevel;
 import io.millrace.client.MillraceException;
-import io.millrace.client.TopicPartition;
 import io.millrace.link.cluster.Cluster;
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.Statuses;
@@ -21,11 +19,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Coordinates one link, in rounds. Only {@link #report} and {@link #sourceOffsets} are for other
@@ -45,7 +40,7 @@ public final class LinkSync {
   private final AccessSync access = new AccessSync();
   private final GroupSync groups = new GroupSync();
   private final Promoter promoter = new Promoter(groups);
-  private final Map<TopicPartition, Long> sourceEnds = new HashMap<>();
+  private final SourceWatch sourceWatch = new SourceWatch();
   private final List<Note> settingsNotes = new ArrayList<>();
   private final Map<Reversal.Tail, Long> savedTails = new HashMap<>();
   private long rounds;
@@ -84,11 +79,7 @@ public final class LinkSync {
   }
 
   private void publish(List<Note> notes) {
-    Map<String, Map<Integer, Long>> ends = new HashMap<>();
-    sourceEnds.forEach(
-        (id, end) ->
-            ends.computeIfAbsent(id.topic(), topic -> new HashMap<>()).put(id.partition(), end));
-    report = new SyncReport(notes, groups.states(), groups.copiedMs(), ends);
+    report = new SyncReport(notes, groups.states(), groups.copiedMs(), sourceWatch.ends());
   }
 
   private void run(Round round) {
@@ -109,44 +100,10 @@ public final class LinkSync {
     round.notes().addAll(settingsNotes);
     Statuses statuses = Statuses.collect(local);
     round.attempt("", "copy the groups", () -> groups.copy(round, statuses, false));
-    round.attempt("", "look for late writes", () -> watchEnds(round));
+    round.attempt("", "look for late writes", () -> sourceWatch.check(round));
     publish(report.notes()); // a promotion that fails refers to the states of the groups
     round.attempt("", "store the progress", () -> storeProgress(round, statuses));
     round.attempt("", "promote", () -> promoter.advance(round, statuses, hasAllTopics));
-  }
-
-  private void watchEnds(Round round) {
-    List<Mirrored> watched = round.intactTopics(state -> state.isCopy() || state.acceptsWrites());
-    Set<String> names = watched.stream().map(Mirrored::name).collect(Collectors.toSet());
-    sourceEnds.keySet().removeIf(id -> !names.contains(id.topic()));
-    sourceEnds.putAll(round.sourceEnds(watched, IsolationLevel.READ_UNCOMMITTED));
-    var grown =
-        watched.stream()
-            .filter(topic -> topic.state().acceptsWrites() && lateOffsets(round, topic) > 0)
-            .toList();
-    Set<String> reversed = grown.isEmpty() ? Set.of() : round.mirrorsOfThisCluster();
-    for (Mirrored topic : grown) {
-      if (!reversed.contains(topic.name())) {
-        round.note(
-            Kind.LATE_WRITES,
-            topic.name(),
-            "the source has "
-                + lateOffsets(round, topic)
-                + " offsets beyond the switch, which were not copied");
-      }
-    }
-  }
-
-  private long lateOffsets(Round round, Mirrored topic) {
-    List<Mirror.SwitchPoint> ends = topic.mirror().ends();
-    return IntStream.range(0, round.partitions(topic).size())
-        .mapToLong(
-            i ->
-                Math.max(
-                    0,
-                    sourceEnds.getOrDefault(new TopicPartition(topic.name(), i), 0L)
-                        - (i < ends.size() ? ends.get(i).offset() : 0)))
-        .sum();
   }
 
   /** A new leader must know for how long tombstones may have been missed. */

@@ -169,4 +169,8 @@ public record Reversal(LocalCluster local, Mirrored topic) {
         record.value(),
         headers);
   }
+
+  static boolean isSideTopic(String name) {
+    return name.matches(".+\\.unmirrored-\\p{XDigit}{8}");
+  }
 }

@@ -72,6 +72,21 @@ public record Round(
     return source.ends(led, isolation, ENDS_PATIENCE);
   }
 
+  /** The names of those topics of the source to which something has been written. */
+  Set<String> withRecords(List<TopicView> topics) {
+    var all =
+        topics.stream()
+            .flatMap(
+                topic ->
+                    topic.partitions().stream()
+                        .map(one -> new TopicPartition(topic.name(), one.partition())))
+            .toList();
+    return source.ends(all, IsolationLevel.READ_UNCOMMITTED, ENDS_PATIENCE).entrySet().stream()
+        .filter(end -> end.getValue() > 0)
+        .map(end -> end.getKey().topic())
+        .collect(Collectors.toSet());
+  }
+
   /** The topics that the source copies from here. None if it is Kafka, or refuses to say. */
   Set<String> mirrorsOfThisCluster() {
     try {
