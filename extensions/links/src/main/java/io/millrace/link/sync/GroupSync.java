@@ -39,9 +39,11 @@ final class GroupSync {
 
   private final Map<String, Group> states = new TreeMap<>();
   private final Map<String, Map<TopicPartition, Long>> written = new HashMap<>();
-  private final Map<String, Set<TopicPartition>> missing = new HashMap<>();
   private final OffsetMemory memory = new OffsetMemory();
   private List<GroupCopy.Outcome> outcomes = List.of();
+  private Map<String, Set<TopicPartition>> missing = new HashMap<>();
+  private Map<String, Set<TopicPartition>> missingLastRound = Map.of();
+  private boolean hasNewlyMissing;
   private boolean sawAllGroups;
   private long copiedMs = -1;
   private long renewedMs;
@@ -76,6 +78,11 @@ final class GroupSync {
         .toList();
   }
 
+  /** Whether the source has just deleted offsets of a topic that is being promoted. */
+  boolean hasNewlyMissing() {
+    return hasNewlyMissing;
+  }
+
   boolean sawAllGroups() {
     return sawAllGroups;
   }
@@ -87,6 +94,11 @@ final class GroupSync {
     Map<TopicPartition, GroupCopy.Target> targets = targets(round, statuses);
     memory.keepTopics(round.topics(any -> true));
     outcomes = new ArrayList<>();
+    if (!isLast) { // the last copy is the second of its round
+      missingLastRound = missing;
+      missing = new HashMap<>();
+      hasNewlyMissing = false;
+    }
     sawAllGroups = targets.isEmpty() || round.link().settings().groups().isEmpty();
     if (sawAllGroups) {
       return;
@@ -107,7 +119,6 @@ final class GroupSync {
       states.clear();
       Set<String> ids = groups.stream().map(GroupListing::groupId).collect(Collectors.toSet());
       written.keySet().retainAll(ids);
-      missing.keySet().retainAll(ids);
       memory.keepGroups(ids, targets.keySet());
       if (outcomes.stream().noneMatch(one -> one.group().state() == GroupState.FAILED)) {
         targets.values().forEach(target -> memory.sawAllGroupsOf(target.topicId()));
@@ -166,7 +177,7 @@ final class GroupSync {
       var copied = written.computeIfAbsent(id, group -> new HashMap<>());
       try {
         var original = there.get(i).join();
-        var certain = isLast ? targets : withoutNewlyMissing(id, original.keySet(), targets);
+        var certain = withoutNewlyMissing(id, original.keySet(), targets);
         memory.saw(id, original, certain.keySet());
         var copy = new GroupCopy(round, groups.get(i), certain, copied, renews);
         copies.add(copy.run(original, here.get(i).join(), isLast));
@@ -184,7 +195,7 @@ final class GroupSync {
    */
   private Map<TopicPartition, GroupCopy.Target> withoutNewlyMissing(
       String group, Set<TopicPartition> there, Map<TopicPartition, GroupCopy.Target> targets) {
-    Set<TopicPartition> before = missing.getOrDefault(group, Set.of());
+    Set<TopicPartition> before = missingLastRound.getOrDefault(group, Set.of());
     Set<TopicPartition> now =
         written.getOrDefault(group, Map.of()).keySet().stream()
             .filter(id -> !there.contains(id))
@@ -194,7 +205,10 @@ final class GroupSync {
       return targets;
     }
     var rest = new HashMap<>(targets);
-    now.stream().filter(id -> !before.contains(id)).forEach(rest::remove);
+    for (TopicPartition id : now) {
+      GroupCopy.Target leftOut = before.contains(id) ? null : rest.remove(id);
+      hasNewlyMissing |= leftOut != null && leftOut.promoting();
+    }
     return rest;
   }
 

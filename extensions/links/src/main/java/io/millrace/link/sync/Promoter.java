@@ -155,7 +155,10 @@ final class Promoter {
                   id,
                   "waiting for group %.200s: %s".formatted(id, one.obstacle())));
     }
-    return waiting.isEmpty() && groups.sawAllGroups();
+    if (groups.hasNewlyMissing()) {
+      round.note(Kind.WAITING, "", "checking the offsets that the source has just deleted");
+    }
+    return waiting.isEmpty() && groups.sawAllGroups() && !groups.hasNewlyMissing();
   }
 
   private boolean areRecordsReady(Round round, List<Mirrored> topics, Statuses statuses) {
