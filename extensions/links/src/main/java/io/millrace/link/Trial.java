@@ -1,6 +1,7 @@
 package io.millrace.link;
 
 import io.millrace.client.Admin;
+import io.millrace.client.ConfigResource;
 import io.millrace.client.GroupListing;
 import io.millrace.client.GroupListings;
 import io.millrace.client.GroupType;
@@ -9,6 +10,7 @@ import io.millrace.client.TopicPartition;
 import io.millrace.client.UserDescription;
 import io.millrace.client.cluster.MetadataCodec;
 import io.millrace.client.cluster.TopicView;
+import io.millrace.client.network.Failures;
 import io.millrace.concurrent.Futures;
 import io.millrace.link.cluster.Cluster;
 import io.millrace.link.sync.Round;
@@ -16,6 +18,7 @@ import io.millrace.link.sync.Selection;
 import io.millrace.link.sync.TopicSync;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.acl.AclFilter;
 import io.millrace.protocol.acl.AclOperation;
@@ -32,6 +35,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Tries all that a link will need of its source, before the link exists. Blocks. */
 final class Trial {
@@ -152,6 +156,7 @@ final class Trial {
                 .toList())
         .values()
         .forEach(CompletableFuture::join);
+    tryQueueConfigs(chosen);
     if (!listed.isComplete()) {
       warn("some brokers of the source do not list their groups");
     } else if (chosen.isEmpty()) {
@@ -159,6 +164,30 @@ final class Trial {
           "no group is copied yet. The source shows only the groups on which the link's user has Describe");
     }
     return chosen.stream().map(GroupListing::groupId).toList();
+  }
+
+  /** Only a warning, because records and offsets are copied all the same. */
+  private void tryQueueConfigs(List<GroupListing> chosen) {
+    var queues =
+        chosen.stream()
+            .filter(one -> one.type() == GroupType.SHARE)
+            .map(one -> ConfigResource.group(one.groupId()))
+            .toList();
+    List<String> denied =
+        source.describeConfigs(queues).entrySet().stream()
+            .filter(one -> one.getValue().handle((configs, failure) -> isDenied(failure)).join())
+            .map(one -> one.getKey().name())
+            .sorted()
+            .toList();
+    if (!denied.isEmpty()) {
+      warn(
+          "cannot read the configs of these share groups, for which the link's user needs DescribeConfigs: %.5000s"
+              .formatted(String.join(", ", denied)));
+    }
+  }
+
+  private static boolean isDenied(@Nullable Throwable failure) {
+    return failure != null && Failures.of(failure).error() == ErrorCode.GROUP_AUTHORIZATION_FAILED;
   }
 
   private void tryAccessRules() {

@@ -142,11 +142,13 @@ final class ApacheKafka implements AutoCloseable {
     all.put("super.users", "User:ANONYMOUS");
     all.put("auto.create.topics.enable", "false");
     all.put("default.replication.factor", "2");
-    for (String topic : List.of("offsets.topic", "transaction.state.log")) {
+    for (String topic :
+        List.of("offsets.topic", "transaction.state.log", "share.coordinator.state.topic")) {
       all.put(topic + ".replication.factor", "2");
       all.put(topic + ".num.partitions", "2");
     }
     all.put("transaction.state.log.min.isr", "1");
+    all.put("share.coordinator.state.topic.min.isr", "1");
     all.put("group.initial.rebalance.delay.ms", "0");
     all.put("broker.heartbeat.interval.ms", "500");
     all.put("broker.session.timeout.ms", "6000");

@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -32,6 +34,7 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -71,6 +74,8 @@ class MoveFromKafkaIT {
                 "offsets.topic.num.partitions",
                 "2",
                 "transaction.state.log.num.partitions",
+                "2",
+                "share.coordinator.state.topic.num.partitions",
                 "2",
                 "group.initial.rebalance.delay.ms",
                 "0"),
@@ -212,6 +217,39 @@ class MoveFromKafkaIT {
       assertThatThrownBy(() -> Site.write(forgotten, "trial", 100, 101))
           .hasCauseInstanceOf(TopicAuthorizationException.class);
     }
+  }
+
+  @Test
+  @Order(2)
+  void shareGroup_continuesAtItsStartOffset_withItsConfigs() throws Exception {
+    source.create("jobs", 1);
+    source.write("jobs", 0, 40);
+    var group = new ConfigResource(ConfigResource.Type.GROUP, "workers");
+    var fromStart =
+        new AlterConfigOp(
+            new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
+    source.admin().incrementalAlterConfigs(Map.of(group, List.of(fromStart))).all().get();
+    assertThat(source.receive("workers", "jobs", 40)).isEqualTo(numbers(0, 40));
+    source.write("jobs", 40, 50);
+    assertThat(source.receive("workers", "jobs", 10)).isEqualTo(numbers(40, 50));
+    source.write("jobs", 50, 100);
+
+    Ended created = link(createCommand("jobs", "reader"));
+    assertThat(created.out() + created.err()).contains("DescribeConfigs: workers");
+    source
+        .admin()
+        .createAcls(
+            List.of(acl("reader", AclOperation.DESCRIBE_CONFIGS, ResourceType.GROUP, "workers")))
+        .all()
+        .get();
+    succeed("promote jobs --yes");
+
+    assertThat(target.config(group, "share.auto.offset.reset")).isEqualTo("earliest");
+    int start = (int) source.startOffset("workers", first("jobs"));
+    assertThat(start)
+        .as("Kafka's start offset, which may trail the last acknowledgement")
+        .isBetween(40, 50);
+    assertThat(target.receive("workers", "jobs", 100 - start)).isEqualTo(numbers(start, 100));
   }
 
   @Test

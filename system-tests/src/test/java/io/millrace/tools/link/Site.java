@@ -13,10 +13,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -123,6 +125,25 @@ record Site(String address, Admin admin) implements AutoCloseable {
     return records;
   }
 
+  /** Takes and acknowledges at least this many values, as a member of a share group. */
+  List<String> receive(String group, String topic, int count) {
+    List<String> values = new ArrayList<>();
+    Map<String, Object> settings = Map.of("bootstrap.servers", address, "group.id", group);
+    try (var member =
+        new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+      member.subscribe(List.of(topic));
+      Await.until(
+          count + " messages of " + topic,
+          PATIENCE,
+          () -> {
+            member.poll(Duration.ofMillis(100)).forEach(one -> values.add(one.value()));
+            return values.size() >= count;
+          });
+      member.commitSync();
+    }
+    return values;
+  }
+
   List<String> values(String topic) throws Exception {
     return read(topic).stream().map(ConsumerRecord::value).toList();
   }
@@ -174,8 +195,17 @@ record Site(String address, Admin admin) implements AutoCloseable {
     return admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get();
   }
 
+  long startOffset(String shareGroup, TopicPartition partition) throws Exception {
+    var listed = admin.listShareGroupOffsets(Map.of(shareGroup, new ListShareGroupOffsetsSpec()));
+    return Objects.requireNonNull(listed.partitionsToOffsetInfo(shareGroup).get().get(partition))
+        .startOffset();
+  }
+
   String config(String topic, String key) throws Exception {
-    var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    return config(new ConfigResource(ConfigResource.Type.TOPIC, topic), key);
+  }
+
+  String config(ConfigResource resource, String key) throws Exception {
     return Objects.requireNonNull(
             admin.describeConfigs(List.of(resource)).all().get().get(resource))
         .get(key)
