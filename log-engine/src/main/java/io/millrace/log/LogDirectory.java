@@ -36,7 +36,7 @@ public record LogDirectory(
   public static final int RECOMMENDED_WAITING_READS = 1024;
 
   /** How many flush loops a production directory should have. */
-  public static final int RECOMMENDED_FLUSH_LOOPS = 7;
+  public static final int RECOMMENDED_FLUSH_LOOPS = 14;
 
   /** A file that every directory has once its logs have been opened. */
   public static final String CHECKPOINT_FILE = "offsets-checkpoint";

@@ -51,6 +51,9 @@ final class DirectoryRuntime implements LogHost {
    */
   private static final long MAX_CLOSE_DELAY_MS = 500;
 
+  /** Each of them holds the buffers and the producers of the log that it recovers. */
+  private static final int MAX_OPENING_LOOPS = 7;
+
   private final LogStorage storage;
   private final EventLoop appendLoop;
   private final EventLoop flushLoop;
@@ -97,7 +100,8 @@ final class DirectoryRuntime implements LogHost {
     this.appendLoop = directory.appendLoop();
     this.flushLoop = directory.flushLoops().get(0);
     this.readers = directory.readers();
-    this.parallel = new ParallelWork(directory.flushLoops());
+    this.parallel =
+        new ParallelWork(directory.flushLoops().stream().limit(MAX_OPENING_LOOPS).toList());
     this.config = config;
     this.clock = clock;
     this.offlineListener = offlineListener;
