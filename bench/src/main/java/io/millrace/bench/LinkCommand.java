@@ -33,7 +33,7 @@ final class LinkCommand implements Callable<Integer> {
       paramLabel = "N",
       description =
           "Size of the backlog, in JSON records of 200 bytes (default: ${DEFAULT-VALUE}).")
-  int records = 8_000_000;
+  int records = 16_000_000; // a tenth must fill the node's tail cache of 64 MiB too
 
   @Option(
       names = "--codec",
