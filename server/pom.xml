@@ -12,7 +12,7 @@
 
   <properties>
     <!-- Tests with whole nodes mostly wait. -->
-    <forkCount>3</forkCount>
+    <forkCount>4</forkCount>
   </properties>
 
   <dependencies>

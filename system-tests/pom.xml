@@ -13,6 +13,8 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- The short tests wait for much of their time. -->
+    <forkCount>4</forkCount>
   </properties>
 
   <dependencies>
@@ -314,6 +316,13 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>thorough</id>
+      <properties>
+        <!-- Two of the long tests keep two cores busy. -->
+        <forkCount>2</forkCount>
+      </properties>
+    </profile>
     <profile>
       <id>coverage</id>
       <build>

@@ -10,6 +10,11 @@
   <artifactId>millrace-tools</artifactId>
   <name>Millrace :: tools</name>
 
+  <properties>
+    <!-- Many commands wait for a node. -->
+    <forkCount>3</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

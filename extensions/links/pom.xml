@@ -10,6 +10,11 @@
   <artifactId>millrace-links</artifactId>
   <name>Millrace :: links</name>
 
+  <properties>
+    <!-- The tests mostly wait for the next round of a link. -->
+    <forkCount>5</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

@@ -30,8 +30,11 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +44,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Follows what {@code millrace secure} prints. Each node has a directory, as if it had a machine.
  */
 @Timeout(300)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SecureIT {
   private static final Map<Path, CompletableFuture<Node>> NODES = new LinkedHashMap<>();
   private static Path first;
@@ -209,7 +213,9 @@ class SecureIT {
     }
   }
 
+  /** Runs last, because each new internal topic would wait for the stopped node. */
   @Test
+  @Order(Integer.MAX_VALUE)
   void nodeWithoutAFile_joinsWithATokenThatWorksOnce(@TempDir Path directory) throws Exception {
     Path third = directory.resolve("node.properties");
     String token = token(ok("secure invite 3", first));
