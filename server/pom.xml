@@ -12,7 +12,7 @@
 
   <properties>
     <!-- Tests with whole nodes mostly wait. -->
-    <forkCount>4</forkCount>
+    <forkCount>3</forkCount>
   </properties>
 
   <dependencies>
