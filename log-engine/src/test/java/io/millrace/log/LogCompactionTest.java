@@ -80,6 +80,28 @@ final class LogCompactionTest {
   }
 
   @Test
+  void tombstone_isRemoved_thoughItsSegmentCouldNotBeCleanedWhenItExpired() {
+    // given: a tombstone in a later and younger segment
+    LogFixture fixture = CompactedLog.open();
+    put(fixture, "old", "v".repeat(920));
+    fixture.clock.advanceMillis(100_000);
+    put(fixture, "a", null);
+    seal(fixture);
+    clean(fixture);
+
+    // when
+    fixture.log.reconfigure(CompactedLog.open("min.compaction.lag.ms", "50000").log.config());
+    fixture.clock.advanceMillis(6000);
+    clean(fixture);
+    assertThat(offsets(fixture)).contains(1L);
+    fixture.clock.advanceMillis(50_000);
+    clean(fixture);
+
+    // then
+    assertThat(offsets(fixture)).containsExactly(0L, 2L, 3L);
+  }
+
+  @Test
   void cleanedRecords_areNotServedFromMemory() {
     // given
     LogFixture fixture = CompactedLog.open();

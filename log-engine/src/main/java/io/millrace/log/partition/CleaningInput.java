@@ -53,13 +53,15 @@ public record CleaningInput(
     CompactionRules.Dirt dirt = CompactionRules.dirt(pieces.subList(0, count), firstDirty);
     long oldest =
         compaction.maxLagMs() == Long.MAX_VALUE ? -1 : oldestDirtyMs(segments.subList(0, count));
+    // A cleaning that left out cleaned segments would forget when their tombstones expire.
+    boolean coversCleanPart = count > 0 && pieces.get(count - 1).nextOffset() >= firstDirty;
     boolean due =
         CompactionRules.isDue(
             dirt,
             compaction.minDirtyRatio(),
             oldest,
             compaction.maxLagMs(),
-            count == 0 ? Long.MAX_VALUE : nextHorizonMs,
+            coversCleanPart ? nextHorizonMs : Long.MAX_VALUE,
             expiredMs(nowMs),
             nowMs);
     return new Choice(this, segments.subList(0, count), dirt.ratio(), dirt.dirtyBytes(), due);
