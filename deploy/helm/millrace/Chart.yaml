@@ -2,5 +2,5 @@ apiVersion: v2
 name: millrace
 description: A distributed message log that speaks the Kafka protocol
 type: application
-version: 1.1.0-SNAPSHOT
-appVersion: "1.1.0-SNAPSHOT"
+version: 1.2.0-SNAPSHOT
+appVersion: "1.2.0-SNAPSHOT"
