@@ -1,0 +1,5 @@
+/** Marks what programs outside Millrace may rely on. */
+@NullMarked
+package io.millrace.api;
+
+import org.jspecify.annotations.NullMarked;
