@@ -17,6 +17,12 @@ public enum Check {
       "No leader can be elected, and no topic can change. Writes fail wherever a replica is down, and the state of nodes and partitions is unknown.",
       "More than half of the voters must run and reach each other, so start those that are down. If they are lost for good, see 'millrace quorum recover --help'.",
       "millrace node start FILE --daemon"),
+  METADATA_DIVERGED(
+      Severity.CRITICAL,
+      "brokers that know newer metadata than the controller",
+      "Broker {node} no longer follows the controller, whose metadata have gone back in time.",
+      "Stop all nodes, and recover the quorum with --adopt-topics. Do not delete any files.",
+      "millrace quorum recover FILE --adopt-topics"),
   VOTER_DOWN(
       Severity.PROBLEM,
       "voters that do not answer",
@@ -97,6 +103,12 @@ public enum Check {
       "Some records of {topic} cannot be read from broker {node}.",
       "Keep the other replicas running, so that they can be copied, and check the disk. The node's log names the files, and says what to do if there is no other replica.",
       "millrace topics describe {topic}"),
+  FILE_DAMAGED(
+      Severity.WARNING,
+      "damaged files that a node could not repair",
+      "Node {node} runs without their contents.",
+      "Check the disk. The node's log names each file and its remedy.",
+      ""),
   COMPACTION(
       Severity.WARNING,
       "logs that cannot be compacted",
@@ -189,6 +201,12 @@ public enum Check {
       "coordinators that are loading",
       "Some groups, transactions or queues have to wait.",
       "This is normal for a moment after a restart. If it lasts, the log of broker {node} says whether memory is short or a read fails.",
+      ""),
+  CLIENT_MISDIRECTED(
+      Severity.WARNING,
+      "producers that keep writing to a follower",
+      "Broker {node} refuses all their writes to {topic} in these partitions.",
+      "Restart the producer. If it uses librdkafka, upgrade that library too.",
       ""),
   TRANSACTION_HANGING(
       Severity.WARNING,
