@@ -1,5 +1,7 @@
 package io.millrace.concurrent;
 
+import io.millrace.api.Internal;
+
 /**
  * The source of time. The simulation has its own.
  *
@@ -28,6 +30,15 @@ public interface Clock {
    */
   default long latestMillis() {
     return wallMillis();
+  }
+
+  /**
+   * The time at which a deleted topic's grace period starts. Unlike {@link #latestMillis}, it goes
+   * by a single other broker that is ahead, because brokers also measure that period themselves.
+   */
+  @Internal
+  default long graceStartMillis() {
+    return latestMillis();
   }
 
   /** The machine's clock. */

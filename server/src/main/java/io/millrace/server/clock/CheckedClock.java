@@ -4,12 +4,15 @@ import io.millrace.concurrent.Clock;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The clock of a node, and the one rule for when it is believed. The trusted time is the last wall
  * time that was believed, continued by the monotonic clock. While the two differ, data expires by
- * the earlier one. See docs/design/log.md.
+ * the earlier one. In a cluster of several brokers, data never expires by more than the confirmed
+ * time: the last time that another broker's clock had reached too, continued in the same way. See
+ * docs/design/log.md.
  *
  * <p>Each time is held as its offset from the monotonic clock, which only changes when a clock is
  * set. Thread-safe; reading the time takes no lock.
@@ -32,14 +35,21 @@ public final class CheckedClock implements Clock {
 
   private static final long UNKNOWN = Long.MIN_VALUE;
 
-  /** What a node remembers for its next start. */
-  record Memory(long trustedMs, boolean jumped) {}
+  /**
+   * What a node remembers for its next start.
+   *
+   * @param confirmedMs null if neither another broker nor an operator has confirmed a time
+   */
+  record Memory(long trustedMs, boolean jumped, @Nullable Long confirmedMs) {}
 
   private record Reading(long offset, long takenAtCheck) {}
 
   private final Clock source;
   private volatile long earliestOffset = UNKNOWN;
+  private volatile long confirmedOffset = UNKNOWN;
   private volatile long latestOffset;
+  private volatile long graceOffset;
+  private volatile BooleanSupplier alone = () -> true;
   private volatile @Nullable String doubt;
 
   // Guarded by this.
@@ -56,7 +66,7 @@ public final class CheckedClock implements Clock {
 
   public CheckedClock(Clock source) {
     this.source = source;
-    wallOffset = trustedOffset = latestOffset = measureOffset();
+    wallOffset = trustedOffset = latestOffset = graceOffset = measureOffset();
     steadySince = checkedAt = monotonicMillis();
   }
 
@@ -72,7 +82,8 @@ public final class CheckedClock implements Clock {
 
   @Override
   public long earliestMillis() {
-    long offset = earliestOffset;
+    // A broker that joins counts at once, because retention can run before the next check.
+    long offset = alone.getAsBoolean() ? earliestOffset : Math.min(earliestOffset, confirmedOffset);
     if (offset == UNKNOWN) {
       return 0;
     }
@@ -83,7 +94,16 @@ public final class CheckedClock implements Clock {
 
   @Override
   public long latestMillis() {
-    long bound = monotonicMillis() + latestOffset;
+    return wallOrLater(latestOffset);
+  }
+
+  @Override
+  public long graceStartMillis() {
+    return wallOrLater(graceOffset);
+  }
+
+  private long wallOrLater(long offset) {
+    long bound = monotonicMillis() + offset;
     long wall = wallMillis();
     return bound - wall > TOLERANCE_MS ? bound : wall;
   }
@@ -101,19 +121,32 @@ public final class CheckedClock implements Clock {
     return jumped && recalled ? -1 : monotonicMillis() + (recalled ? wallOffset : trustedOffset);
   }
 
+  /**
+   * Says how to tell that there is no other broker to ask. Call it before {@link #recall}.
+   *
+   * @param alone called from any thread, for each reading of the earliest time
+   */
+  void needsConfirmationUnless(BooleanSupplier alone) {
+    this.alone = alone;
+  }
+
   /** Continues from the last run. Call it before the first check. */
   synchronized void recall(Memory memory) {
     trustedOffset = memory.trustedMs - monotonicMillis();
     recalled = true;
     jumped = memory.jumped || trustedOffset - wallOffset > TOLERANCE_MS;
-    earliestOffset = latestOffset = trustedOffset;
+    confirmedOffset = memory.confirmedMs == null ? UNKNOWN : memory.confirmedMs - monotonicMillis();
+    earliestOffset = latestOffset = graceOffset = trustedOffset;
   }
 
   /** Null while other brokers contradict the trusted time. */
   synchronized @Nullable Memory memory() {
-    return !recalled && support(trustedOffset) < 0
-        ? null
-        : new Memory(monotonicMillis() + trustedOffset, jumped);
+    if (!recalled && support(trustedOffset) < 0) {
+      return null;
+    }
+    long now = monotonicMillis();
+    return new Memory(
+        now + trustedOffset, jumped, confirmedOffset == UNKNOWN ? null : now + confirmedOffset);
   }
 
   /** Notes the {@link #attestedMillis} that a broker has just answered. */
@@ -126,6 +159,10 @@ public final class CheckedClock implements Clock {
     }
   }
 
+  synchronized boolean hasHeard(int broker) {
+    return peers.containsKey(broker);
+  }
+
   synchronized void retainPeers(Collection<Integer> brokers) {
     peers.keySet().retainAll(brokers);
   }
@@ -136,17 +173,26 @@ public final class CheckedClock implements Clock {
    */
   synchronized void accept() {
     peers.clear();
+    followWallClock(monotonicMillis());
+    confirmedOffset = wallOffset;
     check(0);
+  }
+
+  void check(long holdMs) {
+    check(holdMs, alone.getAsBoolean());
   }
 
   /**
    * Judges the wall clock.
    *
-   * @param holdMs after this time without another jump, it is believed
+   * @param holdMs after this time without another jump, it is trusted. That confirms nothing.
    */
-  synchronized void check(long holdMs) {
+  synchronized void check(long holdMs, boolean isAlone) {
     long now = monotonicMillis();
     followWallClock(now);
+    if (isAlone && peers.isEmpty()) {
+      dropConfirmation(now);
+    }
     checks++;
     peers.values().removeIf(reading -> checks - reading.takenAtCheck > READING_LIFE_CHECKS);
     long gap = wallOffset - trustedOffset;
@@ -157,7 +203,21 @@ public final class CheckedClock implements Clock {
       jumped = false;
       recalled = false;
     }
-    publish(support);
+    publish(support, isAlone);
+  }
+
+  /** Removing the brokers that contradict a clock does not make it right, so a hold follows. */
+  private void dropConfirmation(long now) {
+    if (isFarAheadOfConfirmed(trustedOffset)) {
+      earliestOffset = trustedOffset = confirmedOffset;
+      steadySince = now;
+      jumped = true;
+    }
+    confirmedOffset = UNKNOWN;
+  }
+
+  private boolean isFarAheadOfConfirmed(long offset) {
+    return confirmedOffset != UNKNOWN && offset - confirmedOffset > USUAL_DOWNTIME_MS;
   }
 
   private void followWallClock(long now) {
@@ -182,10 +242,13 @@ public final class CheckedClock implements Clock {
     return Math.abs(reading.offset - offset) <= TOLERANCE_MS;
   }
 
-  private void publish(int support) {
+  private void publish(int support, boolean isAlone) {
     if (support >= 0) {
-      earliestOffset = latestOffset = trustedOffset;
-      doubt = trustedOffset == wallOffset ? null : describeGap();
+      earliestOffset = latestOffset = graceOffset = trustedOffset;
+      if (!peers.isEmpty()) {
+        confirmedOffset = Math.min(trustedOffset, wallOffset);
+      }
+      doubt = describeUncontradicted(isAlone);
       return;
     }
     long[] others =
@@ -196,13 +259,29 @@ public final class CheckedClock implements Clock {
             .toArray();
     long median = others[(others.length - 1) / 2];
     earliestOffset = Math.min(trustedOffset, median);
+    confirmedOffset = Math.min(earliestOffset, wallOffset);
+    graceOffset = Math.max(trustedOffset, median);
     // A single broker that is years ahead must not decide the timestamps of this one.
-    latestOffset = others.length > 1 ? Math.max(trustedOffset, median) : trustedOffset;
+    latestOffset = others.length > 1 ? graceOffset : trustedOffset;
     doubt =
         "its clock is "
             + length(wallOffset - median)
             + (wallOffset > median ? " ahead of" : " behind")
             + " the other brokers";
+  }
+
+  private @Nullable String describeUncontradicted(boolean isAlone) {
+    if (!isAlone && confirmedOffset == UNKNOWN) {
+      return "no other broker has confirmed its clock, so nothing expires by time until one does";
+    }
+    if (trustedOffset != wallOffset) {
+      return describeGap();
+    }
+    return isFarAheadOfConfirmed(wallOffset)
+        ? "its clock is "
+            + length(wallOffset - confirmedOffset)
+            + " ahead of the time that other brokers have confirmed"
+        : null;
   }
 
   private String describeGap() {

@@ -11,16 +11,25 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The last trusted time, in each data directory. A start compares the clock with it. Blocking. */
+/**
+ * The last trusted time, in each data directory. A start compares the clock with it. Blocking.
+ *
+ * <p>The lines are the trusted time, the confirmed time and a checksum. Release 1.1.0 writes only
+ * the first, and reads only the 100 bytes to which that line is padded here.
+ */
 record ClockFile(List<Path> directories) {
   static final String NAME = "last-trusted-time";
 
   private static final Logger LOG = LoggerFactory.getLogger(ClockFile.class);
   private static final String JUMPED = " jumped";
-  private static final int MAX_BYTES = 100;
+  private static final String CONFIRMED = "confirmed ";
+  private static final String NEVER = "never";
+  private static final int FIRST_LINE_BYTES = 100;
+  private static final int MAX_BYTES = 200;
 
   /** The latest time in any directory. Files that cannot be read are ignored. */
   Optional<CheckedClock.Memory> read() {
@@ -34,17 +43,45 @@ record ClockFile(List<Path> directories) {
       return Optional.empty();
     }
     try (InputStream in = Files.newInputStream(file)) {
-      String text = new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8).strip();
-      long time = Instant.parse(text.replace(JUMPED, "")).toEpochMilli();
-      return Optional.of(new CheckedClock.Memory(time, text.endsWith(JUMPED)));
+      return Optional.of(parse(new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8)));
     } catch (IOException | DateTimeException | ArithmeticException e) {
       LOG.warn("ignoring a damaged or unreadable file, which will be replaced path={}", file);
       return Optional.empty();
     }
   }
 
+  private static CheckedClock.Memory parse(String text) throws IOException {
+    String[] lines = text.strip().split("\n", -1);
+    String first = lines[0].strip();
+    String confirmed = lines.length == 1 ? NEVER : lines[1].replace(CONFIRMED, "");
+    var memory =
+        new CheckedClock.Memory(
+            Instant.parse(first.replace(JUMPED, "")).toEpochMilli(),
+            first.endsWith(JUMPED),
+            confirmed.equals(NEVER) ? null : Instant.parse(confirmed).toEpochMilli());
+    if (lines.length > 1 && !text.equals(format(memory))) {
+      throw new IOException("the checksum is wrong");
+    }
+    return memory;
+  }
+
+  private static String format(CheckedClock.Memory memory) {
+    String first = Instant.ofEpochMilli(memory.trustedMs()) + (memory.jumped() ? JUMPED : "");
+    Long confirmedMs = memory.confirmedMs();
+    String text =
+        first
+            + " ".repeat(FIRST_LINE_BYTES - 1 - first.length())
+            + "\n"
+            + CONFIRMED
+            + (confirmedMs == null ? NEVER : Instant.ofEpochMilli(confirmedMs).toString())
+            + "\n";
+    CRC32C checksum = new CRC32C();
+    checksum.update(text.getBytes(StandardCharsets.UTF_8));
+    return text + "crc32c " + Long.toHexString(checksum.getValue()) + "\n";
+  }
+
   void write(CheckedClock.Memory memory) {
-    String text = Instant.ofEpochMilli(memory.trustedMs()) + (memory.jumped() ? JUMPED : "") + "\n";
+    String text = format(memory);
     for (Path directory : directories) {
       try {
         DurableFiles.replace(directory.resolve(NAME), text.getBytes(StandardCharsets.UTF_8));

@@ -3,6 +3,8 @@ package io.millrace.server.clock;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.metadata.image.BrokerImage;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.protocol.network.ConnectionException;
 import io.millrace.server.peer.BrokerDialer;
 import io.millrace.server.peer.PeerClocks;
 import java.nio.file.Path;
@@ -12,6 +14,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +29,7 @@ public final class ClockWatch {
   private static final long STORE_NANOS = TimeUnit.MINUTES.toNanos(5);
   private static final int TICKS_PER_ROUND = 10;
 
-  /** How long the first check waits for any other broker. */
+  /** How long checks wait for the first answer of any other broker. */
   private static final int PATIENCE_TICKS = 30;
 
   private static final int MAX_PEERS = 6;
@@ -38,9 +41,15 @@ public final class ClockWatch {
   private final LongSupplier holdMs;
   private final EventLoop loop;
   private final Set<Integer> asking = new HashSet<>();
+
+  /** The brokers that ran 1.0.0 when they last answered. Any thread reads it. */
+  private final Set<Integer> outdated = ConcurrentHashMap.newKeySet();
+
   private long ticks;
+  private long ticksWithOthers;
   private boolean answered;
   private @Nullable Long storedNanos;
+  private boolean storedConfirmed;
   private @Nullable String reported;
   private volatile boolean stopped;
 
@@ -63,7 +72,18 @@ public final class ClockWatch {
 
   /** Reads the time of the last run. On the start thread. */
   public void recall() {
+    clock.needsConfirmationUnless(this::isAlone);
     file.read().ifPresent(clock::recall);
+  }
+
+  /**
+   * Whether there is no broker to wait for. Brokers of 1.0.0 cannot tell the time and delete by
+   * their own clocks, so waiting would only stall the upgrade. Any thread.
+   */
+  private boolean isAlone() {
+    ClusterImage cluster = brokers.image().get().cluster();
+    return (cluster.brokers().size() == 1 && cluster.broker(brokers.nodeId()) != null)
+        || !outdated.isEmpty();
   }
 
   /** Call it when the broker is registered, and so knows the others. Any thread. */
@@ -83,11 +103,19 @@ public final class ClockWatch {
     loop.schedule(this::tick, TICK_NANOS);
     List<Integer> others = others();
     clock.retainPeers(others);
-    if (answered || others.isEmpty() || ticks >= PATIENCE_TICKS) {
-      check();
+    outdated.retainAll(others);
+    if (others.isEmpty()) {
+      answered = false;
+      ticksWithOthers = 0;
+      check(true);
+    } else if (answered || ticksWithOthers++ >= PATIENCE_TICKS) {
+      check(!outdated.isEmpty());
     }
-    if ((!answered && ticks < PATIENCE_TICKS) || reported != null || ticks % TICKS_PER_ROUND == 0) {
-      others.forEach(this::ask);
+    for (int broker : others) {
+      boolean isNew = !clock.hasHeard(broker) && !outdated.contains(broker);
+      if (isNew || reported != null || ticks % TICKS_PER_ROUND == 0) {
+        ask(broker);
+      }
     }
     ticks++;
   }
@@ -119,32 +147,46 @@ public final class ClockWatch {
               asking.remove(broker);
               if (failure == null) {
                 answered = true;
+                outdated.remove(broker);
                 clock.heard(broker, attestedMs, askedNanos);
+              } else if (failure.getCause() instanceof ConnectionException refusal
+                  && refusal.kind() == ConnectionException.Kind.UNSUPPORTED_VERSION) {
+                answered = true;
+                outdated.add(broker);
               }
             },
             loop);
   }
 
-  private void check() {
-    clock.check(holdMs.getAsLong());
+  private void check(boolean isAlone) {
+    clock.check(holdMs.getAsLong(), isAlone);
     String doubt = clock.doubt();
     boolean changed = (doubt == null) != (reported == null);
     reported = doubt;
     if (changed && doubt != null) {
+      long earliestMs = clock.earliestMillis();
       LOG.warn(
           "this broker holds expiry, because {}. Correct the clock, or if it is right, run"
               + " 'millrace cluster clocks --accept'. clock={} expiresBy={}",
           doubt,
           Instant.ofEpochMilli(clock.wallMillis()),
-          Instant.ofEpochMilli(clock.earliestMillis()));
+          earliestMs == 0 ? "none" : Instant.ofEpochMilli(earliestMs));
     } else if (changed) {
       LOG.info(
           "this broker trusts its clock again, clock={}", Instant.ofEpochMilli(clock.wallMillis()));
     }
     long now = clock.monotonicNanos();
     CheckedClock.Memory memory = clock.memory();
-    if (memory != null && (changed || storedNanos == null || now - storedNanos > STORE_NANOS)) {
+    if (memory == null) {
+      return;
+    }
+    boolean confirmed = memory.confirmedMs() != null;
+    if (changed
+        || confirmed != storedConfirmed
+        || storedNanos == null
+        || now - storedNanos > STORE_NANOS) {
       storedNanos = now;
+      storedConfirmed = confirmed;
       file.write(memory);
     }
   }

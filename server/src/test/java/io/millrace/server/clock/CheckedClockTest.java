@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.concurrent.ManualClock;
 import io.millrace.concurrent.ShiftedClock;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -20,7 +23,14 @@ class CheckedClockTest {
 
   private final ManualClock truth = new ManualClock(1_800_000_000_000L);
   private final ShiftedClock machine = new ShiftedClock(truth);
-  private CheckedClock clock = new CheckedClock(machine);
+  private boolean alone = true;
+  private CheckedClock clock = newClock();
+
+  private CheckedClock newClock() {
+    CheckedClock started = new CheckedClock(machine);
+    started.needsConfirmationUnless(() -> alone);
+    return started;
+  }
 
   private void pass(long millis) {
     truth.advanceMillis(millis);
@@ -32,13 +42,14 @@ class CheckedClockTest {
   }
 
   private void hear(int broker, int errorDays) {
+    alone = false;
     clock.heard(broker, truth.wallMillis() + errorDays * DAY, clock.monotonicNanos());
   }
 
   private void restart(long downtimeMs) {
     CheckedClock.Memory memory = Objects.requireNonNull(clock.memory());
     truth.advanceMillis(downtimeMs);
-    clock = new CheckedClock(machine);
+    clock = newClock();
     clock.recall(memory);
   }
 
@@ -114,7 +125,7 @@ class CheckedClockTest {
   @ValueSource(ints = {-30, 30})
   void newBrokerWithAWrongClock_holdsAsLongAsOthersDisagree(int days) {
     setErrorDays(days);
-    clock = new CheckedClock(machine);
+    clock = newClock();
     assertThat(clock.earliestMillis()).isZero();
     for (int day = 0; day < 3; day++) {
       hear(2, 0);
@@ -128,7 +139,7 @@ class CheckedClockTest {
   }
 
   @Test
-  void otherBrokers_stillCountAfterAPause_butNotAfterADayOfSilence() {
+  void otherBrokers_stillCountAfterAPause_andTheirTimeRunsOnAfterADayOfSilence() {
     hear(2, 0);
     setErrorDays(30);
     assertHolds("the other brokers");
@@ -137,7 +148,82 @@ class CheckedClockTest {
     for (long passed = 0; passed < DAY; passed += 1_000) {
       pass(1_000);
     }
+    assertHolds("30 days ahead of the time that other brokers have confirmed");
+    assertThat(clock.earliestMillis()).isEqualTo(truth.wallMillis());
+  }
+
+  private void startAloneAMonthAhead() {
+    setErrorDays(30);
+    clock = newClock();
     assertTrusts();
+  }
+
+  @Test
+  void firstBroker_stopsExpiryWhenAnotherRegisters_beforeAnyCheckOrAnswer() {
+    startAloneAMonthAhead();
+    alone = false;
+    assertThat(clock.earliestMillis()).isZero();
+    hear(2, 0);
+    assertHolds("30 days ahead of the other brokers");
+    assertThat(clock.earliestMillis()).isEqualTo(truth.wallMillis());
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 86_400_000})
+  void unconfirmedStoredTime_expiresNothing_untilTheClockIsAccepted(long holdMs) {
+    startAloneAMonthAhead();
+    alone = false;
+    for (int start = 0; start < 3; start++) {
+      restart(1_000);
+      assertThat(clock.earliestMillis()).isZero();
+      clock.heard(2, -1, clock.monotonicNanos());
+      truth.advanceMillis(2 * DAY);
+      clock.check(holdMs);
+      assertThat(clock.earliestMillis()).isZero();
+      assertThat(clock.doubt()).contains("no other broker has confirmed");
+    }
+    clock.accept();
+    assertTrusts();
+    restart(1_000);
+    assertTrusts();
+  }
+
+  @Test
+  void confirmedStoredTime_runsOnWithoutOtherBrokers_whateverTheClockSays() {
+    hear(2, 0);
+    assertTrusts();
+    restart(1_000);
+    assertTrusts();
+    setErrorDays(30);
+    restart(0);
+    for (int day = 0; day < 3; day++) {
+      truth.advanceMillis(DAY);
+      clock.check(0);
+      assertThat(clock.earliestMillis()).isEqualTo(truth.wallMillis() - 1_000);
+      assertHolds("30 days ahead");
+      restart(0);
+    }
+  }
+
+  @Test
+  void removingTheBrokersThatContradictAClock_beginsAHold() {
+    startAloneAMonthAhead();
+    hear(2, 0);
+    pass(2 * DAY);
+    alone = true;
+    clock.retainPeers(List.of());
+    assertHolds("by 30 days");
+    pass(DAY);
+    assertTrusts();
+  }
+
+  @Test
+  void gracePeriod_startsByTheLaterOfTwoClocksThatDisagree() {
+    setErrorDays(-30);
+    clock = newClock();
+    hear(2, 0);
+    pass(0);
+    assertThat(clock.graceStartMillis()).isEqualTo(truth.wallMillis());
   }
 
   @Test
@@ -154,9 +240,42 @@ class CheckedClockTest {
   void damagedFile_isIgnored(String content, @TempDir Path first, @TempDir Path second)
       throws IOException {
     ClockFile file = new ClockFile(List.of(first, second));
-    var memory = new CheckedClock.Memory(truth.wallMillis(), true);
+    var memory = new CheckedClock.Memory(truth.wallMillis(), true, null);
     file.write(memory);
     Files.writeString(first.resolve(ClockFile.NAME), content);
     assertThat(file.read()).contains(memory);
+  }
+
+  @Test
+  void flippedOrShortFile_neverGivesAnotherTime(@TempDir Path directory) throws IOException {
+    ClockFile file = new ClockFile(List.of(directory));
+    var memory = new CheckedClock.Memory(truth.wallMillis(), false, truth.wallMillis() - 1);
+    file.write(memory);
+    assertThat(file.read()).contains(memory);
+    Path path = directory.resolve(ClockFile.NAME);
+    byte[] intact = Files.readAllBytes(path);
+    var unconfirmed = new CheckedClock.Memory(memory.trustedMs(), false, null);
+    for (int at = 0; at < intact.length; at++) {
+      Files.write(path, Arrays.copyOf(intact, at));
+      assertThat(file.read().orElse(unconfirmed)).as("cut at %d", at).isEqualTo(unconfirmed);
+      byte[] flipped = intact.clone();
+      flipped[at] ^= 1;
+      Files.write(path, flipped);
+      assertThat(file.read()).as("flipped at %d", at).isEmpty();
+    }
+  }
+
+  @Test
+  void fileOfTheFormerRelease_confirmsNothing_andThatReleaseReadsOurs(@TempDir Path directory)
+      throws IOException {
+    ClockFile file = new ClockFile(List.of(directory));
+    Path path = directory.resolve(ClockFile.NAME);
+    String former = Instant.ofEpochMilli(truth.wallMillis()) + " jumped";
+    Files.writeString(path, former + "\n");
+    assertThat(file.read()).contains(new CheckedClock.Memory(truth.wallMillis(), true, null));
+
+    file.write(new CheckedClock.Memory(truth.wallMillis(), true, truth.wallMillis()));
+    assertThat(new String(Files.readAllBytes(path), 0, 100, StandardCharsets.UTF_8).strip())
+        .isEqualTo(former);
   }
 }

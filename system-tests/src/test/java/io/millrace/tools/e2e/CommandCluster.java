@@ -8,6 +8,7 @@ import io.millrace.client.OffsetReset;
 import io.millrace.client.TopicPartition;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ShiftedClock;
+import io.millrace.protocol.network.FreePorts;
 import io.millrace.server.Node;
 import io.millrace.server.NodeEnvironment;
 import io.millrace.server.NodeProgress;
@@ -43,8 +44,16 @@ final class CommandCluster implements AutoCloseable {
   private final Map<Integer, Node> running = new TreeMap<>();
 
   CommandCluster(Path directory, int nodes, Map<String, String> settings) {
+    this(directory, nodes, nodes, settings);
+  }
+
+  /** The first nodes are the voters. */
+  CommandCluster(Path directory, int nodes, int voters, Map<String, String> settings) {
     this.directory = directory;
-    plan = EmbeddedCluster.plan(directory, nodes);
+    List<Integer> ports = FreePorts.find(nodes + voters);
+    plan =
+        EmbeddedCluster.plan(
+            directory, ports.subList(0, nodes), ports.subList(nodes, ports.size()));
     for (Properties node : plan) {
       node.setProperty("offsets.topic.num.partitions", "1");
       node.setProperty("transaction.state.log.num.partitions", "1");

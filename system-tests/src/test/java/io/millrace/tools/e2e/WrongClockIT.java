@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,6 +74,36 @@ class WrongClockIT {
       await("the records expire", () -> cluster.consume("orders").isEmpty());
       await("the offsets expire", () -> !cluster.ok("groups list --json").contains("billing"));
       await("the topic is purged", () -> cluster.ok("topics list --deleted --names").isEmpty());
+    }
+  }
+
+  /** Broker 1 always registers first here, and has believed its clock when the others join. */
+  @Test
+  @Tag("thorough")
+  void firstBrokerWithAWrongClock_deletesNothingOnceOthersJoin_alsoAfterARestart()
+      throws IOException {
+    try (var cluster = new CommandCluster(directory, 3, 1, Map.of("clock.jump.hold.ms", "0"))) {
+      cluster.clock(1).setError(MONTH);
+      cluster.start(1);
+      await(
+          "the time is stored", () -> Files.exists(directory.resolve("node-1/last-trusted-time")));
+      cluster.ok("topics create orders --replica-assignment 1");
+      cluster.start(2, 3);
+      // Broker 1 has learnt of the others when it has this topic.
+      cluster.ok("topics create joined --replica-assignment 1:2:3");
+      cluster.produce("orders", "a");
+      awaitRetention(cluster);
+      assertThat(cluster.consume("orders")).containsExactly("a");
+
+      cluster.kill(2, 3, 1);
+      cluster.start(1);
+      await(
+          "broker 1 has no time to expire by",
+          () -> cluster.run("cluster clocks --json").out().contains("\"expiryTime\":null"));
+      cluster.start(2);
+      cluster.produce("brief", "y");
+      await("retention has run", () -> cluster.consume("brief").isEmpty());
+      assertThat(cluster.consume("orders")).containsExactly("a");
     }
   }
 

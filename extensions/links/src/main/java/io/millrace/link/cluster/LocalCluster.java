@@ -130,7 +130,7 @@ public final class LocalCluster implements AutoCloseable {
         new BrokerSettings(context.nodeId(), metadata::image, context.config().settings())
             .get(DynamicBrokerConfigs.DELETE_GRACE);
     return new GracePeriod(
-        clock().latestMillis(),
+        clock().graceStartMillis(),
         set < 0 ? settings.logConfig("").fileDeleteDelayMs() : set,
         set < 0);
   }
