@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.protocol.record.MemoryRecords;
 import io.millrace.protocol.record.ReadMemory;
@@ -197,6 +198,22 @@ public interface PartitionLog {
    * back when it leads.
    */
   void setAllReplicasInSync(boolean allInSync);
+
+  /**
+   * One past the last tombstone or transaction marker that compaction may have removed, here or in
+   * the log that this one was copied from; 0 if there is none. Any thread.
+   */
+  @Internal
+  default long removedTombstonesEnd() {
+    return 0;
+  }
+
+  /**
+   * Takes over {@link #removedTombstonesEnd} from the log that this one copies. Call it right after
+   * {@link #appendAsFollower}, so that it becomes durable with those records.
+   */
+  @Internal
+  default void followRemovedTombstones(long end) {}
 
   /**
    * Keeps the log from being compacted, so that it can be copied: otherwise a tombstone could be

@@ -1,5 +1,6 @@
 package io.millrace.replication;
 
+import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.AppendResult;
@@ -44,6 +45,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   private final PartitionTier tier;
   private final PartitionWaiters waiters;
   private final EventLoop loop;
+  private final Clock clock;
   private final int leaderId;
   private final int leaderEpoch;
   private final int nodeId;
@@ -54,6 +56,12 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
 
   /** Whether this replica can be elected although it is not in sync (KIP-966). */
   private boolean eligible;
+
+  /** Whether the metadata show that this replica is being filled, and has nothing worth keeping. */
+  private boolean beingFilled;
+
+  /** Whether the log was empty in this role, so that all its records are from this leader. */
+  private boolean copiesFromStart;
 
   /** The log end including pending writes; the log publishes its own end a little later. */
   private long appendedEnd;
@@ -87,12 +95,14 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
       PartitionImage state,
       int nodeId,
       long logEnd,
+      Clock clock,
       CopyProgress progress,
       BiConsumer<FollowerPartition, Purpose> onPurpose) {
     this.log = log;
     this.tier = tier;
     this.waiters = waiters;
     this.loop = log.appendLoop();
+    this.clock = clock;
     this.leaderId = state.leader();
     this.leaderEpoch = state.leaderEpoch();
     this.nodeId = nodeId;
@@ -103,6 +113,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     this.appendedEnd = logEnd;
     this.snapshot = snapshotOf(state);
     this.eligible = state.eligible().contains(nodeId);
+    this.beingFilled = isBeingFilled(state, nodeId);
   }
 
   private FollowerPartition(FollowerPartition before, Purpose purpose) {
@@ -110,6 +121,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     this.tier = before.tier;
     this.waiters = before.waiters;
     this.loop = before.loop;
+    this.clock = before.clock;
     this.leaderId = before.leaderId;
     this.leaderEpoch = before.leaderEpoch;
     this.nodeId = before.nodeId;
@@ -121,6 +133,14 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     this.leadersLogStart = before.leadersLogStart;
     this.snapshot = before.snapshot;
     this.eligible = before.eligible;
+    this.beingFilled = before.beingFilled;
+    this.copiesFromStart = before.copiesFromStart;
+  }
+
+  private static boolean isBeingFilled(PartitionImage state, int nodeId) {
+    return (state.isBeingAdded(nodeId) || state.wiped().contains(nodeId))
+        && !state.isr().contains(nodeId)
+        && !state.eligible().contains(nodeId);
   }
 
   /** The same role for another fetcher. */
@@ -147,6 +167,7 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
   void onState(PartitionImage state) {
     snapshot = snapshotOf(state);
     eligible = state.eligible().contains(nodeId);
+    beingFilled = isBeingFilled(state, nodeId);
     progress.setSlowest(purposeIfBehind(state, nodeId));
     if (isInSync() && purpose != Purpose.FOLLOW) {
       onPurpose.accept(this, Purpose.FOLLOW);
@@ -243,6 +264,11 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
         return;
       }
       restart = null;
+      copiesFromStart |= appendedEnd <= Math.max(log.logStartOffset(), data.logStartOffset());
+      if (!beingFilled && missesTombstones(data)) {
+        giveUp(data);
+        return;
+      }
       if (data.outOfRange()) {
         restartAt(data.logStartOffset());
       } else if (data.diverging() != null) {
@@ -275,6 +301,39 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     }
   }
 
+  /** Whether the leader may have removed tombstones or markers for records that this log has. */
+  private boolean missesTombstones(FetchedData data) {
+    if (data.position().fetchOffset() != appendedEnd || data.logStartOffset() >= appendedEnd) {
+      return false;
+    }
+    if (data.removedTombstonesEnd() >= 0) { // the leader has decided, see TombstoneGuard
+      return data.outOfRange() && data.removedTombstonesEnd() > appendedEnd;
+    }
+    return !copiesFromStart
+        && removedTombstonesEnd(data) > appendedEnd
+        && CompactedGaps.canHideTombstone(log, appendedEnd, clock.latestMillis());
+  }
+
+  private long removedTombstonesEnd(FetchedData data) {
+    return data.removedTombstonesEnd() < 0 && log.config().compaction().enabled()
+        ? CompactedGaps.end(data)
+        : data.removedTombstonesEnd();
+  }
+
+  /** Has the log rebuilt like a damaged one, which keeps its segments until it is in sync. */
+  private void giveUp(FetchedData data) {
+    String reason =
+        "this log ends at offset "
+            + appendedEnd
+            + ", but leader "
+            + leaderId
+            + " may have removed tombstones or transaction markers up to offset "
+            + removedTombstonesEnd(data)
+            + ". Was it restored from a backup?";
+    refuse(reason);
+    log.markOutdated(reason);
+  }
+
   private boolean append(FetchedData data) {
     if (data.position().fetchOffset() != appendedEnd) {
       refuse("asked at " + data.position().fetchOffset() + " but the log ends at " + appendedEnd);
@@ -289,6 +348,10 @@ final class FollowerPartition implements PartitionRole, FetchTarget {
     }
     if (data.records().sizeInBytes() > 0 && !append(data.records())) {
       return false;
+    }
+    long removedEnd = removedTombstonesEnd(data);
+    if (removedEnd > data.position().fetchOffset() && data.records().sizeInBytes() > 0) {
+      log.followRemovedTombstones(removedEnd);
     }
     log.followAppendTimes(data.appendTimes());
     log.followProducerHorizon(data.producerHorizon());

@@ -150,6 +150,16 @@ final class InSyncControl {
     }
   }
 
+  /**
+   * Gives up an eligible replica that lacks committed records. A follower that runs 1.1.0 keeps its
+   * log while it is eligible. A proposal can only give up all eligible replicas at once.
+   */
+  void releaseOutdated(int replicaId) {
+    if (isr.isOnlyEligible(replicaId) && !isr.isProposed() && !leader.isClosed()) {
+      propose(isr.accepted(), "eligible replica " + replicaId + " lacks committed records");
+    }
+  }
+
   private void checkLag() {
     if (leader.isClosed()) {
       return;

@@ -238,6 +238,17 @@ final class LeaderPartition implements PartitionRole {
     return truncations.allows(follower, committedEnd, rivals);
   }
 
+  /** A follower's log ends before a removed tombstone. Any thread. */
+  void onOutdatedFollower(ReplicaProgress follower, long brokerEpoch) {
+    boolean unused = // the next fetch reports it again
+        loop.tryExecute(
+            () -> {
+              if (brokerEpoch > follower.brokerEpoch()) { // else the fetch may be a delayed one
+                inSync.releaseOutdated(follower.replicaId());
+              }
+            });
+  }
+
   // ---- produce
 
   void append(

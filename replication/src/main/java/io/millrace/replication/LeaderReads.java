@@ -55,8 +55,16 @@ final class LeaderReads {
       return result;
     }
     result.records().release();
-    return new ReadResult(
+    return startAgain(
+        role,
         skips ? ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE : ErrorCode.OFFSET_OUT_OF_RANGE,
+        localStart);
+  }
+
+  /** The answer for a follower whose log cannot be continued. */
+  ReadResult startAgain(PartitionRole role, ErrorCode error, long localStart) {
+    return new ReadResult(
+        error,
         MemoryRecords.EMPTY,
         -1,
         -1,

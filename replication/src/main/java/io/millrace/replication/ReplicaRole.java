@@ -273,6 +273,7 @@ final class ReplicaRole {
                   state,
                   context.nodeId(),
                   logEnd,
+                  context.clock(),
                   new CopyProgress(
                       Math.min(
                           context.config().replicaFetchMaxBytes(), MovePace.MAX_BYTES_PER_FETCH),

@@ -1,5 +1,6 @@
 package io.millrace.replication;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.PartitionLog;
@@ -37,6 +38,7 @@ public final class ReplicatedPartition {
   private final PartitionWaiters waiters;
   private final PartitionTier tier;
   private final LeaderReads reads;
+  private final TombstoneGuard tombstones = new TombstoneGuard();
   private final ReplicaRole role;
   private final QueuedStates states = new QueuedStates();
 
@@ -79,6 +81,7 @@ public final class ReplicatedPartition {
   /** Takes over from a stopped replica with the same records. Call before the first state. */
   void continueFrom(ReplicatedPartition stopped) {
     role.continueFrom(stopped.role);
+    tombstones.continueFrom(stopped.tombstones);
   }
 
   public TopicPartitionId id() {
@@ -117,6 +120,13 @@ public final class ReplicatedPartition {
 
   public PartitionTier tier() {
     return tier;
+  }
+
+  /** What followers are told of {@link PartitionLog#removedTombstonesEnd}; -1 for nothing. */
+  @Internal
+  public long removedTombstonesEnd() {
+    long end = log.removedTombstonesEnd();
+    return end > 0 || log.config().compaction().enabled() ? end : -1;
   }
 
   int lastLedEpoch() {
@@ -384,6 +394,16 @@ public final class ReplicatedPartition {
         && !leader.allowsTruncation(replica, Math.min(highWatermark, request.fetchOffset()))) {
       return ReadResult.failed(
           ErrorCode.NOT_LEADER_OR_FOLLOWER, held.leaderId(), held.leaderEpoch());
+    }
+    if (replica != null
+        && !tombstones.admits(log, request, held.leaderEpoch())
+        && result.error() == ErrorCode.NONE
+        && result.diverging() == null) {
+      tombstones.warn(log, request, held.leaderEpoch());
+      leader.onOutdatedFollower(replica, request.replicaEpoch());
+      result.records().release();
+      // A follower that runs 1.1.0 starts again after this error too.
+      return reads.startAgain(held, ErrorCode.OFFSET_OUT_OF_RANGE, log.logStartOffset());
     }
     if (replica != null && replica.noteLogStart(request.logStartOffset())) {
       leader.onFollowerLogStart();

@@ -513,6 +513,7 @@ class FollowerPartitionTest {
             new PartitionImage(0, List.of(1, 2), List.of(1, 2), 2, 3, 0),
             1,
             0,
+            node.clock,
             new CopyProgress(1 << 20, () -> false),
             (role, purpose) -> {});
 

@@ -53,6 +53,7 @@ final class BatchFilter {
   private final BitSet kept = new BitSet();
   private @Nullable RecordBatch emptied; // the last batch, if it lost all its records
   private long nextHorizonMs = Long.MAX_VALUE;
+  private long removedTombstonesEnd;
   private long recordsRead;
   private long recordsKept;
   private long withoutKey;
@@ -85,6 +86,11 @@ final class BatchFilter {
   /** When the next tombstone or marker that was kept may be removed. */
   long nextHorizonMs() {
     return nextHorizonMs;
+  }
+
+  /** One past the last tombstone or marker that was removed because it had expired, or 0. */
+  long removedTombstonesEnd() {
+    return removedTombstonesEnd;
   }
 
   long recordsRead() {
@@ -167,6 +173,7 @@ final class BatchFilter {
         !needed && (!batch.hasDeleteHorizon() || batch.baseOffset() >= bounds.firstDirty());
     if (!needed && !setHorizon && batch.deleteHorizonMs() <= bounds.expiredMs()) {
       changed = true;
+      removedTombstonesEnd = batch.lastOffset() + 1;
       emptied(batch, BatchThinner.empty(batch));
       return;
     }
@@ -196,9 +203,13 @@ final class BatchFilter {
     while (cursor.next()) {
       if (!cursor.hasKey()) {
         withoutKey++;
-      } else if (latest.get(cursor) <= cursor.offset() && (cursor.hasValue() || !expired)) {
-        kept.set(cursor.index());
-        tombstones |= !cursor.hasValue();
+      } else if (latest.get(cursor) <= cursor.offset()) {
+        if (cursor.hasValue() || !expired) {
+          kept.set(cursor.index());
+          tombstones |= !cursor.hasValue();
+        } else {
+          removedTombstonesEnd = cursor.offset() + 1;
+        }
       }
     }
     return tombstones;

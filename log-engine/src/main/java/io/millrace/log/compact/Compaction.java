@@ -1,5 +1,6 @@
 package io.millrace.log.compact;
 
+import io.millrace.api.Internal;
 import io.millrace.log.AbortedRecords;
 import io.millrace.log.AbortedTransaction;
 import io.millrace.log.compact.CompactionRules.Piece;
@@ -104,6 +105,7 @@ public final class Compaction {
   private @Nullable CleanedSegment output;
   private @Nullable Rewritten rewritten;
   private long nextHorizonMs = Long.MAX_VALUE;
+  private long removedTombstonesEnd;
   private long bytesRead;
   private long bytesWritten;
   private long recordsRead;
@@ -143,6 +145,12 @@ public final class Compaction {
   /** When the next tombstone may be removed; known at the end. */
   public long nextHorizonMs() {
     return nextHorizonMs;
+  }
+
+  /** One past the last expired tombstone or marker in the groups that are finished, or 0. */
+  @Internal
+  public long removedTombstonesEnd() {
+    return removedTombstonesEnd;
   }
 
   public long bytesRead() {
@@ -399,6 +407,7 @@ public final class Compaction {
     batchFilter.endOfSegment();
     withRecords = batchFilter.withRecords();
     nextHorizonMs = Math.min(nextHorizonMs, batchFilter.nextHorizonMs());
+    removedTombstonesEnd = Math.max(removedTombstonesEnd, batchFilter.removedTombstonesEnd());
     recordsRead += batchFilter.recordsRead();
     recordsKept += batchFilter.recordsKept();
     withoutKey += batchFilter.withoutKey();

@@ -232,7 +232,10 @@ final class CleanerWorker {
       return;
     }
     if (compaction.phase() == Compaction.Phase.DONE) {
-      finish(run);
+      onDisk(
+          run,
+          () -> run.input.log().storeRemovedTombstones(compaction),
+          () -> toCleaner(() -> finish(run)));
     } else {
       rest(run);
     }
@@ -288,7 +291,10 @@ final class CleanerWorker {
     }
     onDisk(
         run,
-        () -> swap.writeIntention(run.input.log().storage(), run.input.log().directory()),
+        () -> {
+          run.input.log().storeRemovedTombstones(run.compaction);
+          swap.writeIntention(run.input.log().storage(), run.input.log().directory());
+        },
         () -> install(run, swap));
   }
 

@@ -31,6 +31,7 @@ public final class FlushUnit {
   private final List<IndexToStore> indexes = new ArrayList<>(0);
   private final List<Snapshot> snapshots = new ArrayList<>(0);
   private byte @Nullable [] epochs;
+  private @Nullable RemovedTombstones removedTombstones;
   private @Nullable LongPredicate isSuperseded;
   private boolean namesChanged;
   private boolean directoryNew;
@@ -87,6 +88,11 @@ public final class FlushUnit {
   void epochs(byte[] bytes) {
     epochs = bytes;
     namesChanged |= !directoryNew;
+  }
+
+  void removedTombstones(RemovedTombstones changed) {
+    removedTombstones = changed;
+    namesChanged = true;
   }
 
   void namesChanged() {
@@ -178,6 +184,9 @@ public final class FlushUnit {
     }
     if ((namesChanged || directoryNew) && !deleted.getAsBoolean()) {
       storage.syncDirectory(directory);
+    }
+    if (removedTombstones != null && !deleted.getAsBoolean()) {
+      removedTombstones.store();
     }
   }
 

@@ -97,6 +97,8 @@ public final class LogState {
   /** The log's compaction state. */
   final CleaningState cleaning;
 
+  final RemovedTombstones removedTombstones;
+
   /** Collects the work for the next flush. */
   FlushUnit unit;
 
@@ -134,6 +136,7 @@ public final class LogState {
     this.recent = new RecentRecords(clock, recovered.logEnd());
     this.refused = new RefusedBatches(clock.monotonicNanos());
     this.cleaning = new CleaningState(recovered.cleanedTo());
+    this.removedTombstones = RemovedTombstones.load(storage, directory, recovered);
     estimateHorizon();
     this.unit = new FlushUnit(directory);
     this.handedOver = unit;

@@ -1,5 +1,6 @@
 package io.millrace.log.partition;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.SingleWriter;
 import io.millrace.log.AbortedTransaction;
@@ -306,6 +307,7 @@ public final class SegmentedLog implements PartitionLog {
           writeStaged();
           appendRefused(); // this replica may have refused some before it was leader
           state.changeEpochs(state.epochs.with(leaderEpoch, state.nextOffset));
+          limitRemovedTombstones();
         });
   }
 
@@ -315,7 +317,11 @@ public final class SegmentedLog implements PartitionLog {
         "truncation",
         () -> {
           writeStaged();
+          boolean cuts = offset < state.nextOffset;
           trimmer.truncateTo(offset);
+          if (cuts) {
+            limitRemovedTombstones();
+          }
           if (waitsForFlush()) {
             host.flushSoon(this);
           }
@@ -375,6 +381,35 @@ public final class SegmentedLog implements PartitionLog {
   public void setAllReplicasInSync(boolean allInSync) {
     assert appendLoop.owns("setAllReplicasInSync");
     state.cleaning.allReplicasInSync = allInSync;
+  }
+
+  @Internal
+  @Override
+  public long removedTombstonesEnd() {
+    return state.removedTombstones.end();
+  }
+
+  @Internal
+  @Override
+  public void followRemovedTombstones(long end) {
+    assert appendLoop.owns("followRemovedTombstones");
+    state.removedTombstones.raise(end, 0);
+    if (!state.removedTombstones.isStored()) {
+      state.unit.removedTombstones(state.removedTombstones);
+    }
+  }
+
+  private void limitRemovedTombstones() {
+    if (state.removedTombstones.limitTo(state.nextOffset)) {
+      state.unit.removedTombstones(state.removedTombstones);
+    }
+  }
+
+  /** Stores what a cleaning has removed, before its segments are swapped in. Cleaner loop. */
+  @Internal
+  public void storeRemovedTombstones(Compaction cleaning) throws IOException {
+    state.removedTombstones.raise(cleaning.removedTombstonesEnd(), cleaning.mappedEnd());
+    state.removedTombstones.store();
   }
 
   /** What could be cleaned; null when nothing, or not now. */

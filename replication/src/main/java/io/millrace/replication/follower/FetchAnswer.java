@@ -37,7 +37,7 @@ final class FetchAnswer {
     }
     release(data.records());
     if (error == ErrorCode.OFFSET_OUT_OF_RANGE && data.logStartOffset() >= 0) {
-      return new FetchedData(asked, MemoryRecords.EMPTY, -1, data.logStartOffset(), null, true);
+      return new FetchedData(asked, MemoryRecords.EMPTY, -1, data.logStartOffset(), null, true, false, 0, List.of(), data.removedTombstonesEnd());
     }
     if (error == ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE) {
       return new FetchedData(asked, MemoryRecords.EMPTY, -1, -1, null, true, true);
@@ -84,7 +84,8 @@ final class FetchAnswer {
             ? List.of()
             : data.idleProducers().stream()
                 .map(idle -> new AppendTime(idle.endOffset(), idle.sinceMs()))
-                .toList());
+                .toList(),
+        data.removedTombstonesEnd());
   }
 
   private static @Nullable String problemWith(MemoryRecords records) {

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param movedToRemote whether it restarts after the uploaded records instead
  * @param producerHorizon the offset before which the leader's producers have expired
  * @param appendTimes the ages of its other producers, if the records are old
+ * @param removedTombstonesEnd one past the last tombstone or marker that the leader may lack; -1 if
+ *     the leader does not say
  */
 public record FetchedData(
     FetchPosition position,
@@ -28,7 +30,21 @@ public record FetchedData(
     boolean outOfRange,
     boolean movedToRemote,
     long producerHorizon,
-    List<AppendTime> appendTimes) {
+    List<AppendTime> appendTimes,
+    long removedTombstonesEnd) {
+
+  public FetchedData(
+      FetchPosition position,
+      MemoryRecords records,
+      long highWatermark,
+      long logStartOffset,
+      @Nullable EpochEnd diverging,
+      boolean outOfRange,
+      boolean movedToRemote,
+      long producerHorizon,
+      List<AppendTime> appendTimes) {
+    this(position, records, highWatermark, logStartOffset, diverging, outOfRange, movedToRemote, producerHorizon, appendTimes, 0);
+  }
 
   public FetchedData(
       FetchPosition position,

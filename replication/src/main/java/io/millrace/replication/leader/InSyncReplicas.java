@@ -1,5 +1,6 @@
 package io.millrace.replication.leader;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.ConfinedTo;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,11 @@ public final class InSyncReplicas {
   /** Whether replicas outside the set can be elected, so that the high watermark waits for them. */
   public boolean hasEligible() {
     return !eligible.isEmpty();
+  }
+
+  @Internal
+  public boolean isOnlyEligible(int brokerId) {
+    return eligible.equals(List.of(brokerId));
   }
 
   public int partitionEpoch() {

@@ -129,7 +129,8 @@ final class FetchService {
                     asked.currentLeaderEpoch(),
                     asked.fetchOffset(),
                     asked.lastFetchedEpoch(),
-                    asked.logStartOffset(),
+                    // The leader checks nothing if the follower seems to be empty.
+                    node.ignoresRemovals ? asked.fetchOffset() : asked.logStartOffset(),
                     (int) Math.min(left, asked.partitionMaxBytes()),
                     bytes == 0),
                 asked.highWatermark());
@@ -141,6 +142,7 @@ final class FetchService {
             .highWatermark(result.highWatermark())
             .lastStableOffset(result.lastStableOffset())
             .logStartOffset(result.logStartOffset())
+            .removedTombstonesEnd(node.hidesRemovalsFrom(request.replicaState().replicaId()) ? -1 : partition.removedTombstonesEnd())
             .records(result.records());
         if (result.diverging() != null) {
           data.divergingEpoch(

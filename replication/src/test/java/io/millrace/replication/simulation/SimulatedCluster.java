@@ -54,6 +54,7 @@ final class SimulatedCluster implements AutoCloseable {
   private final List<String> history = new ArrayList<>();
   private final Fate fate;
   private int producerIds;
+  private Map<String, String> topicConfigs = Map.of();
   private @Nullable SimulatedStore store;
 
   /**
@@ -141,13 +142,19 @@ final class SimulatedCluster implements AutoCloseable {
 
   /** Starts the nodes and their load, for a test that injects its own faults. */
   void startWithoutFaults() {
-    quorum.foul = false;
-    nodes.values().forEach(SimulatedNode::start);
-    createTopic();
+    startWithoutLoad(Map.of());
     for (int i = 0; i < partitions; i++) {
       producers.add(new SimulatedProducer(this, i, false));
       new SimulatedConsumer(this, i);
     }
+  }
+
+  /** Starts the nodes, for a test that writes its own records to a topic with these configs. */
+  void startWithoutLoad(Map<String, String> configs) {
+    topicConfigs = configs;
+    quorum.foul = false;
+    nodes.values().forEach(SimulatedNode::start);
+    createTopic();
   }
 
   SimulatedScheduler time() {
@@ -433,7 +440,7 @@ final class SimulatedCluster implements AutoCloseable {
                     partitions,
                     replicas,
                     Map.of(),
-                    store == null ? Map.of() : SimulatedStore.TOPIC_CONFIGS)),
+                    store == null ? topicConfigs : SimulatedStore.TOPIC_CONFIGS)),
             false));
   }
 
@@ -578,7 +585,7 @@ final class SimulatedCluster implements AutoCloseable {
     }
   }
 
-  private boolean allInSync() {
+  boolean allInSync() {
     TopicImage topic = currentTopic();
     if (topic == null) {
       return false;

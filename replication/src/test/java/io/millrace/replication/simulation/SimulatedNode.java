@@ -89,6 +89,14 @@ final class SimulatedNode {
   /** How long a flush takes; 0 for a random time. To use it, set it before the start. */
   long flushNanos;
 
+  /** Whether, like 1.1.0, this node neither sends nor reads how far tombstones were removed. */
+  boolean ignoresRemovals;
+
+  /** Whether this leader or its follower ignores removals. */
+  boolean hidesRemovalsFrom(int follower) {
+    return ignoresRemovals || Objects.requireNonNull(others.get(follower)).ignoresRemovals;
+  }
+
   private @Nullable Running running;
   private @Nullable SimulatedStore store;
 
@@ -167,6 +175,11 @@ final class SimulatedNode {
             clock);
     watch.start();
     return watch;
+  }
+
+  /** Copies a directory of the disk, or all of it if the name is empty. */
+  Backup backUp(String directory) {
+    return new Backup(disk, directory);
   }
 
   /** How a disk fails. */

@@ -124,6 +124,7 @@ final class FetchAnswer {
     if (isolation == ReadIsolation.LOG_END && outcome.partition() != null) {
       PartitionLog log = outcome.partition().log();
       data.producerHorizon(log.producerHorizon());
+      data.removedTombstonesEnd(outcome.partition().removedTombstonesEnd());
       List<AppendTime> times = log.appendTimesFrom(wish.fetchOffset());
       if (outcome.hasRecords() && !times.isEmpty()) {
         data.idleProducers(

@@ -1,0 +1,52 @@
+package io.millrace.replication;
+
+import io.millrace.log.PartitionLog;
+import io.millrace.protocol.record.RecordBatch;
+import io.millrace.protocol.record.Records;
+import io.millrace.replication.follower.FetchedData;
+
+/**
+ * What a follower can tell about removed tombstones if its leader runs 1.1.0 and does not report
+ * them. Any record that compaction has removed may have been one.
+ */
+final class CompactedGaps {
+
+  private CompactedGaps() {}
+
+  /**
+   * One past the last fetched offset that may have lost its record; 0 if all records are there.
+   * Only committed records are compacted, so later gaps come from the source of a mirror.
+   */
+  static long end(FetchedData data) {
+    long end = 0;
+    long next = data.position().fetchOffset();
+    for (RecordBatch batch : data.records().batches()) {
+      if (batch.lastOffset() >= data.highWatermark()) {
+        break;
+      }
+      if (batch.recordCount() <= batch.lastOffset() - batch.baseOffset()) {
+        end = batch.lastOffset() + 1;
+      } else if (batch.baseOffset() > next) {
+        end = batch.baseOffset();
+      }
+      next = batch.lastOffset() + 1;
+    }
+    return end;
+  }
+
+  /**
+   * Whether a tombstone that was written after a log's last batch can have expired by now. Reads the
+   * disk.
+   */
+  static boolean canHideTombstone(PartitionLog log, long logEnd, long nowMs) {
+    Records last = log.read(logEnd - 1, 1, logEnd, true).asRecords();
+    try {
+      for (RecordBatch batch : last.toHeap().batches()) {
+        return nowMs - batch.maxTimestamp() >= log.config().compaction().deleteRetentionMs();
+      }
+      return true;
+    } finally {
+      last.release();
+    }
+  }
+}
