@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import io.millrace.api.Internal;
 import io.millrace.store.ObjectContent;
 import java.io.IOException;
 import java.util.List;
@@ -18,6 +19,12 @@ public interface LocalSegment {
 
   /** Its largest timestamp, or else the time of its last write. May read the disk. */
   long newestMs() throws IOException;
+
+  /** The time of its last write, whatever the timestamps say. May read the disk. */
+  @Internal
+  default long modifiedMs() throws IOException {
+    return newestMs();
+  }
 
   /**
    * Checks the batches from an offset on. Reads the disk. Damage is reported to the log, so that

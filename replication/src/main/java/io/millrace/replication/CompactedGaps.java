@@ -35,8 +35,8 @@ final class CompactedGaps {
   }
 
   /**
-   * Whether a tombstone that was written after a log's last batch can have expired by now. Reads the
-   * disk.
+   * Whether a tombstone that was written after a log's last batch can have expired by now. Reads
+   * the disk.
    */
   static boolean canHideTombstone(PartitionLog log, long logEnd, long nowMs) {
     Records last = log.read(logEnd - 1, 1, logEnd, true).asRecords();

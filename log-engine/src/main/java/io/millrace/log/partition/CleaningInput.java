@@ -39,6 +39,7 @@ public record CleaningInput(
 
   /** Reads indexes where they are not in memory; blocking. */
   public Choice choose(long nowMs) throws IOException {
+    CompactionConfig compaction = config.compaction();
     List<Piece> pieces = new ArrayList<>(segments.size());
     for (Segment segment : segments) {
       pieces.add(
@@ -46,13 +47,16 @@ public record CleaningInput(
               segment.baseOffset(),
               segment.nextOffset(),
               segment.endPosition(),
-              segment.maxTimestamp()));
+              compaction.minLagMs() > 0
+                  ? WriteTimes.notInFuture(segment.maxTimestamp(), segment, nowMs)
+                  : segment.maxTimestamp()));
     }
-    CompactionConfig compaction = config.compaction();
     int count = CompactionRules.cleanable(pieces, nowMs, compaction.minLagMs());
     CompactionRules.Dirt dirt = CompactionRules.dirt(pieces.subList(0, count), firstDirty);
     long oldest =
-        compaction.maxLagMs() == Long.MAX_VALUE ? -1 : oldestDirtyMs(segments.subList(0, count));
+        compaction.maxLagMs() == Long.MAX_VALUE
+            ? -1
+            : oldestDirtyMs(segments.subList(0, count), nowMs);
     // A cleaning that left out cleaned segments would forget when their tombstones expire.
     boolean coversCleanPart = count > 0 && pieces.get(count - 1).nextOffset() >= firstDirty;
     boolean due =
@@ -72,13 +76,13 @@ public record CleaningInput(
     return horizonDelayMs == Long.MAX_VALUE ? Long.MIN_VALUE : nowMs - horizonDelayMs;
   }
 
-  private long oldestDirtyMs(List<Segment> cleanable) throws IOException {
+  private long oldestDirtyMs(List<Segment> cleanable, long nowMs) throws IOException {
     for (Segment segment : cleanable) {
       if (segment.nextOffset() > firstDirty) {
         BatchScanner batches = segment.scanFrom(Math.max(firstDirty, segment.baseOffset()));
         while (batches.next()) {
           if (batches.lastOffset() >= firstDirty) {
-            return batches.maxTimestamp();
+            return WriteTimes.notInFuture(batches.maxTimestamp(), segment, nowMs);
           }
         }
       }

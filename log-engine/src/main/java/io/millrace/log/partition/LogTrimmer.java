@@ -304,6 +304,8 @@ final class LogTrimmer {
           && segment.endPosition() > 0
           && (state.isSettled(segment) || segment.equals(state.segments.active()))) {
         newest = segment.modifiedMs();
+      } else if (tiered) { // only a copy is removed
+        newest = WriteTimes.notInFuture(newest, segment, nowMs);
       }
       return newest >= 0 && nowMs - newest > retentionMs;
     } catch (DamagedSegmentException e) {

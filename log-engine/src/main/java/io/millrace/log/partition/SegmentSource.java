@@ -41,6 +41,11 @@ record SegmentSource(SegmentedLog log, LogState state, Segment segment, long end
   }
 
   @Override
+  public long modifiedMs() throws IOException {
+    return segment.modifiedMs();
+  }
+
+  @Override
   public Content verify(long fromOffset) throws IOException {
     long from = Math.max(fromOffset, baseOffset());
     state.recent.forgetBefore(segment.nextOffset());

@@ -37,7 +37,17 @@ final class FetchAnswer {
     }
     release(data.records());
     if (error == ErrorCode.OFFSET_OUT_OF_RANGE && data.logStartOffset() >= 0) {
-      return new FetchedData(asked, MemoryRecords.EMPTY, -1, data.logStartOffset(), null, true, false, 0, List.of(), data.removedTombstonesEnd());
+      return new FetchedData(
+          asked,
+          MemoryRecords.EMPTY,
+          -1,
+          data.logStartOffset(),
+          null,
+          true,
+          false,
+          0,
+          List.of(),
+          data.removedTombstonesEnd());
     }
     if (error == ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE) {
       return new FetchedData(asked, MemoryRecords.EMPTY, -1, -1, null, true, true);

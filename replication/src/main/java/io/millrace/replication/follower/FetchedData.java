@@ -43,7 +43,17 @@ public record FetchedData(
       boolean movedToRemote,
       long producerHorizon,
       List<AppendTime> appendTimes) {
-    this(position, records, highWatermark, logStartOffset, diverging, outOfRange, movedToRemote, producerHorizon, appendTimes, 0);
+    this(
+        position,
+        records,
+        highWatermark,
+        logStartOffset,
+        diverging,
+        outOfRange,
+        movedToRemote,
+        producerHorizon,
+        appendTimes,
+        0);
   }
 
   public FetchedData(

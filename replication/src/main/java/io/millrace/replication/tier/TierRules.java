@@ -3,6 +3,7 @@ package io.millrace.replication.tier;
 import io.millrace.log.LocalSegment;
 import io.millrace.log.LogConfig;
 import io.millrace.log.TierConfig;
+import io.millrace.metadata.image.RemoteLog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +26,32 @@ record TierRules(LogConfig config, List<LocalSegment> local, long settledEnd, lo
    */
   long startAfterRetention(Manifest manifest, long startOffset, long unfinishedFrom)
       throws IOException {
-    List<Extent> uploaded = Extent.from(manifest.extents(), startOffset);
-    long next = Math.max(startOffset, manifest.endOffset());
+    return startAfterRetention(
+        manifest.extents(), manifest.endOffset(), startOffset, unfinishedFrom);
+  }
+
+  /**
+   * As {@link #startAfterRetention}, if the manifest cannot be read. The uploaded records then
+   * expire all at once, when the local segments alone exceed the size, or when the first of them
+   * has expired both by its timestamps and by the time of its last write.
+   */
+  long startWithoutManifest(RemoteLog remote, long startOffset, long unfinishedFrom)
+      throws IOException {
+    if (local.isEmpty()) {
+      return startOffset;
+    }
+    LocalSegment first = local.get(0);
+    long newestMs = Math.max(first.newestMs(), first.modifiedMs());
+    Extent all =
+        new Extent("", false, startOffset, remote.endOffset(), remote.bytes(), -1, newestMs);
+    return startAfterRetention(List.of(all), remote.endOffset(), startOffset, unfinishedFrom);
+  }
+
+  private long startAfterRetention(
+      List<Extent> extents, long uploadedEnd, long startOffset, long unfinishedFrom)
+      throws IOException {
+    List<Extent> uploaded = Extent.from(extents, startOffset);
+    long next = Math.max(startOffset, uploadedEnd);
     long bytes =
         Extent.bytesOf(uploaded)
             + local.stream().mapToLong(segment -> bytesIfAfter(next, segment)).sum();
@@ -97,6 +122,12 @@ record TierRules(LogConfig config, List<LocalSegment> local, long settledEnd, lo
     TierConfig tier = config.tier();
     return tier.copyLagMs() == 0
         || (tier.copyLagBytes() >= 0 && bytesAfter >= tier.copyLagBytes())
-        || (tier.copyLagMs() > 0 && nowMs - segment.newestMs() >= tier.copyLagMs());
+        || (tier.copyLagMs() > 0 && nowMs - waitsSinceMs(segment) >= tier.copyLagMs());
+  }
+
+  /** A timestamp in the future must not hold up this upload and all later ones. */
+  private long waitsSinceMs(LocalSegment segment) throws IOException {
+    long newestMs = segment.newestMs();
+    return newestMs > nowMs ? segment.modifiedMs() : newestMs;
   }
 }

@@ -10,6 +10,7 @@ import io.millrace.log.PartitionLog;
 import io.millrace.log.ProducerState;
 import io.millrace.log.TierConfig;
 import io.millrace.metadata.image.RemoteLog;
+import io.millrace.store.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -191,6 +192,7 @@ final class Uploader {
               : CompletableFuture.completedFuture(null);
       return checked
           .thenCompose(current -> tier.objects.markCommitted(remote.manifest()))
+          .exceptionallyComposeAsync(this::retainAndFail, loop)
           .thenRunAsync(() -> onMarked(remote), loop);
     }
     if (!config.tier().enabled()) {
@@ -199,8 +201,61 @@ final class Uploader {
     }
     return tier.objects
         .manifestOf(remote)
+        .exceptionallyComposeAsync(this::retainAndFail, loop)
         .thenComposeAsync(manifest -> plan(remote, manifest, config), loop)
         .thenComposeAsync(plan -> carryOut(remote, plan), loop);
+  }
+
+  /**
+   * Applies the retention although a step has failed before it had the manifest. Otherwise an
+   * outage of the store would let the disk fill up.
+   */
+  private <T> CompletableFuture<T> retainAndFail(Throwable failure) {
+    RemoteLog remote = tier.remote();
+    LogConfig config = tier.config();
+    if (!isOutage(failure)
+        || !config.tier().enabled()
+        || context.isHeld()
+        || !leadership.isHeld()) {
+      return CompletableFuture.failedFuture(failure);
+    }
+    long start = Math.max(remote.startOffset(), tier.startOffset());
+    TierRules rules = rules(remote, config, start);
+    return CompletableFuture.supplyAsync(
+            () -> {
+              try {
+                return rules.startWithoutManifest(remote, start, log.localTier().unfinishedFrom());
+              } catch (IOException e) {
+                throw new UncheckedIOException(e);
+              }
+            },
+            slots.threads())
+        .thenComposeAsync(
+            newStart ->
+                newStart > start
+                    ? commit(remote.startingAt(newStart))
+                    : CompletableFuture.completedFuture(null),
+            loop)
+        .thenCompose(done -> CompletableFuture.failedFuture(failure));
+  }
+
+  /** If the store answers but disagrees with the metadata, a repair may need the local records. */
+  private static boolean isOutage(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof StoreException store) {
+        return !StoreException.isLost(store) && store.kind() != StoreException.Kind.RESTORING;
+      }
+    }
+    return false;
+  }
+
+  private TierRules rules(RemoteLog remote, LogConfig config, long start) {
+    LocalTier local = log.localTier();
+    return new TierRules(
+        config,
+        local.segmentsFrom(Math.max(start, remote.endOffset())),
+        local.settledEnd(),
+        tier.clock.earliestMillis());
   }
 
   private void onMarked(RemoteLog remote) {
@@ -229,12 +284,7 @@ final class Uploader {
     List<AbortedTransaction> partial = endLostTransactions(manifest.end());
     LocalTier local = log.localTier();
     long start = Math.max(remote.startOffset(), tier.startOffset());
-    TierRules rules =
-        new TierRules(
-            config,
-            local.segmentsFrom(Math.max(start, remote.endOffset())),
-            local.settledEnd(),
-            tier.clock.earliestMillis());
+    TierRules rules = rules(remote, config, start);
     long lastStable = log.lastStableOffset();
     boolean ignoresLag = urgent;
     urgent = false;

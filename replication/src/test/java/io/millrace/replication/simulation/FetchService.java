@@ -142,7 +142,10 @@ final class FetchService {
             .highWatermark(result.highWatermark())
             .lastStableOffset(result.lastStableOffset())
             .logStartOffset(result.logStartOffset())
-            .removedTombstonesEnd(node.hidesRemovalsFrom(request.replicaState().replicaId()) ? -1 : partition.removedTombstonesEnd())
+            .removedTombstonesEnd(
+                node.hidesRemovalsFrom(request.replicaState().replicaId())
+                    ? -1
+                    : partition.removedTombstonesEnd())
             .records(result.records());
         if (result.diverging() != null) {
           data.divergingEpoch(

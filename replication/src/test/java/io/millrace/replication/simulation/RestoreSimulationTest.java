@@ -95,7 +95,10 @@ class RestoreSimulationTest {
       SimulatedNode victim = cluster.node(replicas.get(random.nextInt(replicas.size())));
       fill(5);
       RecordBatchBuilder batch = new RecordBatchBuilder(1 << 20);
-      put(aborts ? batch.producerState(PRODUCER, (short) 0, 0).transactional(true) : batch, "gone", "x");
+      put(
+          aborts ? batch.producerState(PRODUCER, (short) 0, 0).transactional(true) : batch,
+          "gone",
+          "x");
       Backup backup = backUp(victim, copy);
       if (aborts) {
         TransactionMarker abort = new TransactionMarker(PRODUCER, (short) 0, false, 0, false);
@@ -112,7 +115,11 @@ class RestoreSimulationTest {
       backup.restore();
       cluster.note("restore of " + victim.id + " from " + copy);
       for (int id : state().replicas()) {
-        cluster.node(id).ignoresRemovals = meanwhile == (id == victim.id ? Meanwhile.FOLLOWER_RUNS_AN_EARLIER_RELEASE : Meanwhile.LEADER_RUNS_AN_EARLIER_RELEASE);
+        cluster.node(id).ignoresRemovals =
+            meanwhile
+                == (id == victim.id
+                    ? Meanwhile.FOLLOWER_RUNS_AN_EARLIER_RELEASE
+                    : Meanwhile.LEADER_RUNS_AN_EARLIER_RELEASE);
         if (id != victim.id && meanwhile == Meanwhile.OTHERS_LOSE_POWER) {
           restart(id);
         }
@@ -161,7 +168,8 @@ class RestoreSimulationTest {
         return node.backUp("");
       }
       stop(node);
-      Backup backup = node.backUp(copy == Copy.AFTER_CLEAN_STOP ? "" : SimulatedCluster.TOPIC + "-0");
+      Backup backup =
+          node.backUp(copy == Copy.AFTER_CLEAN_STOP ? "" : SimulatedCluster.TOPIC + "-0");
       node.start();
       awaitSync();
       return backup;
