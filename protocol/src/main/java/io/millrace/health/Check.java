@@ -117,6 +117,12 @@ public enum Check {
       ""),
 
   // ---- partitions
+  PARTITION_LOST(
+      Severity.CRITICAL,
+      "partitions without a complete copy",
+      "These partitions of {topic} get no leader, because new records would reuse the offsets of lost ones.",
+      "Start any broker that may still have their logs. Otherwise accept the loss, or delete the topic if it is no longer needed.",
+      "millrace leaders elect --unclean {topic}"),
   NO_LEADER(
       Severity.CRITICAL,
       "partitions without a leader",

@@ -1,5 +1,6 @@
 package io.millrace.metadata.image;
 
+import io.millrace.api.Internal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  *     Excludes ISR members and brokers without a replica
  * @param remote what is in remote storage. It changes without a new partition epoch, so that
  *     uploads do not invalidate the leader's proposals for the ISR
+ * @param lost whether no replica is known to have all committed records. The ISR then names the
+ *     best copies that are left. Any leader could reuse offsets, so only an unclean election ends
+ *     this state
  */
 public record PartitionImage(
     int partition,
@@ -36,9 +40,25 @@ public record PartitionImage(
     @Nullable Reassignment reassignment,
     List<Integer> eligible,
     List<Integer> wiped,
-    RemoteLog remote) {
+    RemoteLog remote,
+    @Internal boolean lost) {
 
   public static final int NO_LEADER = -1;
+
+  /** A partition that is not lost. */
+  public PartitionImage(
+      int partition,
+      List<Integer> replicas,
+      List<Integer> isr,
+      int leader,
+      int leaderEpoch,
+      int partitionEpoch,
+      @Nullable Reassignment reassignment,
+      List<Integer> eligible,
+      List<Integer> wiped,
+      RemoteLog remote) {
+    this(partition, replicas, isr, leader, leaderEpoch, partitionEpoch, reassignment, eligible, wiped, remote, false);
+  }
 
   /** A partition that is not tiered. */
   public PartitionImage(
@@ -79,6 +99,7 @@ public record PartitionImage(
     replicas = List.copyOf(replicas);
     isr = List.copyOf(isr);
     eligible = List.copyOf(eligible);
+    lost = lost && leader == NO_LEADER;
     wiped =
         wiped.isEmpty()
             ? List.of()
@@ -177,7 +198,8 @@ public record PartitionImage(
         reassignment,
         eligibleBeside(newIsr),
         wiped,
-        remote);
+        remote,
+        lost);
   }
 
   private List<Integer> eligibleBeside(List<Integer> newIsr) {
@@ -223,7 +245,8 @@ public record PartitionImage(
         reassignment,
         newEligible,
         newWiped,
-        remote);
+        remote,
+        lost);
   }
 
   /**
@@ -248,7 +271,20 @@ public record PartitionImage(
         newReassignment,
         eligible.stream().filter(newReplicas::contains).toList(),
         wiped,
-        remote);
+        remote,
+        lost);
+  }
+
+  /**
+   * The next state, which is {@link #lost}.
+   *
+   * @param bestCopies the replicas that an unclean election prefers
+   */
+  @Internal
+  public PartitionImage asLost(List<Integer> bestCopies) {
+    return new PartitionImage(
+        partition, replicas, bestCopies, NO_LEADER, hasLeader() ? leaderEpoch + 1 : leaderEpoch,
+        partitionEpoch + 1, reassignment, List.of(), wiped, remote, true);
   }
 
   public PartitionImage withRemote(RemoteLog newRemote) {
@@ -262,7 +298,8 @@ public record PartitionImage(
         reassignment,
         eligible,
         wiped,
-        newRemote);
+        newRemote,
+        lost);
   }
 
   /** The same state with the next leader epoch, which makes requests of the current one stale. */
@@ -277,6 +314,7 @@ public record PartitionImage(
         reassignment,
         eligible,
         wiped,
-        remote);
+        remote,
+        lost);
   }
 }

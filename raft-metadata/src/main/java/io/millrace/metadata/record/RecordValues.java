@@ -193,6 +193,7 @@ public final class RecordValues {
             .addAllIsr(state.isr())
             .addAllEligibleReplicas(state.eligible())
             .addAllWipedReplicas(state.wiped())
+            .setLost(state.lost())
             .setLeader(state.leader())
             .setLeaderEpoch(state.leaderEpoch())
             .setPartitionEpoch(state.partitionEpoch());
@@ -227,7 +228,8 @@ public final class RecordValues {
                 value.hasReassignmentReason() ? value.getReassignmentReason() : null),
         value.getEligibleReplicasList(),
         value.getWipedReplicasList(),
-        value.hasRemote() ? remote(value.getRemote()) : RemoteLog.NONE);
+        value.hasRemote() ? remote(value.getRemote()) : RemoteLog.NONE,
+        value.getLost());
   }
 
   private static RemoteLogValue remote(RemoteLog remote) {

@@ -29,7 +29,7 @@ public record UndeleteTopic(Uuid id, @Nullable GracePeriod replace)
     implements ControllerRequest<UndeleteTopic.Response> {
   /**
    * @param incomplete the partitions that may lack records, because all their in-sync replicas were
-   *     lost after the deletion
+   *     lost after the deletion. They wait for an unclean election
    */
   public record Response(Result result, List<Integer> incomplete) implements ControllerResponse {
     public Response {
@@ -74,10 +74,13 @@ public record UndeleteTopic(Uuid id, @Nullable GracePeriod replace)
     List<Integer> incomplete = new ArrayList<>();
     for (PartitionImage state : deleted.topic().partitions()) {
       IntPredicate active = Partitions.serving(image, deleted.topic(), state);
-      changes.add(MetadataChange.put(new PartitionRecord(id, resume(state, intact, active))));
-      if (Stream.concat(state.isr().stream(), state.eligible().stream()).noneMatch(intact::test)) {
+      PartitionImage next = resume(state, intact, active);
+      if (state.lost()
+          || Stream.concat(state.isr().stream(), state.eligible().stream()).noneMatch(intact::test)) {
         incomplete.add(state.partition());
+        next = allowsUncleanElection(deleted, image) ? next : next.asLost(next.isr());
       }
+      changes.add(MetadataChange.put(new PartitionRecord(id, next)));
     }
     return new ControlDecision<>(changes, new Response(Result.OK, incomplete));
   }
@@ -101,6 +104,11 @@ public record UndeleteTopic(Uuid id, @Nullable GracePeriod replace)
             "the brokers "
                 + outdated
                 + " run a release that cannot undelete topics: upgrade or stop them");
+  }
+
+  private static boolean allowsUncleanElection(DeletedTopicImage deleted, MetadataImage image) {
+    String own = deleted.configs().get(MetadataImage.UNCLEAN_ELECTION);
+    return own == null ? image.allowsUncleanElectionByDefault() : Boolean.parseBoolean(own.trim());
   }
 
   private static boolean hasItsData(int id, DeletedTopicImage deleted, MetadataImage image) {
