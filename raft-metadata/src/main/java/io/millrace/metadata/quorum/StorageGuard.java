@@ -1,11 +1,10 @@
 package io.millrace.metadata.quorum;
 
+import io.millrace.metadata.quorum.proto.VoterIdentity;
 import io.millrace.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -14,14 +13,16 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.apache.ratis.io.MD5Hash;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.util.MD5FileUtil;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * Checks the Raft log before Ratis opens it. Ratis rejects a harmless incomplete write at the end,
  * and accepts some damaged files.
  *
- * <p>The open segment is a header followed by records, then zeros up to its preallocated length:
+ * <p>A segment is a header followed by records. The open one has zeros up to its preallocated
+ * length:
  *
  * <pre>
  *   "RaftLog1"  { length varint | entry | CRC-32C of both (4, big endian) }*  0 0 0 ...
@@ -37,8 +39,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A power cut can damage the records that were being flushed. They were never acknowledged, and
  * there are at most {@link #FLUSH_GROUP} of them. Bad records within that distance of the end are
- * cut off, after the file was copied. Any other damage, and a log that ends before the last applied
- * entry, is reported to the operator.
+ * cut off, after the file was copied. Files that others can replace are moved away. Any other
+ * damage, and a log that ends before the last applied entry, is reported.
  */
 final class StorageGuard {
 
@@ -69,95 +71,182 @@ final class StorageGuard {
    * Checks the log, and removes an incomplete write at its end.
    *
    * @param appliedIndex the highest index known to have been applied
+   * @param members those in the {@link VoterFile}
    * @throws QuorumStartException if the voter must not start with this storage
    */
-  void check(long appliedIndex) throws IOException {
+  void check(long appliedIndex, List<VoterIdentity> members) throws IOException {
     restoreSnapshots();
     Path current = groupDirectory.resolve("current");
-    NavigableMap<Long, Long> segments = new TreeMap<>(); // first and last index
-    for (Path closed : matching(current, CLOSED)) {
-      segments.put(numberIn(closed, CLOSED, 1), numberIn(closed, CLOSED, 2));
+    List<Path> damagedSnapshots = new ArrayList<>();
+    Path snapshot = newestGoodSnapshot(damagedSnapshots);
+    long snapshotIndex = snapshot == null ? -1 : numberIn(snapshot, SNAPSHOT, 2);
+    List<Path> unneeded = new ArrayList<>();
+    List<RaftSegment> log;
+    try {
+      log = readLog(current, snapshotIndex, appliedIndex, unneeded);
+    } catch (QuorumStartException e) {
+      throw damagedSnapshots.isEmpty() ? e : cannotReplace(damagedSnapshots.get(0), e.getMessage());
     }
-    for (Path open : matching(current, OPEN)) {
-      segments.put(numberIn(open, OPEN, 1), checkOpenSegment(open, appliedIndex));
+    long end = Math.max(snapshotIndex, log.isEmpty() ? -1 : log.get(log.size() - 1).last());
+    if (!damagedSnapshots.isEmpty()
+        && end < Math.max(appliedIndex, numberIn(damagedSnapshots.get(0), SNAPSHOT, 2))) {
+      throw cannotReplace(damagedSnapshots.get(0), "the log ends at index " + end);
     }
-    long end = checkSnapshots(segments);
     if (end < appliedIndex) {
       throw new QuorumStartException(
           "the metadata log in "
-              + current
+              + (log.isEmpty() ? current : log.get(log.size() - 1).file())
               + " ends at index "
               + end
               + ", but this node had applied index "
               + appliedIndex
               + ": files are missing or were cut");
     }
-    if (!segments.isEmpty()) {
-      checkTermAndVote(current.resolve("raft-meta"));
+    long term = snapshot == null ? 0 : numberIn(snapshot, SNAPSHOT, 1);
+    Map<Long, RaftConfigurationProto> configurations = new TreeMap<>();
+    for (RaftSegment segment : log) {
+      term = segment.first() <= appliedIndex ? Math.max(term, segment.term()) : term;
+      configurations.putAll(segment.configurations());
+    }
+    if (!log.isEmpty() || snapshot != null) {
+      RaftMetaFiles.checkTermAndVote(current.resolve("raft-meta"), term);
       // Ratis needs it, but a backup may have left out empty directories.
       DurableFiles.createDirectories(groupDirectory.resolve("sm"));
     }
-  }
-
-  /** Without this file, the voter could vote a second time in a term. */
-  private static void checkTermAndVote(Path file) throws IOException {
-    List<String> lines =
-        Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1) : List.of();
-    if (lines.stream().noneMatch(line -> line.matches("term=\\d{1,18}"))
-        || lines.stream().noneMatch(line -> line.startsWith("votedFor="))) {
-      throw new QuorumStartException(
-          "the file " + file + " with the term and the vote of this node is missing or damaged");
+    Path configuration = current.resolve("raft-meta.conf");
+    if (RaftMetaFiles.shouldDropConfiguration(configuration, configurations, end, members)) {
+      unneeded.add(configuration);
+    }
+    for (Path damaged : damagedSnapshots) {
+      moveAway(damaged);
+      Files.deleteIfExists(MD5FileUtil.getDigestFileForFile(damaged.toFile()).toPath());
+    }
+    for (Path file : unneeded) {
+      moveAway(file);
     }
   }
 
-  /**
-   * Moves damaged snapshots away if an older one and the log together have everything. Ratis would
-   * fail to load the newest one at every start.
-   *
-   * @return the last index that the voter has
-   */
-  private long checkSnapshots(NavigableMap<Long, Long> segments) throws IOException {
+  /** Whether Ratis has stored any entries or snapshots. */
+  boolean hasLog() throws IOException {
+    return !segmentFiles(groupDirectory.resolve("current")).isEmpty()
+        || !matching(groupDirectory.resolve("sm"), SNAPSHOT).isEmpty();
+  }
+
+  /** Adds the newer ones to a list. Ratis would fail to load the newest at every start. */
+  private @Nullable Path newestGoodSnapshot(List<Path> damaged) throws IOException {
     List<Path> newestFirst =
         matching(groupDirectory.resolve("sm"), SNAPSHOT).stream()
             .sorted(Comparator.comparingLong(file -> -numberIn(file, SNAPSHOT, 2)))
             .toList();
-    List<Path> damaged = new ArrayList<>();
-    long end = -1;
     for (Path snapshot : newestFirst) {
       if (isGood(snapshot)) {
-        end = numberIn(snapshot, SNAPSHOT, 2);
-        break;
+        return snapshot;
       }
       damaged.add(snapshot);
     }
-    for (Map.Entry<Long, Long> segment : segments.entrySet()) {
-      if (segment.getKey() <= end + 1) {
-        end = Math.max(end, segment.getValue());
+    return null;
+  }
+
+  private static QuorumStartException cannotReplace(Path snapshot, @Nullable String reason) {
+    return new QuorumStartException(
+        "the metadata snapshot "
+            + snapshot
+            + " is damaged, or its .md5 file is, and without it "
+            + reason);
+  }
+
+  /**
+   * The segments that continue the snapshot without a gap. Ratis reads all files and refuses any
+   * gap, so damage among entries that the snapshot has makes all earlier files unusable too.
+   *
+   * @param unneeded receives such files, oldest first
+   */
+  private List<RaftSegment> readLog(
+      Path current, long snapshotIndex, long appliedIndex, List<Path> unneeded) throws IOException {
+    List<RaftSegment> log = new ArrayList<>();
+    List<Path> files = segmentFiles(current);
+    for (int i = 0; i < files.size(); i++) {
+      Path file = files.get(i);
+      boolean isOpen = isOpen(file);
+      RaftSegment segment = RaftSegment.read(file, firstIndex(file));
+      boolean isWhole =
+          isOpen
+              ? i == files.size() - 1
+              : !segment.hasRest() && segment.last() == numberIn(file, CLOSED, 2);
+      boolean isReplaced =
+          isOpen
+              // An old version of a file that was closed since.
+              ? i < files.size() - 1
+              : numberIn(file, CLOSED, 2) <= snapshotIndex;
+      if (!isWhole && !isReplaced) {
+        throw new QuorumStartException(
+            "the metadata log segment "
+                + file
+                + " is damaged or cut short at byte "
+                + segment.goodBytes()
+                + ", after index "
+                + segment.last());
       }
+      if (!isWhole) {
+        if (!isOpen) {
+          abandon(log, unneeded);
+        }
+        unneeded.add(file);
+        continue;
+      }
+      long next = log.isEmpty() ? snapshotIndex + 1 : log.get(log.size() - 1).last() + 1;
+      if (segment.first() != next && segment.first() > snapshotIndex + 1) {
+        throw new QuorumStartException(
+            "the metadata log does not continue at index "
+                + Math.max(next, snapshotIndex + 1)
+                + ", but with "
+                + file
+                + ": files are missing here or in "
+                + groupDirectory.resolve("sm"));
+      }
+      if (segment.first() != next) {
+        abandon(log, unneeded);
+      }
+      if (isOpen) {
+        checkOpenSegment(segment, appliedIndex);
+      }
+      log.add(segment);
     }
-    if (damaged.isEmpty()) {
-      return end;
-    }
-    if (end < numberIn(damaged.get(0), SNAPSHOT, 2)) {
-      throw new QuorumStartException(
-          "the metadata snapshot "
-              + damaged.get(0)
-              + " is damaged, and without it the log ends at index "
-              + end);
-    }
+    return log;
+  }
+
+  private static void abandon(List<RaftSegment> log, List<Path> unneeded) {
+    log.forEach(segment -> unneeded.add(segment.file()));
+    log.clear();
+  }
+
+  /** In the order of their entries; an open one comes before a closed one with the same start. */
+  private static List<Path> segmentFiles(Path current) throws IOException {
+    List<Path> files = new ArrayList<>(matching(current, OPEN));
+    files.addAll(matching(current, CLOSED));
+    files.sort(Comparator.comparingLong(StorageGuard::firstIndex));
+    return files;
+  }
+
+  private static boolean isOpen(Path segment) {
+    return OPEN.matcher(segment.getFileName().toString()).matches();
+  }
+
+  private static long firstIndex(Path segment) {
+    return numberIn(segment, isOpen(segment) ? OPEN : CLOSED, 1);
+  }
+
+  private void moveAway(Path file) throws IOException {
+    LOG.warn(
+        "Moving a file away that is damaged or comes before damage. The other files of the metadata"
+            + " log have its contents, file={} movedTo={}",
+        file,
+        savedDirectory);
     DurableFiles.createDirectories(savedDirectory);
-    for (Path snapshot : damaged) {
-      LOG.warn("Using an older metadata snapshot and the log, damaged={}", snapshot);
-      Path checksum = MD5FileUtil.getDigestFileForFile(snapshot.toFile()).toPath();
-      Files.deleteIfExists(checksum);
-      Files.move(
-          snapshot,
-          savedDirectory.resolve(snapshot.getFileName()),
-          StandardCopyOption.REPLACE_EXISTING);
-    }
+    Files.move(
+        file, savedDirectory.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
     DurableFiles.forceDirectory(savedDirectory);
-    DurableFiles.forceDirectory(groupDirectory.resolve("sm"));
-    return end;
+    DurableFiles.forceDirectory(Objects.requireNonNull(file.getParent()));
   }
 
   /**
@@ -190,35 +279,20 @@ final class StorageGuard {
   }
 
   /**
-   * Returns the index of the last good record. Flushes the file first, because Ratis treats all
-   * records as durable, also those that a killed process had not flushed.
+   * Removes an incomplete write. Flushes the file first, because Ratis treats all records as
+   * durable, also those that a killed process had not flushed.
    */
-  private long checkOpenSegment(Path file, long appliedIndex) throws IOException {
+  private void checkOpenSegment(RaftSegment segment, long appliedIndex) throws IOException {
+    Path file = segment.file();
     DurableFiles.forceFile(file);
-    ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.BIG_ENDIAN);
-    long start = numberIn(file, OPEN, 1);
-    if (allZero(bytes, 0)) {
-      return start - 1;
+    if (!segment.hasRest()) {
+      return;
     }
-    if (bytes.limit() < HEADER.length
-        || !bytes.slice(0, HEADER.length).equals(ByteBuffer.wrap(HEADER))) {
+    if (segment.goodBytes() == 0) {
       throw new QuorumStartException("the metadata log segment " + file + " has a damaged header");
     }
-    int position = HEADER.length;
-    long records = 0;
-    while (position < bytes.limit() && bytes.get(position) != 0) {
-      int next = endOfRecord(bytes, position);
-      if (next < 0) {
-        break;
-      }
-      records++;
-      position = next;
-    }
-    long last = start + records - 1;
-    if (!allZero(bytes, position)) {
-      cut(file, bytes, position, last, appliedIndex);
-    }
-    return last;
+    ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+    cut(file, bytes, segment.goodBytes(), segment.last(), appliedIndex);
   }
 
   private void cut(Path file, ByteBuffer bytes, int position, long last, long appliedIndex)
@@ -304,15 +378,6 @@ final class StorageGuard {
       at++;
     }
     return at + 1 < bytes.limit() && bytes.get(at) != 0 && bytes.get(at + 1) == 0x08;
-  }
-
-  private static boolean allZero(ByteBuffer bytes, int from) {
-    for (int i = from; i < bytes.limit(); i++) {
-      if (bytes.get(i) != 0) {
-        return false;
-      }
-    }
-    return true;
   }
 
   static List<Path> matching(Path directory, Pattern pattern) throws IOException {

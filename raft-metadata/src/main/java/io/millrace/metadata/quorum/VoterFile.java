@@ -6,9 +6,9 @@ import io.millrace.metadata.quorum.proto.VoterIdentity;
 import io.millrace.metadata.quorum.proto.VoterStatus;
 import io.millrace.metadata.quorum.proto.VoterStatus.Formation;
 import io.millrace.protocol.Uuid;
+import io.millrace.storage.CheckedText;
 import io.millrace.storage.DurableFiles;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,15 +46,7 @@ final class VoterFile {
       fresh.reset(self, directoryId, Formation.EMPTY);
       return fresh;
     }
-    VoterStatus.Builder read = VoterStatus.newBuilder();
-    try {
-      TextFormat.merge(Files.readString(file, StandardCharsets.UTF_8), read);
-    } catch (TextFormat.ParseException | CharacterCodingException e) {
-      throw damaged(file, String.valueOf(e.getMessage()));
-    }
-    if (read.getSelf().getIncarnation().isEmpty()) {
-      throw damaged(file, "it does not identify a voter");
-    }
+    VoterStatus read = read(file);
     if (read.getSelf().getNodeId() != self.nodeId()) {
       throw new QuorumStartException(
           file
@@ -63,34 +55,57 @@ final class VoterFile {
               + ", this is node "
               + self.nodeId());
     }
-    VoterFile opened = new VoterFile(file, read.build());
+    VoterFile opened = new VoterFile(file, read);
     VoterIdentity identity = Voters.identity(self, opened.self().getIncarnation());
-    if (!identity.equals(opened.self())) {
+    // The file of an earlier release gets its checksum here.
+    if (!identity.equals(opened.self()) || !CheckedText.hasChecksum(Files.readAllBytes(file))) {
       opened.write(opened.status.toBuilder().setSelf(identity).build());
     }
     return opened;
   }
 
+  /**
+   * @throws QuorumStartException if the file is missing or damaged
+   */
+  static VoterStatus read(Path file) throws IOException {
+    if (!Files.exists(file)) {
+      throw new QuorumStartException(file + " is missing");
+    }
+    byte[] bytes = Files.readAllBytes(file);
+    if (CheckedText.isDamaged(bytes)) {
+      throw damaged(file, "its checksum is wrong");
+    }
+    VoterStatus.Builder read = VoterStatus.newBuilder();
+    try {
+      TextFormat.merge(new String(bytes, StandardCharsets.UTF_8), read);
+    } catch (TextFormat.ParseException e) {
+      throw damaged(file, String.valueOf(e.getMessage()));
+    }
+    if (read.getSelf().getIncarnation().isEmpty()) {
+      throw damaged(file, "it does not identify a voter");
+    }
+    return read.build();
+  }
+
   private static QuorumStartException damaged(Path file, String reason) {
-    return new QuorumStartException(
-        file
-            + " is damaged: "
-            + reason
-            + ". If the quorum has other voters, move "
-            + file.getParent()
-            + " away and start again: this node then copies the metadata from them. Otherwise"
-            + " restore the file from a backup");
+    return new QuorumStartException(file + " is damaged: " + reason);
+  }
+
+  /** Replaces the file with that of a new incarnation, as {@link #rejoin} does. */
+  static VoterFile joining(Path file, VoterAddress self, Uuid directoryId) throws IOException {
+    VoterFile fresh = new VoterFile(file, VoterStatus.getDefaultInstance());
+    fresh.rejoin(self, directoryId);
+    return fresh;
   }
 
   /** The members in the file; none if it is missing or cannot be read. */
   static List<VoterIdentity> membersIn(Path file) {
-    VoterStatus.Builder read = VoterStatus.newBuilder();
     try {
-      TextFormat.merge(Files.readString(file, StandardCharsets.UTF_8), read);
+      VoterStatus read = read(file);
+      return read.getFormation() == Formation.MEMBER ? read.getMembersList() : List.of();
     } catch (IOException unreadable) {
       return List.of();
     }
-    return read.getFormation() == Formation.MEMBER ? read.getMembersList() : List.of();
   }
 
   VoterStatus status() {
@@ -132,8 +147,7 @@ final class VoterFile {
   }
 
   private void write(VoterStatus next) throws IOException {
-    DurableFiles.replace(
-        file, TextFormat.printer().printToString(next).getBytes(StandardCharsets.UTF_8));
+    DurableFiles.replace(file, CheckedText.encode(TextFormat.printer().printToString(next)));
     status = next;
   }
 }

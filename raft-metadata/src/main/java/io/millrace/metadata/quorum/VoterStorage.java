@@ -29,6 +29,10 @@ final class VoterStorage implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(VoterStorage.class);
 
+  private static final String RECOVER =
+      "run 'millrace quorum recover' with this node's properties file. It shows what can still be"
+          + " read, and with --from it uses a backup of the metadata. See docs/quorum-recovery.md";
+
   private final VoterFile voter;
   private final AppliedIndexFile appliedIndex;
   private final MovedVoters moved;
@@ -48,41 +52,76 @@ final class VoterStorage implements AutoCloseable {
   static VoterStorage open(QuorumConfig config) throws IOException {
     Path directory = config.directory();
     DurableFiles.createDirectories(directory);
-    Path saved = directory.resolve("saved");
-    Path raft = raftDirectory(config);
     AppliedIndexFile index = AppliedIndexFile.open(directory.resolve("applied-index"));
     try {
-      VoterFile voter =
-          VoterFile.open(directory.resolve("voter"), config.self(), config.disk().directoryId());
-      try {
-        new StorageGuard(RaftNode.groupDirectory(raft), saved).check(index.stored());
-      } catch (QuorumStartException e) {
-        if (voter.isOnlyMember()) {
-          throw e; // no other node has the metadata
-        }
-        // In this order: after a crash in between, the storage is found damaged again.
-        voter.rejoin(config.self(), config.disk().directoryId());
-        DurableFiles.createDirectories(saved);
-        Path aside = Files.createTempDirectory(saved, "raft.");
-        LOG.warn(
-            "Copying the metadata from the other voters, because the log here is damaged,"
-                + " movedTo={} reason={}",
-            aside,
-            e.getMessage());
-        if (Files.exists(raft)) {
-          Files.move(raft, aside.resolve("raft"));
-          DurableFiles.forceDirectory(aside);
-          DurableFiles.forceDirectory(saved);
-          DurableFiles.forceDirectory(directory);
-        }
-        index.reset();
-      }
-      DurableFiles.createDirectories(raft);
+      VoterFile voter = check(config, index);
+      DurableFiles.createDirectories(raftDirectory(config));
       return new VoterStorage(voter, index, new MovedVoters(directory, config.voters()));
     } catch (IOException | RuntimeException e) {
       index.close();
       throw e;
     }
+  }
+
+  private static VoterFile check(QuorumConfig config, AppliedIndexFile index) throws IOException {
+    Path directory = config.directory();
+    Path file = directory.resolve("voter");
+    StorageGuard guard =
+        new StorageGuard(
+            RaftNode.groupDirectory(raftDirectory(config)), directory.resolve("saved"));
+    try {
+      if (Files.exists(file) || guard.hasLog()) {
+        VoterFile.read(file);
+      }
+    } catch (QuorumStartException e) {
+      // Not the configuration, which still lists the former voters after a recovery.
+      if (KnownVoters.read(directory).size() > 1) {
+        return startOver(config, index, e);
+      }
+      throw new QuorumStartException(
+          e.getMessage()
+              + ". If the quorum has other voters, move "
+              + directory
+              + " away and start again: this node then copies the metadata from them. Otherwise "
+              + RECOVER);
+    }
+    VoterFile voter = VoterFile.open(file, config.self(), config.disk().directoryId());
+    try {
+      guard.check(index.stored(), voter.status().getMembersList());
+      return voter;
+    } catch (QuorumStartException e) {
+      if (voter.isOnlyMember()) {
+        throw new QuorumStartException(
+            e.getMessage() + ". No other voter has the metadata, so " + RECOVER);
+      }
+      return startOver(config, index, e);
+    }
+  }
+
+  /** Moves the log away, and makes this node a new incarnation that joins the quorum. */
+  private static VoterFile startOver(
+      QuorumConfig config, AppliedIndexFile index, QuorumStartException damage) throws IOException {
+    Path directory = config.directory();
+    Path saved = directory.resolve("saved");
+    Path raft = raftDirectory(config);
+    // In this order: after a crash in between, the former incarnation never votes without its log.
+    VoterFile voter =
+        VoterFile.joining(directory.resolve("voter"), config.self(), config.disk().directoryId());
+    DurableFiles.createDirectories(saved);
+    Path aside = Files.createTempDirectory(saved, "raft.");
+    LOG.warn(
+        "Copying the metadata from the other voters, because the log here is damaged,"
+            + " movedTo={} reason={}",
+        aside,
+        damage.getMessage());
+    if (Files.exists(raft)) {
+      Files.move(raft, aside.resolve("raft"));
+      DurableFiles.forceDirectory(aside);
+      DurableFiles.forceDirectory(saved);
+      DurableFiles.forceDirectory(directory);
+    }
+    index.reset();
+    return voter;
   }
 
   /** The members of the quorum that the directory belongs to; none if there is none. */

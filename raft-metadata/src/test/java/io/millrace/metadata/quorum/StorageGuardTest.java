@@ -168,7 +168,8 @@ class StorageGuardTest {
     Files.createDirectories(group.resolve("current"));
     Files.createFile(group.resolve("current/log_60-90"));
 
-    assertThatThrownBy(() -> new StorageGuard(group, directory.resolve("saved")).check(7))
+    assertThatThrownBy(
+            () -> new StorageGuard(group, directory.resolve("saved")).check(7, List.of()))
         .isInstanceOf(QuorumStartException.class)
         .hasMessageContaining("snapshot.1_70 is damaged");
     assertThat(snapshot).exists();
@@ -207,9 +208,11 @@ class StorageGuardTest {
     Path group = directory.resolve("group");
     Path replaced = Files.createDirectories(group.resolve("sm.tmp20260102-030405"));
     Files.createFile(replaced.resolve("snapshot.1_7"));
+    Path current = Files.createDirectories(group.resolve("current"));
+    Files.writeString(current.resolve("raft-meta"), "term=1\nvotedFor=\n");
 
     // when
-    new StorageGuard(group, directory.resolve("saved")).check(7);
+    new StorageGuard(group, directory.resolve("saved")).check(7, List.of());
 
     // then
     assertThat(group.resolve("sm/snapshot.1_7")).exists();

@@ -1,0 +1,103 @@
+package io.millrace.metadata.quorum;
+
+import io.millrace.metadata.quorum.proto.VoterIdentity;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+
+/** Checks the two small files of Ratis. They have no checksums, so the log is their witness. */
+final class RaftMetaFiles {
+
+  private RaftMetaFiles() {}
+
+  /**
+   * Without this file, the voter could vote a second time in a term.
+   *
+   * @param knownTerm a term that the voter has reached
+   */
+  static void checkTermAndVote(Path file, long knownTerm) throws IOException {
+    List<String> lines =
+        Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1) : List.of();
+    long term =
+        lines.stream()
+            .filter(line -> line.matches("term=\\d{1,18}"))
+            .mapToLong(line -> Long.parseLong(line.substring("term=".length())))
+            .findFirst()
+            .orElse(-1);
+    if (term < knownTerm || lines.stream().noneMatch(line -> line.matches("votedFor=[\\w.:-]*"))) {
+      throw new QuorumStartException(
+          "the file "
+              + file
+              + " with the term and the vote of this node is missing, damaged or older than the"
+              + " log");
+    }
+  }
+
+  /**
+   * Checks Ratis' copy of the last entry that named the voters.
+   *
+   * @param logged such entries in the log, by index
+   * @param end the last index of the log
+   * @param members those in the {@link VoterFile}, which Ratis uses if it finds no others
+   * @return whether the file is in doubt, and Ratis can do without it
+   * @throws QuorumStartException if the voters are not known
+   */
+  static boolean shouldDropConfiguration(
+      Path file, Map<Long, RaftConfigurationProto> logged, long end, List<VoterIdentity> members)
+      throws IOException {
+    if (!Files.exists(file)) {
+      return false;
+    }
+    LogEntryProto entry;
+    try {
+      entry = LogEntryProto.parseFrom(Files.readAllBytes(file));
+    } catch (InvalidProtocolBufferException damaged) {
+      entry = LogEntryProto.getDefaultInstance();
+    }
+    RaftConfigurationProto stored = entry.getConfigurationEntry();
+    RaftConfigurationProto original = logged.get(entry.getIndex());
+    if (stored.equals(original)) {
+      return false;
+    }
+    if (original == null && names(stored, members)) {
+      return entry.getIndex() < 0 || entry.getIndex() > end; // it would hide later entries
+    }
+    if (!logged.isEmpty() || members.size() == 1) {
+      return true;
+    }
+    if (members.isEmpty() && stored.getPeersCount() > 0) {
+      return false; // a joining voter has got a snapshot, and the leader's entries follow
+    }
+    throw new QuorumStartException(
+        "the file " + file + " with the voters of the quorum is damaged or out of date");
+  }
+
+  private static boolean names(RaftConfigurationProto stored, List<VoterIdentity> members) {
+    Set<String> expected =
+        Voters.peers(members).stream()
+            .map(peer -> describe(peer.getRaftPeerProto()))
+            .collect(Collectors.toSet());
+    return !members.isEmpty()
+        && stored.getOldPeersCount() + stored.getListenersCount() == 0
+        && stored.getPeersList().stream()
+            .allMatch(peer -> peer.getStartupRole() == RaftPeerRole.FOLLOWER)
+        && stored.getPeersList().stream()
+            .map(RaftMetaFiles::describe)
+            .collect(Collectors.toSet())
+            .equals(expected);
+  }
+
+  private static String describe(RaftPeerProto peer) {
+    return peer.getId().toStringUtf8() + " " + peer.getAddress() + " " + peer.getPriority();
+  }
+}
