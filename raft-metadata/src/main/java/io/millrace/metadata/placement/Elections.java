@@ -1,5 +1,6 @@
 package io.millrace.metadata.placement;
 
+import io.millrace.api.Internal;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
@@ -12,6 +13,8 @@ import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
 
 /** Changes leaders and ISRs of many partitions after a broker changes state. */
@@ -24,17 +27,29 @@ public final class Elections {
    * registered again under another epoch.
    */
   public static List<MetadataChange> fence(MetadataImage image, int id, long epoch) {
+    return fence(image, id, epoch, Readiness.UNKNOWN);
+  }
+
+  /** The same, with what the controller knows about the other brokers. */
+  @Internal
+  public static List<MetadataChange> fence(
+      MetadataImage image, int id, long epoch, Readiness readiness) {
     BrokerImage broker = image.cluster().broker(id);
     if (broker == null || broker.epoch() != epoch || broker.fenced()) {
       return List.of();
     }
-    List<MetadataChange> changes = new ArrayList<>(withoutBroker(image, id));
+    List<MetadataChange> changes = new ArrayList<>(withoutBroker(image, id, readiness));
     changes.add(MetadataChange.put(new BrokerStateRecord(id, true, broker.shuttingDown())));
     return changes;
   }
 
   /** Takes a broker out of the ISRs, and elects other leaders for the partitions that it leads. */
   public static List<MetadataChange> withoutBroker(MetadataImage image, int id) {
+    return withoutBroker(image, id, Readiness.UNKNOWN);
+  }
+
+  private static List<MetadataChange> withoutBroker(
+      MetadataImage image, int id, Readiness readiness) {
     IntPredicate others = other -> other != id && image.cluster().isActive(other);
     return Partitions.changeOn(
         image,
@@ -44,7 +59,8 @@ public final class Elections {
                 state,
                 id,
                 Partitions.serving(image, topic, state, others),
-                image.allowsUncleanElection(topic.name())));
+                image.allowsUncleanElection(topic.name()),
+                readiness.successors(image, state)));
   }
 
   /**
@@ -67,7 +83,8 @@ public final class Elections {
                     state,
                     state.leader(),
                     Partitions.serving(image, topic, state),
-                    image.allowsUncleanElection(topic.name()))
+                    image.allowsUncleanElection(topic.name()),
+                    Readiness.UNKNOWN.successors(image, state))
                 : LeaderElector.elect(state, Partitions.serving(image, topic, state), false));
   }
 
@@ -83,6 +100,13 @@ public final class Elections {
    */
   public static List<MetadataChange> awayFrom(
       MetadataImage image, IntPredicate avoided, int limit) {
+    return awayFrom(image, avoided, limit, Readiness.UNKNOWN);
+  }
+
+  /** The same, with what the controller knows about the other brokers. */
+  @Internal
+  public static List<MetadataChange> awayFrom(
+      MetadataImage image, IntPredicate avoided, int limit, Readiness readiness) {
     return Partitions.changeOn(
         image,
         avoided,
@@ -92,7 +116,8 @@ public final class Elections {
             return state;
           }
           IntPredicate others = Partitions.serving(image, topic, state).and(avoided.negate());
-          int leader = LeaderElector.firstActive(state.replicas(), state.isr(), others);
+          int leader =
+              LeaderElector.firstActive(readiness.successors(image, state), state.isr(), others);
           if (leader != PartitionImage.NO_LEADER) {
             return state.next(leader, state.isr());
           }
@@ -184,14 +209,38 @@ public final class Elections {
   /** As {@link #electPreferred(MetadataImage, int)}, for partitions that prefer these brokers. */
   public static List<MetadataChange> electPreferred(
       MetadataImage image, Set<Integer> brokers, int limit) {
+    return electPreferred(image, brokers, (topic, state) -> false, limit);
+  }
+
+  /** The same, without the partitions that must wait. */
+  @Internal
+  public static List<MetadataChange> electPreferred(
+      MetadataImage image,
+      Set<Integer> brokers,
+      BiPredicate<TopicImage, PartitionImage> mustWait,
+      int limit) {
     return Partitions.changeOn(
         image,
         brokers::contains,
         limit,
         (topic, state) ->
-            brokers.contains(state.preferredLeader())
+            brokers.contains(state.preferredLeader()) && !mustWait.test(topic, state)
                 ? electPreferred(image, topic, state)
                 : state);
+  }
+
+  /** The brokers that are the preferred replica of a partition that they do not lead. */
+  @Internal
+  public static Set<Integer> displacedLeaders(MetadataImage image) {
+    Set<Integer> brokers = new TreeSet<>();
+    for (TopicImage topic : image.topics().unsettled().values()) {
+      for (PartitionImage state : topic.partitions()) {
+        if (state.leader() != state.preferredLeader()) {
+          brokers.add(state.preferredLeader());
+        }
+      }
+    }
+    return brokers;
   }
 
   /**

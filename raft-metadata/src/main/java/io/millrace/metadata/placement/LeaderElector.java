@@ -1,5 +1,6 @@
 package io.millrace.metadata.placement;
 
+import io.millrace.api.Internal;
 import io.millrace.metadata.image.PartitionImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,17 @@ public final class LeaderElector {
    */
   public static PartitionImage withoutBroker(
       PartitionImage state, int broker, IntPredicate active, boolean unclean) {
+    return withoutBroker(state, broker, active, unclean, state.replicas());
+  }
+
+  /** The same, with the replicas in the order of {@link Readiness#successors}. */
+  @Internal
+  public static PartitionImage withoutBroker(
+      PartitionImage state,
+      int broker,
+      IntPredicate active,
+      boolean unclean,
+      List<Integer> successors) {
     if (!state.isr().contains(broker)) {
       return state;
     }
@@ -31,7 +43,7 @@ public final class LeaderElector {
     List<Integer> isr = rest.isEmpty() ? state.isr() : rest;
     int leader = state.leader();
     if (leader == broker || leader == PartitionImage.NO_LEADER) {
-      leader = firstActive(state.replicas(), isr, active);
+      leader = firstActive(successors, isr, active);
     }
     if (leader == PartitionImage.NO_LEADER && state.eligible().stream().anyMatch(active::test)) {
       return electEligible(state, active);
@@ -138,8 +150,15 @@ public final class LeaderElector {
    * another member is active.
    */
   public static PartitionImage moveAway(PartitionImage state, int broker, IntPredicate active) {
+    return moveAway(state, broker, active, state.replicas());
+  }
+
+  /** The same, with the replicas in the order of {@link Readiness#successors}. */
+  @Internal
+  public static PartitionImage moveAway(
+      PartitionImage state, int broker, IntPredicate active, List<Integer> successors) {
     boolean othersActive = state.isr().stream().anyMatch(id -> id != broker && active.test(id));
-    return othersActive ? withoutBroker(state, broker, active, false) : state;
+    return othersActive ? withoutBroker(state, broker, active, false, successors) : state;
   }
 
   /** The replicas that may lead after an unclean election. A wiped one may still be empty. */

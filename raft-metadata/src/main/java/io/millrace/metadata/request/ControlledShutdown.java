@@ -1,10 +1,12 @@
 package io.millrace.metadata.request;
 
+import io.millrace.api.Internal;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.placement.LeaderElector;
 import io.millrace.metadata.placement.Partitions;
+import io.millrace.metadata.placement.Readiness;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.BrokerStateRecord;
 import java.util.ArrayList;
@@ -33,6 +35,12 @@ public record ControlledShutdown(int brokerId, long epoch)
 
   @Override
   public ControlDecision<Response> decide(MetadataImage image, DecisionContext context) {
+    return decideWith(image, Readiness.UNKNOWN);
+  }
+
+  /** The decision, with what the controller knows about the other brokers. */
+  @Internal
+  public ControlDecision<Response> decideWith(MetadataImage image, Readiness readiness) {
     Result sender = BrokerEpochs.check(image, brokerId, epoch);
     BrokerImage broker = image.cluster().broker(brokerId);
     if (broker == null || !sender.isOk()) {
@@ -51,7 +59,10 @@ public record ControlledShutdown(int brokerId, long epoch)
             (topic, state) -> {
               PartitionImage next =
                   LeaderElector.moveAway(
-                      state, brokerId, Partitions.serving(image, topic, state, others));
+                      state,
+                      brokerId,
+                      Partitions.serving(image, topic, state, others),
+                      readiness.successors(image, state));
               remaining[0] += next.leader() == brokerId ? 1 : 0;
               return next;
             }));

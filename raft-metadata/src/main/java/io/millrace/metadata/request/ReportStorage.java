@@ -5,6 +5,7 @@ import io.millrace.metadata.image.BrokerStorage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.placement.LeaderElector;
 import io.millrace.metadata.placement.Partitions;
+import io.millrace.metadata.placement.Readiness;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.BrokerStorageRecord;
 import java.util.ArrayList;
@@ -45,7 +46,12 @@ public record ReportStorage(int brokerId, long brokerEpoch, BrokerStorage storag
                   Partitions.serving(
                       image, topic, state, id -> id != brokerId && image.cluster().isActive(id));
               if (isOffline) {
-                return LeaderElector.withoutBroker(state, brokerId, others, unclean)
+                return LeaderElector.withoutBroker(
+                        state,
+                        brokerId,
+                        others,
+                        unclean,
+                        Readiness.UNKNOWN.successors(image, state))
                     .withoutEligible(id -> id == brokerId);
               }
               // The replica may have lost records that it had acknowledged. A delayed fetch of its
