@@ -36,7 +36,8 @@ public final class PeerWatch {
     /**
      * Sends a report to the controller. It may be lost.
      *
-     * @param unsteady brokers that are marked as slow and have not recovered
+     * @param unsteady brokers that are not as quick as a recovered broker must be. They stay marked
+     *     as slow, or have to wait for their leaderships.
      */
     void report(Map<Integer, Slowness> slow, List<Integer> unsteady);
   }
@@ -54,6 +55,7 @@ public final class PeerWatch {
   private volatile DiskDelay ownDisk = DiskDelay.NONE;
   private volatile boolean closed;
   private boolean hadNews;
+  private List<Integer> lastUnsteady = List.of();
 
   /**
    * @param disk samples this broker's slowest disk
@@ -131,11 +133,11 @@ public final class PeerWatch {
     for (var entry : probed.entrySet()) {
       int id = entry.getKey();
       SlownessRule rule = new SlownessRule(entry.getValue().delays(), peersOf(id, now));
+      if (!rule.isSteady()) {
+        unsteady.add(id);
+      }
       if (now.isSlow(id)) {
         anyMarked = true;
-        if (!rule.isSteady()) {
-          unsteady.add(id);
-        }
       } else {
         Slowness found = rule.find();
         if (found != null) {
@@ -145,10 +147,13 @@ public final class PeerWatch {
     }
     // Producers are delayed until the controller learns of a slow broker. So report a new finding
     // in every round, and withdraw it as soon as it ends.
-    if (!slow.isEmpty() || hadNews || (anyMarked && own.rounds() % ROUNDS_PER_REPORT == 0)) {
+    boolean hasNews = !slow.isEmpty() || !lastUnsteady.containsAll(unsteady);
+    boolean repeats = (anyMarked || !unsteady.isEmpty()) && own.rounds() % ROUNDS_PER_REPORT == 0;
+    if (hasNews || hadNews || repeats) {
       network.report(slow, unsteady);
     }
     hadNews = !slow.isEmpty();
+    lastUnsteady = unsteady;
   }
 
   private List<BrokerDelays> peersOf(int broker, MetadataImage now) {
