@@ -35,6 +35,7 @@ import io.millrace.replication.TransactionStart;
 import io.millrace.server.coordinator.transaction.TransactionGuard;
 import io.millrace.server.handler.DeadLetterClient;
 import io.millrace.server.handler.InternalTopics;
+import io.millrace.server.handler.MisdirectedProducers;
 import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
@@ -68,6 +69,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
   private final TransactionGuard guard;
   private final ExpansionLimits expansion;
   private final ReadMemory reads;
+  private final MisdirectedProducers misdirected;
 
   ProduceHandler(
       PartitionLookup partitions,
@@ -75,13 +77,15 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
       Clock clock,
       TransactionGuard guard,
       ExpansionLimits expansion,
-      ReadMemory reads) {
+      ReadMemory reads,
+      MisdirectedProducers misdirected) {
     this.partitions = partitions;
     this.settings = settings;
     this.clock = clock;
     this.guard = guard;
     this.expansion = expansion;
     this.reads = reads;
+    this.misdirected = misdirected;
   }
 
   // hot
@@ -152,6 +156,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
               data.index());
       ReplicatedPartition partition = found.partition();
       if (partition == null) {
+        noteRefusal(context, request, topic, data, found.error());
         return refused(found.error(), found.message());
       }
       if (InternalTopics.isInternal(partition.id().topic())) {
@@ -160,6 +165,7 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
       }
       ProduceResult notLeading = partition.refusalToAppend();
       if (notLeading != null) {
+        noteRefusal(context, request, topic, data, notLeading.error());
         return CompletableFuture.completedFuture(notLeading);
       }
       if (records == null) {
@@ -228,6 +234,18 @@ final class ProduceHandler implements RequestHandler<ProduceRequest> {
         : partition
             .appendTransactional(records, request.acks(), request.timeoutMs(), start)
             .thenApply(result -> known(result, context.version()));
+  }
+
+  private void noteRefusal(
+      RequestContext context,
+      ProduceRequest request,
+      TopicProduceData topic,
+      PartitionProduceData data,
+      ErrorCode error) {
+    TopicImage known = partitions.topic(topic.name(), topic.topicId());
+    if (known != null) {
+      misdirected.refused(context, request.acks(), known.name(), data.index(), error);
+    }
   }
 
   /** Maps transaction errors to the codes that producers of this version expect. */

@@ -1,5 +1,6 @@
 package io.millrace.server.handler.record;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.HeapBudget;
 import io.millrace.metadata.publish.MetadataClient;
@@ -17,6 +18,7 @@ import io.millrace.replication.PartitionRegistry;
 import io.millrace.replication.TopicSettings;
 import io.millrace.server.config.NetworkConfig;
 import io.millrace.server.coordinator.transaction.CoordinatorLinks;
+import io.millrace.server.handler.MisdirectedProducers;
 import io.millrace.server.handler.Route;
 import io.millrace.server.metrics.HeapShare;
 import java.util.List;
@@ -88,6 +90,33 @@ public final class RecordRoutes {
       CoordinatorLinks coordinators,
       HeapBudget sessionBudget,
       ReadMemory reads) {
+    var unreported = new MisdirectedProducers(registry.nodeId(), metadata::image, clock);
+    return of(
+        config,
+        metadata,
+        registry,
+        settings,
+        clock,
+        random,
+        coordinators,
+        sessionBudget,
+        reads,
+        unreported);
+  }
+
+  /** The same routes, which tell of the writes that reach the wrong broker. */
+  @Internal
+  public static List<Route<?>> of(
+      NetworkConfig config,
+      MetadataClient metadata,
+      PartitionRegistry registry,
+      TopicSettings settings,
+      Clock clock,
+      SplittableRandom random,
+      CoordinatorLinks coordinators,
+      HeapBudget sessionBudget,
+      ReadMemory reads,
+      MisdirectedProducers misdirected) {
     PartitionLookup partitions = new PartitionLookup(metadata, registry);
     FetchSessions sessions =
         new FetchSessions(config.fetchSessionSlots(), sessionBudget, clock, random);
@@ -103,7 +132,13 @@ public final class RecordRoutes {
             ApiKey.PRODUCE.highestVersion(),
             ProduceRequest.class,
             new ProduceHandler(
-                partitions, settings, clock, coordinators.guard(), new ExpansionLimits(), reads)),
+                partitions,
+                settings,
+                clock,
+                coordinators.guard(),
+                new ExpansionLimits(),
+                reads,
+                misdirected)),
         Route.of(
             ApiKey.FETCH,
             FetchRequest.class,

@@ -16,6 +16,7 @@ import io.millrace.protocol.record.Record;
 import io.millrace.protocol.record.RecordBatch;
 import io.millrace.protocol.record.RecordBatchValidator;
 import io.millrace.server.coordinator.share.partition.Acknowledgement.Type;
+import io.millrace.server.handler.MisdirectedProducers;
 import io.millrace.server.handler.QueueView;
 import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.handler.view.ViewContext.Found;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * its key and the type as its value. Success means that all of the batch are committed. A bad one
  * fails the batch, but the others are applied.
  */
-record ViewAcknowledge(ViewContext broker, Receivers receivers) {
+record ViewAcknowledge(ViewContext broker, Receivers receivers, MisdirectedProducers misdirected) {
 
   private static final Map<String, Type> TYPES =
       Map.of(
@@ -82,7 +83,7 @@ record ViewAcknowledge(ViewContext broker, Receivers receivers) {
         views.add(
             Futures.all(
                     topic.partitionData().stream()
-                        .map(data -> partition(context, view, data, total))
+                        .map(data -> partition(context, request, topic.name(), view, data, total))
                         .toList())
                 .thenApply(
                     partitions -> new TopicProduceResponse(topic.name(), Uuid.ZERO, partitions)));
@@ -103,11 +104,19 @@ record ViewAcknowledge(ViewContext broker, Receivers receivers) {
   }
 
   private CompletableFuture<PartitionProduceResponse> partition(
-      RequestContext context, QueueView view, PartitionProduceData data, AtomicInteger total) {
+      RequestContext context,
+      ProduceRequest request,
+      String name,
+      QueueView view,
+      PartitionProduceData data,
+      AtomicInteger total) {
     MemoryRecords records =
         data.records() instanceof MemoryRecords some ? some : MemoryRecords.EMPTY;
     try {
       Found found = broker.find(context, view, data.index());
+      if (found.source() == null) {
+        misdirected.refused(context, request.acks(), name, data.index(), found.error());
+      }
       CompletableFuture<Status> result =
           found.source() == null
               ? failed(found.error(), null)

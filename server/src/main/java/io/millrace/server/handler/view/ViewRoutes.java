@@ -1,10 +1,12 @@
 package io.millrace.server.handler.view;
 
+import io.millrace.api.Internal;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.ListOffsetsRequest;
 import io.millrace.protocol.message.MetadataRequest;
 import io.millrace.protocol.message.ProduceRequest;
 import io.millrace.protocol.message.RequestMessage;
+import io.millrace.server.handler.MisdirectedProducers;
 import io.millrace.server.handler.QueueView;
 import io.millrace.server.handler.RequestHandler;
 import io.millrace.server.handler.Route;
@@ -30,10 +32,18 @@ public final class ViewRoutes {
    * @param guarded answers the requests with which a view sets up its group for the client
    */
   public ViewRoutes(RequestProcessor guarded, ViewContext broker) {
+    this(
+        guarded, broker, new MisdirectedProducers(broker.nodeId(), broker.image(), broker.clock()));
+  }
+
+  /** The same, with a place to tell of the acknowledgements that reach the wrong broker. */
+  @Internal
+  public ViewRoutes(
+      RequestProcessor guarded, ViewContext broker, MisdirectedProducers misdirected) {
     Receivers receivers = new Receivers(broker);
     this.metadata = new ViewMetadata(broker);
     this.fetch = new ViewFetch(broker, receivers, new GroupSetup(guarded, broker));
-    this.acknowledge = new ViewAcknowledge(broker, receivers);
+    this.acknowledge = new ViewAcknowledge(broker, receivers, misdirected);
   }
 
   /** Answers the views of a request itself, and leaves its ordinary topics to the next handler. */
