@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Builds the latest release for RollingUpgradeIT, while the later scripts download. A shallow clone does not have it, and skips that test.
-release=42c2daba
+# Builds the latest release for RollingUpgradeIT and ReleasedClassesIT, while the later scripts download. A shallow clone does not have it, and skips them.
+release=120fcfaf
 release_lib=${XDG_CACHE_HOME:-$HOME/.cache}/millrace/release-$release
 
 build_release() {

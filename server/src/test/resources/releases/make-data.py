@@ -1,9 +1,10 @@
 #!/usr/bin/python3
 """Writes the data directories that ReleaseDataTest opens. Needs python3-confluent-kafka.
 
-TZ=UTC make-data.py BUILT_CHECKOUT NODES kill|stop FIRST_PORT OUTPUT.zip [features]
+TZ=UTC make-data.py BUILT_CHECKOUT NODES kill|stop FIRST_PORT OUTPUT.zip [features|recovered]
 
 With "features", it adds what ReleaseFeaturesTest expects. That needs 1.0.0 or later.
+With "recovered", one node gets what ReleasedRecoveryDataIT expects. That needs 1.1.0 or later.
 """
 
 import contextlib
@@ -17,22 +18,28 @@ from pathlib import Path
 from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 
-checkout, count, ending, first_port, output, *features = sys.argv[1:]
+checkout, count, ending, first_port, output, *extras = sys.argv[1:]
+features, recovered = "features" in extras, "recovered" in extras
 ids, port = range(1, int(count) + 1), int(first_port)
 
 
-def start(root: Path, i: int) -> subprocess.Popen[bytes]:
-    voters = ",".join(f"{v}@localhost:{port + 5 + v}" for v in ids)
+def start(root: Path, i: int, members: range = ids) -> subprocess.Popen[bytes]:
+    voters = ",".join(f"{v}@localhost:{port + 5 + v}" for v in members)
     config = root / f"{i}.properties"
     config.write_text(
         f"node.id={i}\nlog.dirs={root}/data/node-{i}\ncontroller.quorum.voters={voters}\noffsets.topic.num.partitions=1\n"
         f"listeners=PLAINTEXT://localhost:{port + i},CONTROLLER://localhost:{port + 5 + i}\n"
+        "http.listener=off\n"
     )
+    if recovered:
+        with config.open("a") as more:
+            more.write("delete.topic.grace.ms=86400000\n")
+            more.write(f"schema.registry.listener=localhost:{port + 2 + i}\n")
     if features:
         with config.open("a") as more:
             more.write(
                 f"remote.storage.url=file://{root}/data/store\nremote.storage.max.lag.ms=1000\nlog.retention.check.interval.ms=500\n"
-                "transaction.state.log.num.partitions=1\nshare.coordinator.state.topic.num.partitions=1\nhttp.listener=off\n"
+                "transaction.state.log.num.partitions=1\nshare.coordinator.state.topic.num.partitions=1\n"
             )
     with open(root / f"{i}.log", "w") as log:
         return subprocess.Popen(
@@ -40,6 +47,14 @@ def start(root: Path, i: int) -> subprocess.Popen[bytes]:
             stdout=log,
             stderr=log,
         )
+
+
+def await_ready(root: Path, members: range = ids) -> None:
+    deadline = time.monotonic() + 120
+    for log in (root / f"{i}.log" for i in members):
+        while "node ready" not in log.read_text():
+            assert time.monotonic() < deadline, log.read_text()
+            time.sleep(0.2)
 
 
 def fill() -> None:
@@ -66,8 +81,9 @@ def fill() -> None:
     sys.exit("cannot commit an offset")
 
 
-def millrace(arguments: str, lines: str = "") -> None:
-    command = [f"{checkout}/millrace", *arguments.split(), f"-b=localhost:{port + 1}"]
+def millrace(arguments: str, lines: str = "", node: int = 1) -> None:
+    server = f"-b=localhost:{port + node}"
+    command = [f"{checkout}/millrace", *arguments.split(), server]
     subprocess.run(command, input=lines, text=True, check=True)
 
 
@@ -104,17 +120,53 @@ def use_features(root: Path) -> None:
     time.sleep(3)  # for the next backup of the configs
 
 
+def recover(root: Path) -> None:
+    nodes[0].terminate()
+    nodes[0].wait()
+    command = ["quorum", "recover", str(root / "1.properties"), "--yes"]
+    subprocess.run([f"{checkout}/millrace", *command], check=True)
+    nodes[0] = start(root, 1)
+    await_ready(root)
+
+
+def mirror(root: Path) -> None:
+    source, members = root / "source", range(2, 3)
+    source.mkdir()
+    nodes.append(start(source, 2, members))
+    await_ready(source, members)
+    millrace("topics create copied --partitions 1", node=2)
+    millrace("produce copied", "x\ny\n", node=2)
+    # The archive lacks this file, so a node that opens it connects to nothing.
+    login = source / "client.properties"
+    login.write_text(f"bootstrap.servers=localhost:{port + 2}\n")
+    millrace(f"link create old --from localhost:{port + 2} --source-config {login}")
+    millrace("consume copied --from-beginning --max-messages 2")
+
+
+def use_recovery_features(root: Path) -> None:
+    recover(root)
+    mirror(root)
+    schema = root / "greeting.avsc"
+    schema.write_text('"string"')
+    registry = f"--schema-registry http://localhost:{port + 3}"
+    millrace(f"schemas register greetings-value {schema} {registry}")
+    millrace("topics create mistake --partitions 1")
+    millrace("produce mistake", "kept\n")
+    millrace("groups reset-offsets audit --topic mistake --to-latest --execute")
+    millrace("topics delete mistake")
+    millrace(f"metadata backup {root}/data/metadata.backup")
+
+
 with tempfile.TemporaryDirectory() as temporary:
     root = Path(temporary)
     nodes = [start(root, i) for i in ids]
     try:
-        deadline = time.monotonic() + 120
-        while not all("node ready" in (root / f"{i}.log").read_text() for i in ids):
-            assert time.monotonic() < deadline, (root / "1.log").read_text()
-            time.sleep(0.2)
+        await_ready(root)
         fill()
         if features:
             use_features(root)
+        if recovered:
+            use_recovery_features(root)
     finally:
         for node in nodes:
             node.kill() if ending == "kill" else node.terminate()

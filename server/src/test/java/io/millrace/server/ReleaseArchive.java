@@ -22,15 +22,16 @@ import java.util.zip.ZipInputStream;
  * start on them just after they were written, so that nothing in them expires as the archive gets
  * older.
  */
-record ReleaseArchive(List<Properties> configs, Clock clock) {
+public record ReleaseArchive(List<Properties> configs, Clock clock) {
   /** A zip file rounds its times down to two seconds. */
   private static final long DOWNTIME_MILLIS = 2_000;
 
-  static ReleaseArchive unpack(String name, int nodes, Path directory) throws IOException {
+  public static ReleaseArchive unpack(String name, int nodes, Path directory) throws IOException {
     long writtenMillis = 0;
     try (var zip =
         new ZipInputStream(
-            Files.newInputStream(Path.of("src/test/resources/releases", name + ".zip")))) {
+            Files.newInputStream(
+                Path.of("../server/src/test/resources/releases", name + ".zip")))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
         Path path = directory.resolve(entry.getName());
         if (entry.isDirectory()) {

@@ -45,7 +45,9 @@ class ReleaseDataTest {
     "292c6e8,3,kill",
     "bea99cb,1,kill",
     "42c2daba,1,stop",
-    "42c2daba,3,kill"
+    "42c2daba,3,kill",
+    "120fcfaf,1,stop",
+    "120fcfaf,3,kill"
   })
   void dataOfARelease_opensWhole(String release, int count, String ending) throws Exception {
     ReleaseArchive archive = unpack(release + "-" + count + "-" + ending, count);

@@ -20,16 +20,19 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Opens the object store, transactions, queues, users and quotas of a killed node of 1.0.0. */
+/** Opens the object store, transactions, queues, users and quotas of a killed node of a release. */
 class ReleaseFeaturesTest {
   private static final TopicPartition HISTORY = new TopicPartition("history", 0);
 
-  @Test
-  void everyFeature_continuesWhereTheReleaseStopped(@TempDir Path directory) throws Exception {
-    ReleaseArchive archive = ReleaseArchive.unpack("42c2daba-features", 1, directory);
+  @ParameterizedTest
+  @ValueSource(strings = {"42c2daba", "120fcfaf"})
+  void everyFeature_continuesWhereTheReleaseStopped(String release, @TempDir Path directory)
+      throws Exception {
+    ReleaseArchive archive = ReleaseArchive.unpack(release + "-features", 1, directory);
     archive
         .configs()
         .get(0)

@@ -1,7 +1,12 @@
 package io.millrace.tools;
 
 import io.millrace.client.Admin;
+import io.millrace.config.DynamicBrokerConfigs;
+import io.millrace.config.TopicConfigs;
+import io.millrace.health.Check;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.metrics.Metric;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -22,8 +27,8 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /**
- * Lists the client API with every type that it uses, the commands with their flags, and the config
- * keys of a node. To record a release:
+ * Lists the client API with every type that it uses, the commands with their flags, the config keys
+ * of nodes and topics, the metrics and the health checks. To record a release:
  *
  * <pre>
  * java -cp 'RELEASE/tools/target/dist/lib/*' PublicSurface.java &gt; releases/COMMIT.txt
@@ -34,15 +39,23 @@ final class PublicSurface {
 
   private final Set<String> lines = new TreeSet<>();
   private final Set<Class<?>> seen = new HashSet<>();
+  private final boolean withInternal;
 
-  private PublicSurface() {}
-
-  public static void main(String[] args) throws Exception {
-    list().forEach(System.out::println);
+  private PublicSurface(boolean withInternal) {
+    this.withInternal = withInternal;
   }
 
+  public static void main(String[] args) throws Exception {
+    list(false).forEach(System.out::println);
+  }
+
+  /** All that exists today. What a release offered still counts if it is marked internal later. */
   static Set<String> list() throws Exception {
-    PublicSurface surface = new PublicSurface();
+    return list(true);
+  }
+
+  private static Set<String> list(boolean withInternal) throws Exception {
+    PublicSurface surface = new PublicSurface(withInternal);
     Path client = Path.of(Admin.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     if (Files.isDirectory(client)) {
       surface.addClient(client);
@@ -54,8 +67,28 @@ final class PublicSurface {
     Method commands = Main.class.getDeclaredMethod("commandLine");
     commands.setAccessible(true); // not public in 292c6e8
     surface.addCommand("millrace", (CommandLine) commands.invoke(null));
-    NodeConfig.keys().forEach(key -> surface.lines.add("config " + key.name()));
+    surface.addNames();
     return surface.lines;
+  }
+
+  private void addNames() {
+    NodeConfig.keys().forEach(key -> lines.add("config " + key.name()));
+    DynamicBrokerConfigs.ONLY_DYNAMIC.forEach(key -> lines.add("broker config " + key.name()));
+    TopicConfigs.all().forEach(config -> lines.add("topic config " + config.key().name()));
+    for (Metric metric : Metric.values()) {
+      lines.add("metric " + metric.name() + " " + metric.type());
+      metric.labels().forEach(label -> lines.add("metric " + metric.name() + " label " + label));
+    }
+    for (Check check : Check.values()) {
+      lines.add("check " + check.id());
+    }
+  }
+
+  /** Compares names, because release 1.1.0 lacks the annotation. */
+  private boolean skips(AnnotatedElement element) {
+    return !withInternal
+        && Arrays.stream(element.getAnnotations())
+            .anyMatch(mark -> mark.annotationType().getName().equals("io.millrace.api.Internal"));
   }
 
   private void addClient(Path root) throws Exception {
@@ -69,7 +102,7 @@ final class PublicSurface {
   }
 
   private void addType(Class<?> type) throws ClassNotFoundException {
-    if (!Modifier.isPublic(type.getModifiers()) || !seen.add(type)) {
+    if (!Modifier.isPublic(type.getModifiers()) || skips(type) || !seen.add(type)) {
       return;
     }
     add(type, "");
@@ -91,13 +124,18 @@ final class PublicSurface {
       add(type, " implements " + parent.getName());
     }
     for (Constructor<?> constructor : type.getConstructors()) {
-      add(type, parameters(constructor.getGenericParameterTypes()));
+      if (!skips(constructor)) {
+        add(type, parameters(constructor.getGenericParameterTypes()));
+      }
     }
     for (Field field : type.getFields()) {
-      add(type, "." + field.getName() + " " + field.getGenericType().getTypeName());
+      if (!skips(field)) {
+        add(type, "." + field.getName() + " " + field.getGenericType().getTypeName());
+      }
     }
     for (Method method : type.getMethods()) {
       if (method.getDeclaringClass().getName().startsWith("io.millrace")
+          && !skips(method)
           && !Set.of("equals", "hashCode", "toString").contains(method.getName())) {
         add(
             type,

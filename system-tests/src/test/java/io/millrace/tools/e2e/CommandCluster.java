@@ -75,6 +75,10 @@ final class CommandCluster implements AutoCloseable {
   }
 
   void start(int... ids) {
+    start(NodeEnvironment.embedded(), ids);
+  }
+
+  void start(NodeEnvironment environment, int... ids) {
     Map<Integer, CompletableFuture<Node>> starts = new TreeMap<>();
     for (int id : ids) {
       starts.put(
@@ -82,7 +86,7 @@ final class CommandCluster implements AutoCloseable {
           Node.start(
               NodeConfig.from(plan.get(id - 1)),
               NodeProgress.SILENT,
-              NodeEnvironment.embedded().withClock(clock(id))));
+              environment.withClock(clock(id))));
     }
     starts.forEach((id, start) -> running.put(id, start.orTimeout(2, TimeUnit.MINUTES).join()));
   }
@@ -95,6 +99,10 @@ final class CommandCluster implements AutoCloseable {
 
   String bootstrap() {
     return "localhost:" + running.values().iterator().next().port();
+  }
+
+  String schemaRegistryUrl(int id) {
+    return Objects.requireNonNull(running.get(id)).schemaRegistryUrl().orElseThrow();
   }
 
   CommandNode.Ended run(String command) {

@@ -8,71 +8,96 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaConstructor;
 import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.properties.CanBeAnnotated;
 import com.tngtech.archunit.core.domain.properties.HasModifiers;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.Location;
+import io.millrace.api.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** A program that was compiled against the previous release finds all that it may refer to. */
-@EnabledIfSystemProperty(
-    named = BrokerKind.RELEASE_LIBRARY,
-    matches = ".+",
-    disabledReason = "needs the jars of the previous release; see CONTRIBUTING.md")
 @Timeout(600)
-class ReleasedClassesIT {
+public class ReleasedClassesIT {
   private static final String JARS = "millrace-*.jar";
 
   /** Every class has these, whether it declares them or not. */
   private static final Set<String> OBJECT_METHODS = Set.of("equals", "hashCode", "toString");
 
-  /** What may be missing, and why. The former records keep their constructors and accessors. */
-  private static final Map<String, String> EXCEPTIONS =
-      Map.of(
-          "io.millrace.client.consumer.RecordDecoder is a java.lang.Record",
-          "it remembers whether its deserializers read headers",
-          "io.millrace.server.storage.Restore is a java.lang.Record",
-          "it remembers its plan between steps",
-          "io.millrace.server.peer.PeerRequests is a java.lang.Record",
-          "it inherits its guards",
-          "io.millrace.server.peer.Probes$Responder is a java.lang.Record",
-          "it inherits its guards");
+  /** Stands for a released type in the test of the rule. */
+  public static class Sample implements Hidden {
+    @Internal public int hiddenField;
+
+    public void offered() {}
+
+    @Internal
+    public void hiddenMethod() {}
+  }
+
+  @Internal
+  public interface Hidden {
+    class Nested {}
+  }
 
   @Test
+  @EnabledIfSystemProperty(
+      named = BrokerKind.RELEASE_LIBRARY,
+      matches = ".+",
+      disabledReason = "needs the jars of the previous release; see CONTRIBUTING.md")
   void publicClasses_keepTheirMembersAndSupertypes() throws IOException {
-    Set<String> missing = apiOf(Path.of(System.getProperty(BrokerKind.RELEASE_LIBRARY)));
+    Path release = Path.of(System.getProperty(BrokerKind.RELEASE_LIBRARY));
+    Set<String> missing = apiOf(read(release), ReleasedClassesIT::isPromised);
     assertThat(missing).isNotEmpty();
 
-    missing.removeAll(apiOf(Distribution.LIB));
-    missing.removeAll(EXCEPTIONS.keySet());
+    // A mark that is added after the release does not take the promise back.
+    missing.removeAll(apiOf(read(Distribution.LIB), element -> true));
     assertThat(missing).as("released, but gone; keep these as deprecated adapters").isEmpty();
   }
 
-  private static Set<String> apiOf(Path library) throws IOException {
-    Set<Location> locations = new HashSet<>();
-    try (var jars = Files.newDirectoryStream(library, JARS)) {
-      jars.forEach(jar -> locations.add(Location.of(jar.toUri())));
-    }
+  @Test
+  void whatAReleaseMarksAsInternal_isNotPromised() {
+    JavaClasses classes =
+        new ClassFileImporter()
+            .importClasses(
+                ReleasedClassesIT.class, Sample.class, Hidden.class, Hidden.Nested.class);
+
+    assertThat(apiOf(classes, ReleasedClassesIT::isPromised))
+        .anyMatch(part -> part.contains("offered"))
+        .noneMatch(part -> part.contains("hidden") || part.contains("Hidden"));
+    assertThat(apiOf(classes, element -> true))
+        .anyMatch(part -> part.contains("hiddenMethod"))
+        .anyMatch(part -> part.contains("Hidden$Nested"));
+  }
+
+  private static boolean isPromised(CanBeAnnotated element) {
+    return !element.isAnnotatedWith(Internal.class.getName());
+  }
+
+  private static Set<String> apiOf(JavaClasses classes, Predicate<CanBeAnnotated> counts) {
     Set<String> api = new TreeSet<>();
-    for (JavaClass type : read(locations)) {
-      if (isReachable(type)) {
-        partsOf(type).forEach(part -> api.add(type.getName() + " " + part));
+    for (JavaClass type : classes) {
+      if (isReachable(type, counts)) {
+        partsOf(type, counts).forEach(part -> api.add(type.getName() + " " + part));
       }
     }
     return api;
   }
 
   /** Reads only these jars, because the class path has today's versions of their classes. */
-  private static JavaClasses read(Set<Location> jars) {
+  private static JavaClasses read(Path library) throws IOException {
+    Set<Location> jars = new HashSet<>();
+    try (var files = Files.newDirectoryStream(library, JARS)) {
+      files.forEach(jar -> jars.add(Location.of(jar.toUri())));
+    }
     return ArchConfiguration.withThreadLocalScope(
         settings -> {
           settings.setResolveMissingDependenciesFromClassPath(false);
@@ -80,14 +105,15 @@ class ReleasedClassesIT {
         });
   }
 
-  private static Stream<String> partsOf(JavaClass type) {
+  private static Stream<String> partsOf(JavaClass type, Predicate<CanBeAnnotated> counts) {
     Stream<String> types =
         type.getAllClassesSelfIsAssignableTo().stream()
             .filter(parent -> !parent.isEquivalentTo(Object.class))
-            .filter(parent -> !parent.isFullyImported() || isReachable(parent))
+            .filter(parent -> !parent.isFullyImported() || isReachable(parent, counts))
             .map(parent -> "is a " + parent.getName());
     Stream<String> members =
         type.getAllMembers().stream()
+            .filter(counts)
             .filter(member -> isVisible(member) && !OBJECT_METHODS.contains(member.getName()))
             .filter(
                 member -> !(member instanceof JavaConstructor) || member.getOwner().equals(type))
@@ -103,9 +129,10 @@ class ReleasedClassesIT {
         + member.getDescriptor();
   }
 
-  private static boolean isReachable(JavaClass type) {
+  private static boolean isReachable(JavaClass type, Predicate<CanBeAnnotated> counts) {
     return isVisible(type)
-        && type.getEnclosingClass().map(ReleasedClassesIT::isReachable).orElse(true);
+        && counts.test(type)
+        && type.getEnclosingClass().map(outer -> isReachable(outer, counts)).orElse(true);
   }
 
   private static boolean isVisible(HasModifiers element) {

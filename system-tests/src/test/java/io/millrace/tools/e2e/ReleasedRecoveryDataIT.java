@@ -1,0 +1,81 @@
+package io.millrace.tools.e2e;
+
+import static io.millrace.tools.e2e.CommandCluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.server.NodeEnvironment;
+import io.millrace.server.ReleaseArchive;
+import io.millrace.tools.CommandNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Opens a killed node of 1.1.0 that has a recovered quorum, a deleted topic, a mirror, a schema and
+ * a backup of its metadata.
+ */
+@Tag("thorough")
+@Timeout(300)
+class ReleasedRecoveryDataIT {
+  @TempDir Path directory;
+
+  private CommandCluster unpack() throws IOException {
+    ReleaseArchive archive = ReleaseArchive.unpack("120fcfaf-recovered", 1, directory);
+    var settings = Map.of("schema.registry.listener", "localhost:0", "http.listener", "off");
+    var cluster = new CommandCluster(directory, 1, settings);
+    cluster.time.setError(
+        Duration.ofMillis(archive.clock().wallMillis() - cluster.time.wallMillis()));
+    return cluster;
+  }
+
+  @Test
+  void everyFeature_continuesWhereTheReleaseStopped() throws IOException {
+    try (CommandCluster cluster = unpack()) {
+      cluster.start(NodeEnvironment.ofProcess(), 1);
+      assertWhole(cluster);
+    }
+  }
+
+  @Test
+  void backupOfTheRelease_recoversTheQuorum() throws IOException {
+    try (CommandCluster cluster = unpack()) {
+      Files.move(directory.resolve("node-1/__metadata"), directory.resolve("lost"));
+      Path config = directory.resolve("node.properties");
+      cluster.writeConfig(1, config);
+      String backup = directory.resolve("metadata.backup").toString();
+
+      CommandNode.Ended recovery =
+          CommandNode.execute(
+              List.of("quorum", "recover", config.toString(), "--from", backup, "--yes"));
+
+      assertThat(recovery.code()).as("%s", recovery).isZero();
+      cluster.start(NodeEnvironment.ofProcess(), 1);
+      assertWhole(cluster);
+    }
+  }
+
+  private static void assertWhole(CommandCluster cluster) throws IOException {
+    assertThat(cluster.consume("orders")).hasSize(10);
+    assertThat(cluster.ok("groups describe billing")).contains("orders");
+
+    String registry = " --schema-registry " + cluster.schemaRegistryUrl(1);
+    assertThat(cluster.ok("schemas show greetings-value 1" + registry)).contains("\"string\"");
+
+    assertThat(cluster.ok("topics list --deleted --names")).contains("mistake");
+    cluster.ok("topics undelete mistake");
+    assertThat(cluster.consume("mistake")).containsExactly("kept");
+    await("the offsets are back", () -> cluster.ok("groups describe audit").contains("mistake"));
+
+    assertThat(cluster.consume("copied")).containsExactly("x", "y");
+    cluster.ok("link failover old --yes");
+    cluster.produce("copied", "z");
+    assertThat(cluster.consume("copied")).containsExactly("x", "y", "z");
+  }
+}
