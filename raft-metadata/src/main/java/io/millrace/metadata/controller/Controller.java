@@ -16,6 +16,7 @@ import io.millrace.metadata.record.MetadataRecord.ClusterRecord;
 import io.millrace.metadata.request.AlterConfigs;
 import io.millrace.metadata.request.ConfigValidator;
 import io.millrace.metadata.request.ControlDecision;
+import io.millrace.metadata.request.ControlledShutdown;
 import io.millrace.metadata.request.ControllerRequest;
 import io.millrace.metadata.request.ControllerResponse;
 import io.millrace.metadata.request.DecisionContext;
@@ -59,8 +60,6 @@ public final class Controller implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
   private static final long SESSION_CHECK_NANOS = 50_000_000;
   private static final long RETRY_NANOS = 500_000_000;
-  private static final int REBALANCE_LIMIT = 1_000;
-  private static final long RETURN_SETTLE_NANOS = 10_000_000_000L;
 
   /** In this time, a live broker usually reconnects, and a dying process closes its ports. */
   private static final long PROBE_DELAY_NANOS = 120_000_000;
@@ -78,7 +77,7 @@ public final class Controller implements AutoCloseable {
   private final BrokerSessions sessions;
   private final BrokerRevisions revisions = new BrokerRevisions();
   private final FeatureReports features = new FeatureReports();
-  private final ReturnedBrokers returned;
+  private final LeaderBalancing leaders;
   private final SelfBalancing balancing;
   private final DecisionContext context;
   private final OpenBackups backups;
@@ -91,7 +90,6 @@ public final class Controller implements AutoCloseable {
   private @Nullable LogComparison comparison;
   private long nextSessionCheck;
   private EventLoop.@Nullable Timer sessionTimer;
-  private EventLoop.@Nullable Timer rebalanceTimer;
   private EventLoop.@Nullable Timer throttleTimer;
 
   /** A controller that writes the audit log on its own loop, as simulations need. */
@@ -142,10 +140,8 @@ public final class Controller implements AutoCloseable {
     this.sessions =
         new BrokerSessions(
             config.sessions().timeout().toNanos(), config.sessions().connectionGrace().toNanos());
-    long rebalanceNanos = config.rebalanceInterval().toNanos();
-    this.returned =
-        new ReturnedBrokers(Math.min(RETURN_SETTLE_NANOS, rebalanceNanos / 2), rebalanceNanos);
-    this.balancing = new SelfBalancing(config, clock, this::write);
+    this.leaders = new LeaderBalancing(config.rebalanceInterval(), clock, this::write);
+    this.balancing = new SelfBalancing(config, clock, this::write, leaders::balanceSoon);
     this.context =
         new DecisionContext(
             config.topicLimits(),
@@ -282,6 +278,7 @@ public final class Controller implements AutoCloseable {
       heard(heartbeat, connection);
     }
     if (request instanceof ReportPeers report && slowBrokers != null) {
+      leaders.take(report, image);
       slowBrokers.take(report, image);
     }
     if (request instanceof ReportSizes report) {
@@ -299,7 +296,7 @@ public final class Controller implements AutoCloseable {
             request.getClass().getSimpleName(),
             actor,
             turn,
-            now -> request.decide(now, given),
+            now -> decide(request, now, given),
             request::committed);
     if (request instanceof RegisterBroker registration) {
       operation
@@ -326,6 +323,14 @@ public final class Controller implements AutoCloseable {
     if (!writer.submit(operation)) {
       operation.fail(unavailable("too many pending operations"));
     }
+  }
+
+  @SuppressWarnings("unchecked") // R is the response of ControlledShutdown
+  private <R extends ControllerResponse> ControlDecision<R> decide(
+      ControllerRequest<R> request, MetadataImage now, DecisionContext given) {
+    return request instanceof ControlledShutdown stop
+        ? (ControlDecision<R>) stop.decideWith(now, leaders.readiness())
+        : request.decide(now, given);
   }
 
   private <R extends ControllerResponse> void carryOut(
@@ -435,9 +440,10 @@ public final class Controller implements AutoCloseable {
         }
       }
     }
+    leaders.clear();
     balancing.clear();
     writer.activate(term);
-    slowBrokers = new SlowBrokers(log, clock, this::write, term);
+    slowBrokers = new SlowBrokers(log, clock, this::write, leaders::readiness, term);
     slowBrokers.takeOver();
     comparison = new LogComparison(log::view, clock, features::nodes, this::write);
     nameCluster();
@@ -445,9 +451,6 @@ public final class Controller implements AutoCloseable {
     replaceFencedLeaders();
     endMoveThrottleLater();
     scheduleSessionCheck();
-    if (!config.rebalanceInterval().isZero()) {
-      rebalanceTimer = loop.schedule(this::rebalance, config.rebalanceInterval().toNanos());
-    }
   }
 
   private void deactivate(String reason) {
@@ -458,14 +461,11 @@ public final class Controller implements AutoCloseable {
     LOG.info("Controller inactive, reason={} revision={}", reason, image.revision());
     sessions.clear();
     revisions.clear();
-    returned.clear();
+    leaders.clear();
     balancing.clear();
     fencing.clear();
     if (sessionTimer != null) {
       sessionTimer.cancel();
-    }
-    if (rebalanceTimer != null) {
-      rebalanceTimer.cancel();
     }
     if (throttleTimer != null) {
       throttleTimer.cancel();
@@ -577,9 +577,7 @@ public final class Controller implements AutoCloseable {
         fence(owner, sessions.isDisconnected(owner) ? "no connection" : "no heartbeat");
       }
     }
-    if (!config.rebalanceInterval().isZero()) {
-      giveBack();
-    }
+    leaders.check(image);
     if (slowBrokers != null) {
       slowBrokers.check(image);
     }
@@ -606,56 +604,10 @@ public final class Controller implements AutoCloseable {
                 new ControlDecision<>(
                     sessions.isAlive(owner, clock.monotonicNanos())
                         ? List.of()
-                        : Elections.fence(now, owner.brokerId(), owner.epoch()),
+                        : Elections.fence(
+                            now, owner.brokerId(), owner.epoch(), leaders.readiness()),
                     owner))
         .whenComplete((reply, error) -> fencing.remove(owner.brokerId()));
-  }
-
-  /** Returns leadership to restarted brokers whose replicas are all in sync. */
-  private void giveBack() {
-    image.slowBrokers().keySet().forEach(returned::absent);
-    returned.observe(image.cluster(), clock.monotonicNanos());
-    List<Integer> whole =
-        returned.due(clock.monotonicNanos()).stream()
-            .filter(id -> Elections.isInSync(image, id))
-            .toList();
-    if (whole.isEmpty()) {
-      return;
-    }
-    write(
-            "give back",
-            now -> {
-              var changes = Elections.electPreferred(now, Set.copyOf(whole), REBALANCE_LIMIT);
-              if (!changes.isEmpty()) {
-                LOG.info(
-                    "Returning leadership to restarted brokers, brokers={} partitions={}",
-                    whole,
-                    changes.size());
-              }
-              return new ControlDecision<>(changes, changes.size());
-            })
-        .thenAccept(
-            reply -> {
-              if (reply.response() < REBALANCE_LIMIT) {
-                returned.ended(whole, reply.response() > 0, clock.monotonicNanos());
-              }
-            });
-  }
-
-  private void rebalance() {
-    if (!active) {
-      return;
-    }
-    write(
-        "rebalance",
-        now -> {
-          var changes = Elections.electPreferred(now, REBALANCE_LIMIT);
-          if (!changes.isEmpty()) {
-            LOG.info("Returning leadership to preferred replicas, partitions={}", changes.size());
-          }
-          return new ControlDecision<>(changes, changes.size());
-        });
-    rebalanceTimer = loop.schedule(this::rebalance, config.rebalanceInterval().toNanos());
   }
 
   private <R> CompletableFuture<Reply<R>> write(
@@ -684,6 +636,7 @@ public final class Controller implements AutoCloseable {
     image = step.image();
     if (active) {
       ReassignmentLog.report(step.delta());
+      leaders.replayed(step.delta(), image);
     }
     writer.onImage(image);
     if (active && MoveThrottle.endsManualMove(step.delta())) {

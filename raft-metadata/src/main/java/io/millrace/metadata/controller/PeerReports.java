@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 @ConfinedTo("the controller loop")
 final class PeerReports {
   /** How long a report stays valid. Brokers repeat their reports every second. */
-  private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(3);
+  static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private record Received(ReportPeers report, long nanos) {}
 

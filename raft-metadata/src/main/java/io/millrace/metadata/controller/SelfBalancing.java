@@ -11,7 +11,6 @@ import io.millrace.metadata.placement.AutomaticMoves.Copy;
 import io.millrace.metadata.placement.AutomaticMoves.Disks;
 import io.millrace.metadata.placement.AutomaticMoves.Move;
 import io.millrace.metadata.placement.AutomaticMoves.Replica;
-import io.millrace.metadata.placement.Elections;
 import io.millrace.metadata.placement.Host;
 import io.millrace.metadata.placement.Memberships;
 import io.millrace.metadata.record.MetadataChange;
@@ -71,9 +70,9 @@ final class SelfBalancing {
   }
 
   private final ControllerConfig config;
-  private final boolean electPreferred;
   private final Clock clock;
   private final Writer writer;
+  private final Runnable balanceLeaders;
   private final AbsentBrokers absent = new AbsentBrokers();
 
   private final PartitionSizes sizes = new PartitionSizes();
@@ -90,11 +89,14 @@ final class SelfBalancing {
   private long busyNanos;
   private boolean writing;
 
-  SelfBalancing(ControllerConfig config, Clock clock, Writer writer) {
+  /**
+   * @param balanceLeaders is run when a broker has got its share of the replicas
+   */
+  SelfBalancing(ControllerConfig config, Clock clock, Writer writer, Runnable balanceLeaders) {
     this.config = config;
-    this.electPreferred = !config.rebalanceInterval().isZero();
     this.clock = clock;
     this.writer = writer;
+    this.balanceLeaders = balanceLeaders;
     clear();
   }
 
@@ -277,9 +279,7 @@ final class SelfBalancing {
           List<MetadataChange> changes = Memberships.settled(latest, brokers);
           if (!changes.isEmpty()) {
             LOG.info("Brokers have their share of the partitions, brokers={}", brokers);
-            if (electPreferred) {
-              changes.addAll(Elections.electPreferredOn(latest, brokers, MAX_MOVES_PER_WRITE));
-            }
+            balanceLeaders.run();
           }
           return changes;
         });

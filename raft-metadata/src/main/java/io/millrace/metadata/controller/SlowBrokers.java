@@ -10,6 +10,7 @@ import io.millrace.metadata.image.SlowMark;
 import io.millrace.metadata.image.Slowness;
 import io.millrace.metadata.kv.MetadataLog;
 import io.millrace.metadata.placement.Elections;
+import io.millrace.metadata.placement.Readiness;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.BrokerSlownessRecord;
 import io.millrace.metadata.record.RecordKey;
@@ -26,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +53,7 @@ final class SlowBrokers {
   private final MetadataLog log;
   private final Clock clock;
   private final Writer writer;
+  private final Supplier<Readiness> readiness;
   private final long term;
   private final PeerReports reports = new PeerReports();
   private final Map<BrokerSessions.Owner, Probation> probations = new HashMap<>();
@@ -60,10 +63,12 @@ final class SlowBrokers {
   private long nextHandOver;
   private long electedAtRevision = -1;
 
-  SlowBrokers(MetadataLog log, Clock clock, Writer writer, long term) {
+  SlowBrokers(
+      MetadataLog log, Clock clock, Writer writer, Supplier<Readiness> readiness, long term) {
     this.log = log;
     this.clock = clock;
     this.writer = writer;
+    this.readiness = readiness;
     this.term = term;
     this.nextHandOver = clock.monotonicNanos();
   }
@@ -114,7 +119,8 @@ final class SlowBrokers {
       // in-sync replica that can take over from one.
       write(
           "avoid slow leaders",
-          current -> Elections.awayFrom(current, current::isSlow, ELECTIONS_PER_WRITE),
+          current ->
+              Elections.awayFrom(current, current::isSlow, ELECTIONS_PER_WRITE, readiness.get()),
           () -> {});
       writing.thenRun(() -> electedAtRevision = image.revision());
     }
@@ -186,7 +192,10 @@ final class SlowBrokers {
           changes.add(markOf(id, slowness));
           changes.addAll(
               Elections.awayFrom(
-                  image, one -> one == id || image.isSlow(one), ELECTIONS_PER_WRITE));
+                  image,
+                  one -> one == id || image.isSlow(one),
+                  ELECTIONS_PER_WRITE,
+                  readiness.get()));
           return changes;
         },
         () ->

@@ -74,7 +74,7 @@ class ControllerInvariantsTest {
     cluster.time.runFor(5 * SECOND);
     assertThat(partitions(cluster)).noneMatch(state -> state.leader() == 12);
     expandIsr(cluster, 13);
-    cluster.time.runFor(2 * SECOND);
+    cluster.time.runFor(9 * SECOND); // five seconds in sync, and two steps
 
     List<PartitionImage> after = partitions(cluster);
     for (PartitionImage state : after) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.PersistentMap;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +18,8 @@ class ReturnedBrokersTest {
   private static final long SECOND = 1_000_000_000L;
 
   private final ReturnedBrokers returned = new ReturnedBrokers(10 * SECOND, 300 * SECOND);
+  private long now;
+  private boolean inSync = true;
 
   private static ClusterImage cluster(BrokerImage... brokers) {
     PersistentMap<Integer, BrokerImage> map = PersistentMap.empty();
@@ -26,47 +29,107 @@ class ReturnedBrokersTest {
     return new ClusterImage("c", map);
   }
 
-  @Test
-  void restartedBroker_isCheckedAfterAWhile_andThenEverySecond() {
-    returned.observe(cluster(SimulatedControllers.broker(1, 5, false)), 0);
+  private void observe(long epoch, boolean fenced) {
+    returned.observe(cluster(SimulatedControllers.broker(1, epoch, fenced)), id -> false, now);
+  }
 
-    assertThat(returned.due(10 * SECOND - 1)).isEmpty();
-    assertThat(returned.due(10 * SECOND)).containsExactly(1);
-    assertThat(returned.due(11 * SECOND - 1)).isEmpty();
-    assertThat(returned.due(11 * SECOND)).containsExactly(1);
+  /** Advances the time, and returns the seconds at which the broker was due. */
+  private List<Long> dueUntil(long second) {
+    return dueUntil(second, () -> {});
+  }
 
-    returned.ended(List.of(1), false, 11 * SECOND);
-    returned.observe(cluster(SimulatedControllers.broker(1, 5, false)), 12 * SECOND);
-    assertThat(returned.due(100 * SECOND)).isEmpty();
+  private List<Long> dueUntil(long second, Runnable eachSecond) {
+    List<Long> due = new ArrayList<>();
+    while (now < second * SECOND) {
+      now += SECOND;
+      eachSecond.run();
+      if (returned.due(id -> inSync, now).contains(1)) {
+        due.add(now / SECOND);
+      }
+    }
+    return due;
   }
 
   @Test
-  void brokerThatStopsAgain_isNotChecked() {
-    returned.observe(cluster(SimulatedControllers.broker(1, 5, false)), 0);
-    returned.observe(cluster(SimulatedControllers.broker(1, 5, true)), SECOND);
+  void restartedBroker_isDueAfterAWhile_andThenEveryTwoSeconds() {
+    observe(5, false);
+    assertThat(dueUntil(14)).containsExactly(10L, 12L, 14L);
 
-    assertThat(returned.due(20 * SECOND)).isEmpty();
+    returned.ended(1, now);
+    observe(5, false);
+    assertThat(dueUntil(100)).isEmpty();
+  }
+
+  @Test
+  void brokerThatStopsAgain_isNotDue() {
+    observe(5, false);
+    observe(5, true);
+
+    assertThat(dueUntil(20)).isEmpty();
   }
 
   @Test
   void newRegistrationOfABroker_startsTheWaitAgain() {
-    returned.observe(cluster(SimulatedControllers.broker(1, 5, false)), 0);
-    returned.observe(cluster(SimulatedControllers.broker(1, 6, false)), 9 * SECOND);
+    observe(5, false);
+    dueUntil(9);
+    observe(6, false);
+    returned.ended(1, now); // the late answer to a step for the former registration
 
-    assertThat(returned.due(18 * SECOND)).isEmpty();
-    assertThat(returned.due(19 * SECOND)).containsExactly(1);
+    assertThat(dueUntil(19)).containsExactly(19L);
   }
 
   @Test
   void flappingBroker_isGivenLeadershipOncePerInterval() {
-    returned.observe(cluster(SimulatedControllers.broker(1, 5, false)), 0);
-    assertThat(returned.due(10 * SECOND)).containsExactly(1);
-    returned.ended(List.of(1), true, 10 * SECOND);
+    observe(5, false);
+    assertThat(dueUntil(10)).containsExactly(10L);
+    returned.given(1, now);
+    returned.ended(1, now);
 
-    returned.observe(cluster(SimulatedControllers.broker(1, 5, true)), 20 * SECOND);
-    returned.observe(cluster(SimulatedControllers.broker(1, 6, false)), 21 * SECOND);
+    dueUntil(20);
+    observe(5, true);
+    observe(6, false);
 
-    assertThat(returned.due(310 * SECOND - 1)).isEmpty();
-    assertThat(returned.due(310 * SECOND)).containsExactly(1);
+    assertThat(dueUntil(310)).containsExactly(310L);
+  }
+
+  @Test
+  void brokerThatCatchesUpLate_mustStayInSyncForFiveSeconds() {
+    observe(5, false);
+    inSync = false;
+    dueUntil(20);
+    inSync = true;
+
+    assertThat(dueUntil(26)).containsExactly(26L);
+  }
+
+  @Test
+  void brokerThatIsNeverInSyncEverywhere_isDueAfterAnInterval() {
+    observe(5, false);
+    inSync = false;
+
+    assertThat(dueUntil(305)).containsExactly(305L);
+  }
+
+  @Test
+  void slownessDuringTheWarmUp_doesNotDelayTheBroker() {
+    observe(5, false);
+    dueUntil(7, () -> returned.unsteady(1, now));
+
+    assertThat(dueUntil(10)).containsExactly(10L);
+  }
+
+  @Test
+  void brokerThatWasSlowForLong_mustBeQuickForTenSeconds() {
+    observe(5, false);
+    assertThat(dueUntil(40, () -> returned.unsteady(1, now))).isEmpty();
+
+    assertThat(dueUntil(50)).containsExactly(50L);
+  }
+
+  @Test
+  void brokerThatIsAlwaysALittleSlow_isDueAfterFiveMinutes() {
+    observe(5, false);
+
+    assertThat(dueUntil(300, () -> returned.unsteady(1, now))).containsExactly(300L);
   }
 }

@@ -112,6 +112,26 @@ class SlowBrokerSimulationTest {
   }
 
   @Test
+  void preferredReplicaThatIsAlmostSlow_leadsOnlyWhenItIsQuick() {
+    simulate(
+        240,
+        cluster -> {
+          warmUp(cluster);
+          cluster.node(2).flushNanos = 30 * MILLI;
+          cluster.time().runFor(5 * SECOND);
+
+          cluster.askForMove(0, List.of(2, 1, 3));
+          cluster.time().runFor(10 * SECOND);
+          assertThat(cluster.node(1).metadata().image().slowBrokers()).isEmpty();
+          assertThat(states(cluster).get(0).preferredLeader()).isEqualTo(2);
+          assertThat(states(cluster).get(0).leader()).isEqualTo(1);
+
+          cluster.node(2).flushNanos = MILLI;
+          cluster.time().runUntil("leads", () -> states(cluster).get(0).leader() == 2, 15 * SECOND);
+        });
+  }
+
+  @Test
   void leaderThatRefusesItsPeers_isReplaced_untilItAcceptsThemAgain() {
     simulate(
         240,

@@ -1,0 +1,182 @@
+package io.millrace.metadata.controller;
+
+import io.millrace.concurrent.Clock;
+import io.millrace.concurrent.ConfinedTo;
+import io.millrace.metadata.image.MetadataDelta;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionChange;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.placement.Elections;
+import io.millrace.metadata.placement.Readiness;
+import io.millrace.metadata.record.MetadataChange;
+import io.millrace.metadata.request.ControlDecision;
+import io.millrace.metadata.request.ReportPeers;
+import io.millrace.protocol.Uuid;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The only place where the controller returns leadership to preferred replicas by itself: after a
+ * broker has returned or joined, and at a regular interval. A broker gets its partitions in steps,
+ * each when {@link ReturnedBrokers} allows it. A partition whose leader has just changed waits,
+ * because some clients lose track of a leader that moves away and back quickly.
+ */
+@ConfinedTo("the controller loop")
+final class LeaderBalancing {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderBalancing.class);
+  private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final int STEPS = 4;
+  private static final int MAX_PARTITIONS_PER_STEP = 1_000;
+
+  private record Partition(Uuid topicId, int index) {}
+
+  private record Step(int moved, boolean isLast) {}
+
+  private final boolean enabled;
+  private final long intervalNanos;
+  private final long settleNanos;
+  private final Clock clock;
+  private final SelfBalancing.Writer writer;
+  private final ReturnedBrokers returned;
+
+  /** When partitions got a leader other than the preferred one, oldest first. Only recent ones. */
+  private final Map<Partition, Long> movedAtNanos = new LinkedHashMap<>();
+
+  /** The brokers whose step is being written. */
+  private final Set<Integer> writing = new HashSet<>();
+
+  private long nextRoundNanos;
+
+  /**
+   * @param interval zero if leadership is never returned
+   */
+  LeaderBalancing(Duration interval, Clock clock, SelfBalancing.Writer writer) {
+    this.enabled = !interval.isZero();
+    this.intervalNanos = interval.toNanos();
+    this.settleNanos = enabled ? Math.min(SETTLE_NANOS, intervalNanos / 2) : SETTLE_NANOS;
+    this.clock = clock;
+    this.writer = writer;
+    this.returned = new ReturnedBrokers(settleNanos, intervalNanos);
+    clear();
+  }
+
+  /** Forgets everything, when the controller becomes active or inactive. */
+  void clear() {
+    returned.clear();
+    movedAtNanos.clear();
+    nextRoundNanos = clock.monotonicNanos() + intervalNanos;
+  }
+
+  /** What the controller knows about the brokers, for elections that cannot wait. */
+  Readiness readiness() {
+    long now = clock.monotonicNanos();
+    return new Readiness(id -> returned.isWarmingUp(id, now), id -> returned.isUnsteady(id, now));
+  }
+
+  /** One peer's report is enough here, because waiting does little harm. */
+  void take(ReportPeers report, MetadataImage image) {
+    if (!image.isSlow(report.brokerId())) {
+      long now = clock.monotonicNanos();
+      report.unsteady().forEach(id -> returned.unsteady(id, now));
+      report.slow().keySet().forEach(id -> returned.unsteady(id, now));
+    }
+  }
+
+  /** Call this for every change of the metadata. */
+  void replayed(MetadataDelta delta, MetadataImage image) {
+    long now = clock.monotonicNanos();
+    returned.observe(image.cluster(), image::isSlow, now);
+    for (PartitionChange change : delta.partitions()) {
+      PartitionImage before = change.before();
+      PartitionImage after = change.after();
+      if (enabled && before != null && after != null && before.leader() != after.leader()) {
+        Partition partition = new Partition(change.topicId(), change.partition());
+        movedAtNanos.remove(partition);
+        if (after.leader() != after.preferredLeader()) {
+          movedAtNanos.put(partition, now);
+        }
+      }
+    }
+  }
+
+  /** Starts the next regular round at once. */
+  void balanceSoon() {
+    nextRoundNanos = clock.monotonicNanos();
+  }
+
+  /** Does what is due. Call it several times a second. */
+  void check(MetadataImage image) {
+    long now = clock.monotonicNanos();
+    returned.observe(image.cluster(), image::isSlow, now);
+    if (!enabled) {
+      return;
+    }
+    for (Iterator<Long> moves = movedAtNanos.values().iterator();
+        moves.hasNext() && now - moves.next() >= settleNanos; ) {
+      moves.remove();
+    }
+    if (now - nextRoundNanos >= 0) {
+      nextRoundNanos = now + intervalNanos;
+      Elections.displacedLeaders(image).forEach(id -> returned.request(id, now));
+    }
+    for (int broker : returned.due(id -> Elections.isInSync(image, id), now)) {
+      if (writing.add(broker)) {
+        writeStep(broker);
+      }
+    }
+  }
+
+  private void writeStep(int broker) {
+    writer
+        .write("give back", latest -> decideStep(latest, broker))
+        .whenComplete(
+            (reply, failure) -> {
+              writing.remove(broker);
+              if (reply == null) {
+                return; // the broker will be due again
+              }
+              Step step = reply.response();
+              if (step.moved() > 0) {
+                LOG.info(
+                    "Returned leadership to preferred replicas, broker={} partitions={}",
+                    broker,
+                    step.moved());
+                returned.given(broker, clock.monotonicNanos());
+              }
+              if (step.isLast()) {
+                returned.ended(broker, clock.monotonicNanos());
+              }
+            });
+  }
+
+  private ControlDecision<Step> decideStep(MetadataImage image, int broker) {
+    int preferring = 0;
+    boolean someMustWait = false;
+    for (var partition : image.topics().partitionsOn(broker)) {
+      if (partition.state().preferredLeader() == broker) {
+        preferring++;
+        someMustWait |= hasJustMoved(partition.topic(), partition.state());
+      }
+    }
+    int limit = Math.min(MAX_PARTITIONS_PER_STEP, Math.max(1, (preferring + STEPS - 1) / STEPS));
+    // One more than the limit shows whether another step is needed.
+    List<MetadataChange> changes =
+        Elections.electPreferred(image, Set.of(broker), this::hasJustMoved, limit + 1);
+    int moved = Math.min(limit, changes.size());
+    return new ControlDecision<>(
+        changes.subList(0, moved), new Step(moved, moved == changes.size() && !someMustWait));
+  }
+
+  private boolean hasJustMoved(TopicImage topic, PartitionImage state) {
+    return movedAtNanos.containsKey(new Partition(topic.id(), state.partition()));
+  }
+}
