@@ -13,6 +13,7 @@ import io.millrace.server.coordinator.transaction.ProducerIds;
 import io.millrace.server.coordinator.transaction.TransactionCoordinator;
 import io.millrace.server.coordinator.transaction.TransactionGuard;
 import io.millrace.server.handler.ControllerCalls;
+import io.millrace.server.handler.MisdirectedProducers;
 import io.millrace.server.handler.Route;
 import io.millrace.server.handler.access.AclRoutes;
 import io.millrace.server.handler.access.GuardedDispatcher;
@@ -72,6 +73,8 @@ final class Handlers {
         new GuardedDispatcher(new Guards(config.acls().enabled(), access, metadata::image));
     var streamsTopics = new StreamsTopicCreator(metadata, config.topics(), clock);
     health.add("the topics of Streams applications", streamsTopics::report);
+    var misdirected = new MisdirectedProducers(config.quorum().nodeId(), metadata::image, clock);
+    health.add("producers that write to a follower", misdirected::report);
     List<Route<?>> routes = new ArrayList<>();
     routes.addAll(
         RecordRoutes.of(
@@ -83,7 +86,8 @@ final class Handlers {
             random,
             new CoordinatorLinks(guard, groups::endTransaction),
             budgets.of(HeapShare.FETCH_SESSIONS),
-            budgets.reads()));
+            budgets.reads(),
+            misdirected));
     routes.addAll(ShareRecordRoutes.of(shares.partitions(), shares.coordinator(), metadata::image));
     routes.addAll(TopicRoutes.of(config, metadata, controller, registry::settled, clock));
     routes.addAll(GroupRoutes.of(groups, shares.leaders(), streamsTopics::create, metadata::image));
@@ -105,7 +109,8 @@ final class Handlers {
     routes.add(DescribeMemoryHandler.route(budgets));
     routes.addAll(QuotaRoutes.of(metadata::image, controller));
     routes.addAll(AclRoutes.of(config.acls().enabled(), metadata::image, controller));
-    routes.replaceAll(new ViewRoutes(dispatcher, views)::addTo);
+    routes.replaceAll(new ViewRoutes(dispatcher, views, misdirected)::addTo);
+    routes.replaceAll(misdirected::addTo);
     dispatcher.add(routes);
     return dispatcher;
   }
