@@ -274,6 +274,24 @@ class IncrementalFetchTest {
   }
 
   @Test
+  void followerThatMissedARemovedTombstone_isToldWhyItMustStartAgain() {
+    Stream.of("a", "a", "a").forEach(this::produce);
+    replicaId = 2;
+    startSession();
+    append.execute(() -> partition("a").log().followRemovedTombstones(2));
+    run();
+
+    CompletableFuture<Reply> first = send(request(at("a", 3)));
+    clock.advanceMillis(MAX_WAIT_MS);
+    run();
+    assertThat(first).isDone();
+    var refusal = dataIn(send(request(at("a", 1))));
+
+    assertThat(refusal.errorCode()).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE.code());
+    assertThat(refusal.removedTombstonesEnd()).isEqualTo(2);
+  }
+
+  @Test
   void follower_isNotifiedOfDeletedRecordsAtOnce() {
     produce("a");
     replicaId = 2;
