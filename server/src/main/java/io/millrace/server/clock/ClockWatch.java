@@ -14,9 +14,12 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,8 +38,9 @@ public final class ClockWatch {
   private static final int MAX_PEERS = 6;
 
   private final CheckedClock clock;
-  private final BrokerDialer brokers;
-  private final PeerClocks peers;
+  private final int nodeId;
+  private final Supplier<ClusterImage> cluster;
+  private final IntFunction<CompletableFuture<Long>> askForTime;
   private final ClockFile file;
   private final LongSupplier holdMs;
   private final EventLoop loop;
@@ -62,9 +66,28 @@ public final class ClockWatch {
       List<Path> directories,
       LongSupplier holdMs,
       EventLoop loop) {
+    this(
+        clock,
+        brokers.nodeId(),
+        () -> brokers.image().get().cluster(),
+        new PeerClocks(brokers)::ask,
+        directories,
+        holdMs,
+        loop);
+  }
+
+  ClockWatch(
+      CheckedClock clock,
+      int nodeId,
+      Supplier<ClusterImage> cluster,
+      IntFunction<CompletableFuture<Long>> askForTime,
+      List<Path> directories,
+      LongSupplier holdMs,
+      EventLoop loop) {
     this.clock = clock;
-    this.brokers = brokers;
-    this.peers = new PeerClocks(brokers);
+    this.nodeId = nodeId;
+    this.cluster = cluster;
+    this.askForTime = askForTime;
     this.file = new ClockFile(directories);
     this.holdMs = holdMs;
     this.loop = loop;
@@ -81,9 +104,8 @@ public final class ClockWatch {
    * their own clocks, so waiting would only stall the upgrade. Any thread.
    */
   private boolean isAlone() {
-    ClusterImage cluster = brokers.image().get().cluster();
-    return (cluster.brokers().size() == 1 && cluster.broker(brokers.nodeId()) != null)
-        || !outdated.isEmpty();
+    ClusterImage current = cluster.get();
+    return (current.brokers().size() == 1 && current.broker(nodeId) != null) || !outdated.isEmpty();
   }
 
   /** Call it when the broker is registered, and so knows the others. Any thread. */
@@ -123,25 +145,24 @@ public final class ClockWatch {
   /** The brokers with the next higher ids, wrapping around, and running ones first. */
   private List<Integer> others() {
     List<BrokerImage> all = new ArrayList<>();
-    brokers.image().get().cluster().brokers().values().forEach(all::add);
+    cluster.get().brokers().values().forEach(all::add);
     return all.stream()
-        .filter(broker -> broker.id() != brokers.nodeId())
+        .filter(broker -> broker.id() != nodeId)
         .sorted(
-            Comparator.comparing(BrokerImage::fenced)
-                .thenComparing(broker -> broker.id() < brokers.nodeId()))
+            Comparator.comparing(BrokerImage::fenced).thenComparing(broker -> broker.id() < nodeId))
         .limit(MAX_PEERS)
         .map(BrokerImage::id)
         .toList();
   }
 
   private void ask(int broker) {
-    BrokerImage state = brokers.image().get().cluster().broker(broker);
+    BrokerImage state = cluster.get().broker(broker);
     if (state == null || state.fenced() || !asking.add(broker)) {
       return;
     }
     long askedNanos = clock.monotonicNanos();
-    peers
-        .ask(broker)
+    askForTime
+        .apply(broker)
         .whenCompleteAsync(
             (attestedMs, failure) -> {
               asking.remove(broker);
