@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,8 +28,24 @@ final class PurgeRule {
 
   private final Clock clock;
 
-  /** When this broker first saw each deletion. The clock that dated it may have been ahead. */
-  private Map<Deletion, Long> seenNanos = Map.of();
+  /**
+   * Between which two looks of this broker a deletion appeared. That bounds its age on both sides,
+   * whatever the clock that dated it.
+   *
+   * @param absentNanos null if the deletion was there at the first look
+   */
+  private record Seen(@Nullable Long absentNanos, long presentNanos) {
+    boolean isDue(DeletedTopicImage deleted, long nowNanos, long nowMs) {
+      long graceMs = deleted.graceMs();
+      boolean mayBeOver =
+          absentNanos == null || TimeUnit.NANOSECONDS.toMillis(nowNanos - absentNanos) >= graceMs;
+      return (mayBeOver && nowMs >= deleted.purgeMs())
+          || TimeUnit.NANOSECONDS.toMillis(nowNanos - presentNanos) >= graceMs;
+    }
+  }
+
+  private Map<Deletion, Seen> known = Map.of();
+  private @Nullable Long lastLookNanos;
 
   PurgeRule(Clock clock) {
     this.clock = clock;
@@ -40,16 +57,15 @@ final class PurgeRule {
     newestFirst.sort(Comparator.comparingLong(DeletedTopicImage::deletedMs).reversed());
     long nowNanos = clock.monotonicNanos();
     long nowMs = clock.earliestMillis();
-    Map<Deletion, Long> seen = new HashMap<>();
+    Map<Deletion, Seen> seen = new HashMap<>();
     List<DeletedTopicImage> due = new ArrayList<>();
     long entries = 0;
     int early = 0;
     for (DeletedTopicImage deleted : newestFirst) {
       Deletion deletion = new Deletion(deleted.topic().id(), deleted.deletedMs());
-      long since = seenNanos.getOrDefault(deletion, nowNanos);
+      Seen since = known.getOrDefault(deletion, new Seen(lastLookNanos, nowNanos));
       seen.put(deletion, since);
-      if (nowMs >= deleted.purgeMs()
-          || TimeUnit.NANOSECONDS.toMillis(nowNanos - since) >= deleted.graceMs()) {
+      if (since.isDue(deleted, nowNanos, nowMs)) {
         due.add(deleted);
         continue;
       }
@@ -59,7 +75,8 @@ final class PurgeRule {
         early++;
       }
     }
-    seenNanos = seen;
+    known = seen;
+    lastLookNanos = nowNanos;
     if (early > 0) {
       LOG.warn(
           "purging the oldest deleted topics early, because there are too many topics={} entries={} limit={}",

@@ -43,6 +43,18 @@ class PurgeRuleTest {
   }
 
   @Test
+  void deletionDatedByAClockThatIsBehind_getsItsWholeGracePeriod() {
+    assertThat(rule.due(TopicsImage.EMPTY)).isEmpty();
+    TopicsImage topics =
+        TopicsImage.EMPTY.withDeleted(deleted(clock.wallMillis() - 10 * GRACE_MS, 1));
+    assertThat(rule.due(topics)).isEmpty();
+    clock.advanceMillis(GRACE_MS - 1);
+    assertThat(rule.due(topics)).isEmpty();
+    clock.advanceMillis(1);
+    assertThat(rule.due(topics)).hasSize(1);
+  }
+
+  @Test
   void restart_doesNotRenewTheGracePeriod() {
     assertThat(rule.due(TopicsImage.EMPTY.withDeleted(deleted(clock.wallMillis() - GRACE_MS, 1))))
         .hasSize(1);

@@ -62,7 +62,7 @@ final class DeletedTopicHandlers {
   GracePeriod gracePeriod() {
     long set = broker.get(DynamicBrokerConfigs.DELETE_GRACE);
     long byDefault = topics.logConfig("").fileDeleteDelayMs(); // no topic has this name
-    return new GracePeriod(clock.latestMillis(), set < 0 ? byDefault : set, set < 0);
+    return new GracePeriod(clock.graceStartMillis(), set < 0 ? byDefault : set, set < 0);
   }
 
   CompletableFuture<Reply> list(RequestContext context) {
