@@ -1,5 +1,8 @@
 package io.millrace.tools.broker;
 
+import java.util.Set;
+import io.millrace.client.TopicPartition;
+import io.millrace.tools.groups.ReusedOffsets;
 import io.millrace.client.Admin;
 import io.millrace.client.BrokerInfo;
 import io.millrace.tools.cli.ClusterOptions;
@@ -60,6 +63,12 @@ final class BrokerRemoveCommand implements Callable<Integer> {
             ExitCode.FAILED,
             "broker " + id + " is running",
             "Stop it first, on its machine and with its properties file: millrace node stop FILE");
+      }
+      Set<TopicPartition> atRisk = survey.onlyInSync(id);
+      if (!atRisk.isEmpty()) {
+        console.err().println("Broker " + id + " is the only in-sync replica of " + GroupText.partitions(atRisk)
+           + ". They continue with what other replicas have, or with what a new broker " + id + " has.");
+        ReusedOffsets.warn(console.err(), admin, atRisk);
       }
       cluster.await(admin.unregisterBroker(id));
       console.say("Removed broker " + id + ".");

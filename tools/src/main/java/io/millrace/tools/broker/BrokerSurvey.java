@@ -1,5 +1,7 @@
 package io.millrace.tools.broker;
 
+import java.util.Set;
+import java.util.HashSet;
 import io.millrace.client.Admin;
 import io.millrace.client.BrokerInfo;
 import io.millrace.client.ConfigChange;
@@ -33,6 +35,9 @@ final class BrokerSurvey {
 
   private final Map<TopicPartition, List<Integer>> placement = new HashMap<>();
 
+  /** The partitions with only one in-sync replica, by its broker. */
+  private final Map<Integer, Set<TopicPartition>> onlyInSync = new HashMap<>();
+
   private BrokerSurvey(List<BrokerInfo> brokers) {
     this.brokers = brokers;
   }
@@ -51,6 +56,10 @@ final class BrokerSurvey {
                 .computeIfAbsent(id, none -> new ArrayList<>())
                 .add(topic.name() + "-" + partition.partition());
           }
+        }
+        if (partition.inSyncReplicas().size() == 1) {
+          survey.onlyInSync.computeIfAbsent(partition.inSyncReplicas().get(0), none -> new HashSet<>())
+              .add(new TopicPartition(topic.name(), partition.partition()));
         }
         if (partition.hasLeader()) {
           survey.leaders.merge(partition.leader(), 1, Integer::sum);
@@ -91,6 +100,10 @@ final class BrokerSurvey {
 
   int leaders(int broker) {
     return leaders.getOrDefault(broker, 0);
+  }
+
+  Set<TopicPartition> onlyInSync(int broker) {
+    return onlyInSync.getOrDefault(broker, Set.of());
   }
 
   List<String> leaderless(int broker) {

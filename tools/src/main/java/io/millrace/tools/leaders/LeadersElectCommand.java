@@ -1,5 +1,7 @@
 package io.millrace.tools.leaders;
 
+import java.util.Comparator;
+import io.millrace.tools.groups.ReusedOffsets;
 import io.millrace.client.Admin;
 import io.millrace.client.LogDirectory;
 import io.millrace.client.MillraceException;
@@ -51,7 +53,7 @@ import picocli.CommandLine.Option;
       "The cluster elects preferred leaders automatically, unless auto.leader.rebalance.enable=false.",
       "",
       "An unclean election is for partitions without a leader whose in-sync replicas cannot come"
-          + " back.",
+          + " back, or have lost their logs.",
       "Another replica becomes the leader, and records that it does not have are lost."
     })
 final class LeadersElectCommand implements Callable<Integer> {
@@ -96,6 +98,11 @@ final class LeadersElectCommand implements Callable<Integer> {
       }
       if (kind.unclean && !yes) {
         showLoss(admin, due);
+      }
+      if (kind.unclean) {
+        ReusedOffsets.warn(console.err(), admin, due.keySet());
+      }
+      if (kind.unclean && !yes) {
         confirm();
       }
       return elect(admin, due);
@@ -125,7 +132,7 @@ final class LeadersElectCommand implements Callable<Integer> {
     Table table = new Table("PARTITION", "IN SYNC", "CANDIDATE", ">ITS SIZE");
     due.forEach(
         (partition, state) -> {
-          String inSync = ids(state.inSyncReplicas()) + " (down)";
+          String inSync = state.offlineReplicas().containsAll(state.inSyncReplicas()) ? ids(state.inSyncReplicas()) + " (down)" : "none (lost)";
           List<Integer> candidates = candidates(state, moving.get(partition));
           if (candidates.isEmpty()) {
             table.row(partition, inSync, "none, all are down", "-");
@@ -148,12 +155,16 @@ final class LeadersElectCommand implements Callable<Integer> {
     console.err().flush();
   }
 
-  /** The live replicas. Those that a move is adding count only if there are no others. */
+  /**
+   * The live replicas, first those that a lost partition lists as in sync: they have the most.
+   * Those that a move is adding count only if there are no others.
+   */
   private static List<Integer> candidates(
       PartitionDescription state, @Nullable PartitionReassignment move) {
     List<Integer> adding = move == null ? List.of() : move.addingReplicas();
     List<Integer> alive =
-        state.replicas().stream().filter(id -> !state.offlineReplicas().contains(id)).toList();
+        state.replicas().stream().filter(id -> !state.offlineReplicas().contains(id))
+        .sorted(Comparator.comparing(id -> !state.inSyncReplicas().contains(id))).toList();
     return adding.containsAll(alive)
         ? alive
         : alive.stream().filter(id -> !adding.contains(id)).toList();
