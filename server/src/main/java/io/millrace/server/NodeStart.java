@@ -56,7 +56,7 @@ final class NodeStart {
       // The logs are recovered while the quorum elects its leader.
       var broker = services.start(new BrokerService(context, security, listeners, logs, metadata));
       String clusterId = quorum.join();
-      services.start(new RecoveryCheck(context.nodeId(), logs, broker.runtime().logs(), quorum));
+      services.start(new RecoveryCheck(context, logs, broker.runtime().logs(), quorum));
       services.start(new ExpiryService(context, broker, logs, metadata));
       services.start(
           new BackupService(

@@ -4,13 +4,14 @@ import io.millrace.log.EpochEnd;
 import io.millrace.log.LogManager;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.TopicPartitionId;
-import io.millrace.metadata.record.LogEnd;
+import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.request.ControllerRequest;
 import io.millrace.metadata.request.ControllerResponse;
 import io.millrace.metadata.request.DescribeQuorum;
 import io.millrace.metadata.request.ReportLogs;
 import io.millrace.protocol.Uuid;
-import java.util.HashMap;
+import io.millrace.server.handler.topic.TopicAutoCreator;
+import io.millrace.server.recovery.LogInventory;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,14 +30,15 @@ final class RecoveryCheck implements NodeService {
   private static final long AGAIN_MILLIS = 300;
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private final int nodeId;
+  private final NodeContext context;
   private final DataDirectories directories;
   private final LogManager logs;
   private final QuorumService quorum;
   private volatile boolean waiting = true;
 
-  RecoveryCheck(int nodeId, DataDirectories directories, LogManager logs, QuorumService quorum) {
-    this.nodeId = nodeId;
+  RecoveryCheck(
+      NodeContext context, DataDirectories directories, LogManager logs, QuorumService quorum) {
+    this.context = context;
     this.directories = directories;
     this.logs = logs;
     this.quorum = quorum;
@@ -67,42 +69,14 @@ final class RecoveryCheck implements NodeService {
   }
 
   private ReportLogs report(Map<TopicPartitionId, EpochEnd> kept) {
-    Map<Uuid, Map<Integer, LogEnd>> ends = new HashMap<>();
-    Map<Uuid, String> names = new HashMap<>();
-    boolean complete =
-        !directories.anyMissing()
-            && logs.offlineDirectories().isEmpty()
-            && logs.damagedLogs().isEmpty()
-            && !kept.containsValue(EpochEnd.UNKNOWN);
-    // Without their names, so that deleted topics are not adopted.
-    kept.forEach(
-        (id, end) -> {
-          if (!end.equals(EpochEnd.UNKNOWN)) {
-            ends.computeIfAbsent(id.topicId(), topic -> new HashMap<>())
-                .put(id.partition(), new LogEnd(end.epoch(), end.endOffset()));
-          }
-        });
-    for (PartitionLog log : logs.logs()) {
-      if (!log.isOffline()) {
-        names.put(log.id().topicId(), log.id().topic());
-        ends.computeIfAbsent(log.id().topicId(), id -> new HashMap<>())
-            .put(log.id().partition(), endOf(log));
-      }
-    }
-    return new ReportLogs(nodeId, directories.directoryId(), complete, ends, names);
-  }
-
-  /** A leader notes its epoch before it has written anything, and that does not count. */
-  private static LogEnd endOf(PartitionLog log) {
-    long end = log.logEndOffset();
-    EpochEnd previous = log.endOffsetForEpoch(log.latestEpoch() - 1);
-    return end == 0
-        ? LogEnd.EMPTY
-        : new LogEnd(
-            previous.endOffset() == end && end > log.logStartOffset()
-                ? previous.epoch()
-                : log.latestEpoch(),
-            end);
+    BrokerImage self = quorum.image().cluster().broker(context.nodeId());
+    boolean isFirstStart = self == null || quorum.metadata().isFromBeforeRecovery(self.epoch());
+    return new LogInventory(logs, kept, isFirstStart)
+        .report(
+            context.nodeId(),
+            directories.directoryId(),
+            !directories.anyMissing() && logs.offlineDirectories().isEmpty(),
+            TopicAutoCreator.templates(context.config(), context.clock()));
   }
 
   private void setAside(Set<TopicPartitionId> kept, Map<Uuid, List<Integer>> partitions) {

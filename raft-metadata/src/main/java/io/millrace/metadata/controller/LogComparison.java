@@ -3,28 +3,18 @@ package io.millrace.metadata.controller;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.metadata.image.BrokerImage;
-import io.millrace.metadata.image.ConfigResource;
-import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.MetadataImage;
-import io.millrace.metadata.image.SchemaTopic;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.kv.KvView;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.BrokerRecord;
-import io.millrace.metadata.record.MetadataRecord.ConfigRecord;
-import io.millrace.metadata.record.MetadataRecord.DeletedTopicRecord;
-import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
-import io.millrace.metadata.record.MetadataRecord.TopicRecord;
 import io.millrace.metadata.record.RecoveryNotes;
 import io.millrace.metadata.request.ControlDecision;
 import io.millrace.metadata.request.ReportLogs;
 import io.millrace.metadata.request.Result;
-import io.millrace.protocol.Uuid;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,14 +27,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Completes a recovery of the quorum: waits until the brokers have reported their logs, and applies
- * the {@link NewestLogRule}. No broker registers before that. Each term has a new instance, which
+ * Completes a recovery of the quorum: waits until the brokers have reported their logs, and writes
+ * the {@link RecoveredTopics}. No broker registers before that. Each term has a new instance, which
  * gets the reports again.
  */
 @ConfinedTo("the controller loop")
 final class LogComparison {
   private static final Logger LOG = LoggerFactory.getLogger(LogComparison.class);
-  private static final int ENOUGH_CHANGES = 5_000;
 
   /** Opening the logs can take long, but on a hung disk it never ends. */
   private static final Duration WAIT_FOR_RUNNING = Duration.ofMinutes(10);
@@ -132,37 +121,8 @@ final class LogComparison {
     if (!notes.isPending()) {
       return changes; // a write whose answer was lost has taken effect
     }
-    NewestLogRule rule = new NewestLogRule(image.cluster(), reports, notes.epoch());
-    for (TopicImage topic : image.topics().byName()) {
-      if (changes.size() >= ENOUGH_CHANGES) {
-        return changes;
-      }
-      if (notes.chosenEnds(topic.id()).isEmpty()) {
-        changes.addAll(write(topic.id(), rule.choose(topic.id(), topic.partitions())));
-      }
-    }
-    int deletedPartitions = 0; // a deleted topic is one change, whatever its size
-    for (DeletedTopicImage deleted : image.topics().deleted().values()) {
-      if (changes.size() + deletedPartitions >= ENOUGH_CHANGES) {
-        return changes;
-      }
-      if (notes.chosenEnds(deleted.topic().id()).isEmpty()) {
-        changes.addAll(compareDeleted(deleted, rule));
-        deletedPartitions += deleted.topic().partitions().size();
-      }
-    }
-    Map<String, Uuid> adopted = unknownTopics(image, rule);
-    if (!notes.adoptsTopics()) {
-      // Nobody can have deleted the schemas, and the records of known topics may need them.
-      adopted.keySet().retainAll(Set.of(SchemaTopic.NAME));
-    }
-    for (Map.Entry<String, Uuid> topic : adopted.entrySet()) {
-      if (changes.size() >= ENOUGH_CHANGES) {
-        return changes;
-      }
-      changes.add(MetadataChange.put(new TopicRecord(topic.getValue(), topic.getKey())));
-      changes.addAll(write(topic.getValue(), rule.choose(topic.getValue(), List.of())));
-      changes.addAll(configsOfAdopted(topic.getKey()));
+    if (!new RecoveredTopics(image, notes, reports, clock.wallMillis()).addNextChanges(changes)) {
+      return changes;
     }
     changes.addAll(currentDirectories(image));
     changes.add(RecoveryNotes.finish());
@@ -171,72 +131,6 @@ final class LogComparison {
         reports.keySet(),
         lastMissing);
     return changes;
-  }
-
-  private static List<MetadataChange> configsOfAdopted(String topic) {
-    if (!topic.equals(SchemaTopic.NAME)) {
-      return RecoveryNotes.keepRecords(topic);
-    }
-    List<MetadataChange> changes = new ArrayList<>();
-    new TreeMap<>(SchemaTopic.CONFIGS)
-        .forEach(
-            (key, value) ->
-                changes.add(
-                    MetadataChange.put(new ConfigRecord(ConfigResource.topic(topic), key, value))));
-    return changes;
-  }
-
-  private static List<MetadataChange> write(Uuid topicId, List<NewestLogRule.Choice> choices) {
-    List<MetadataChange> changes = new ArrayList<>();
-    choices.forEach(
-        choice -> changes.add(MetadataChange.put(new PartitionRecord(topicId, choice.state()))));
-    changes.add(
-        RecoveryNotes.choose(topicId, choices.stream().map(NewestLogRule.Choice::end).toList()));
-    return changes;
-  }
-
-  /** The lost quorum may have undeleted the topic, and changed its replicas after that. */
-  private List<MetadataChange> compareDeleted(DeletedTopicImage deleted, NewestLogRule rule) {
-    TopicImage old = deleted.topic();
-    List<NewestLogRule.Choice> choices = rule.choose(old.id(), old.partitions());
-    Map<Integer, Uuid> directories = new HashMap<>(deleted.directories());
-    for (ReportLogs report : reports.values()) {
-      if (report.logs().containsKey(old.id())) {
-        directories.put(report.brokerId(), report.directory());
-      }
-    }
-    var topic =
-        new TopicImage(
-            old.id(), old.name(), choices.stream().map(NewestLogRule.Choice::state).toList());
-    var compared =
-        new DeletedTopicImage(
-            topic, deleted.configs(), directories, deleted.deletedMs(), deleted.graceMs());
-    return List.of(
-        MetadataChange.put(new DeletedTopicRecord(compared)),
-        RecoveryNotes.choose(old.id(), choices.stream().map(NewestLogRule.Choice::end).toList()));
-  }
-
-  /** Leaves out names with several ids, and internal topics whose configs are not known. */
-  private Map<String, Uuid> unknownTopics(MetadataImage image, NewestLogRule rule) {
-    Map<String, Set<Uuid>> ids = new HashMap<>();
-    for (ReportLogs report : reports.values()) {
-      report
-          .names()
-          .forEach((id, name) -> ids.computeIfAbsent(name, key -> new HashSet<>()).add(id));
-    }
-    Map<String, Uuid> unknown = new TreeMap<>();
-    ids.forEach(
-        (name, candidates) -> {
-          Uuid id = candidates.iterator().next();
-          if (candidates.size() == 1
-              && (!name.startsWith("__") || name.equals(SchemaTopic.NAME))
-              && image.topics().topic(name) == null
-              && !image.topics().isKept(id)
-              && !rule.ends(id, 0).isEmpty()) {
-            unknown.put(name, id);
-          }
-        });
-    return unknown;
   }
 
   /** Otherwise a broker whose disk was replaced long ago would count as wiped when it registers. */

@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.record.LogEnd;
@@ -7,16 +8,17 @@ import io.millrace.metadata.request.ReportLogs;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Chooses the in-sync replicas after a recovery of the quorum. The recovered lists may be out of
- * date, so the brokers with the newest log are chosen. Pure.
+ * date, so the brokers with the newest log are chosen. If no log can be complete, the partition is
+ * {@link PartitionImage#lost}. Pure.
  *
  * @param reports by broker
  * @param epoch the first leader epoch and partition epoch after the recovery
@@ -28,17 +30,55 @@ record NewestLogRule(ClusterImage cluster, Map<Integer, ReportLogs> reports, int
 
   /** One choice for each partition, including those that only the brokers know. */
   List<Choice> choose(Uuid topicId, List<PartitionImage> known) {
+    return choose(topicId, known, 0);
+  }
+
+  /**
+   * @param atLeast the number of partitions, if the logs of the last ones may be lost
+   */
+  List<Choice> choose(Uuid topicId, List<PartitionImage> known, int atLeast) {
     List<Choice> choices = new ArrayList<>();
     known.forEach(old -> choices.add(choose(topicId, old)));
-    while (!ends(topicId, choices.size()).isEmpty()) {
-      List<Integer> holders = List.copyOf(ends(topicId, choices.size()).keySet());
-      choices.add(
-          choose(
-              topicId,
-              new PartitionImage(
-                  choices.size(), holders, holders, PartitionImage.NO_LEADER, 0, 0)));
+    int found = partitionsFound(topicId);
+    for (int index = known.size(); found > 0 && index < Math.max(found, atLeast); index++) {
+      List<Integer> holders = holders(topicId, index);
+      // A partition without any log is placed like another one.
+      List<Integer> replicas = holders.isEmpty() ? holders(topicId, found - 1) : holders;
+      var state = new PartitionImage(index, replicas, replicas, PartitionImage.NO_LEADER, 0, 0);
+      choices.add(choose(topicId, holders.isEmpty() ? state.asLost(replicas) : state));
     }
     return choices;
+  }
+
+  /** One more than the highest partition of which a broker has a log, readable or not. */
+  int partitionsFound(Uuid topicId) {
+    return reports.values().stream()
+        .flatMap(
+            report ->
+                Stream.concat(
+                    report.logs().getOrDefault(topicId, Map.of()).keySet().stream(),
+                    unreadable(report, topicId).stream()))
+        .mapToInt(index -> index + 1)
+        .max()
+        .orElse(0);
+  }
+
+  /** The brokers that have a log of a partition, readable or not. */
+  List<Integer> holders(Uuid topicId, int partition) {
+    return reports.values().stream()
+        .filter(
+            report ->
+                report.endOf(topicId, partition) != null
+                    || unreadable(report, topicId).contains(partition))
+        .map(ReportLogs::brokerId)
+        .sorted()
+        .toList();
+  }
+
+  private static List<Integer> unreadable(ReportLogs report, Uuid topicId) {
+    ReportLogs.Topic topic =
+        report.details() == null ? null : report.details().topics().get(topicId);
+    return topic == null ? List.of() : topic.unreadable();
   }
 
   /** The reported logs of a partition, by broker. */
@@ -53,45 +93,92 @@ record NewestLogRule(ClusterImage cluster, Map<Integer, ReportLogs> reports, int
     return ends;
   }
 
+  /** Whether a broker has reported with the disks that the metadata know. */
+  boolean keptItsDisks(int id) {
+    ReportLogs report = reports.get(id);
+    BrokerImage broker = cluster.broker(id);
+    return report != null && (broker == null || broker.directory().equals(report.directory()));
+  }
+
   private Choice choose(Uuid topicId, PartitionImage old) {
     Map<Integer, LogEnd> ends = ends(topicId, old.partition());
     LogEnd newest = ends.values().stream().max(LogEnd::compareTo).orElse(LogEnd.EMPTY);
-    Predicate<Integer> wasElectable = id -> old.isr().contains(id) || old.eligible().contains(id);
-    List<Integer> unknown = those(old.replicas(), id -> !ends.containsKey(id) && mayHaveMore(id));
-    List<Integer> empty = those(old.replicas(), id -> !ends.containsKey(id) && !mayHaveMore(id));
+    List<Integer> best = those(ends.keySet(), id -> newest.equals(ends.get(id)));
+    List<Integer> without = those(old.replicas(), id -> !ends.containsKey(id));
+    List<Integer> unknown = those(without, id -> mayHaveMore(id, topicId, old.partition()));
+    List<Integer> empty = those(without, id -> !unknown.contains(id));
+    // A log of an earlier epoch is probably the leftover of a move.
+    List<Integer> behind =
+        those(
+            ends.keySet(),
+            id -> !best.contains(id) && ends.getOrDefault(id, newest).epoch() == newest.epoch());
+    List<Integer> replicas =
+        replicas(old, Stream.concat(best.stream(), behind.stream()).toList(), empty);
 
-    List<Integer> awaited = those(unknown, wasElectable);
-    if (awaited.isEmpty() && ends.isEmpty()) {
-      awaited = unknown;
+    if (newest.epoch() > old.leaderEpoch() || hasCompleteLog(old, ends, empty)) {
+      return new Choice(next(old, replicas, best, empty, false), newest);
     }
-    boolean mayBeComplete =
-        newest.epoch() > old.leaderEpoch() || ends.keySet().stream().anyMatch(wasElectable);
-    if (!mayBeComplete && !awaited.isEmpty()) {
-      return new Choice(next(old, awaited, empty), LogEnd.UNDECIDED);
+    List<Integer> awaited = those(unknown, id -> wasElectable(old, id));
+    LogEnd end = ends.isEmpty() && !unknown.isEmpty() ? LogEnd.UNDECIDED : newest;
+    if (!awaited.isEmpty()) {
+      return new Choice(next(old, replicas, awaited, empty, false), end);
     }
-    if (ends.isEmpty()) {
-      return new Choice(next(old, old.replicas(), empty), LogEnd.EMPTY);
-    }
-    return new Choice(
-        next(old, those(ends.keySet(), id -> newest.equals(ends.get(id))), empty), newest);
+    List<Integer> bestLeft =
+        newest.equals(LogEnd.EMPTY) && !unknown.isEmpty()
+            ? unknown
+            : best.isEmpty() ? replicas : best;
+    return new Choice(next(old, replicas, bestLeft, empty, true), end);
   }
 
-  private boolean mayHaveMore(int broker) {
+  private boolean hasCompleteLog(
+      PartitionImage old, Map<Integer, LogEnd> ends, List<Integer> empty) {
+    // A broker gives up a log only when a move is complete.
+    boolean wasMoved = empty.stream().anyMatch(id -> wasElectable(old, id) && keptItsDisks(id));
+    // A replica on a new disk may still have been copying a log that is now missing.
+    boolean lacksAny =
+        old.replicas().stream().anyMatch(id -> wasElectable(old, id) && !ends.containsKey(id));
+    for (int id : ends.keySet()) {
+      boolean isNewcomer = !old.replicas().contains(id) || old.isBeingAdded(id);
+      if ((wasElectable(old, id) && (keptItsDisks(id) || !lacksAny)) || (isNewcomer && wasMoved)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean wasElectable(PartitionImage old, int broker) {
+    return !old.lost() && (old.isr().contains(broker) || old.eligible().contains(broker));
+  }
+
+  private boolean mayHaveMore(int broker, Uuid topicId, int partition) {
     ReportLogs report = reports.get(broker);
-    return report == null ? cluster.broker(broker) != null : !report.complete();
+    return report == null ? cluster.broker(broker) != null : report.mayHide(topicId, partition);
   }
 
-  /** A broker to which the lost quorum has moved the partition replaces one without a log. */
-  private PartitionImage next(PartitionImage old, List<Integer> isr, List<Integer> empty) {
+  /**
+   * A broker to which the lost quorum has given a replica replaces one without a log, or else is
+   * added. It would erase its log otherwise.
+   */
+  private static List<Integer> replicas(
+      PartitionImage old, List<Integer> holders, List<Integer> empty) {
     List<Integer> replicas = new ArrayList<>(old.replicas());
     Iterator<Integer> replaceable = empty.iterator();
-    for (int newcomer : those(isr, id -> !old.replicas().contains(id))) {
+    for (int newcomer : those(holders, id -> !old.replicas().contains(id))) {
       if (replaceable.hasNext()) {
         replicas.set(replicas.indexOf(replaceable.next()), newcomer);
-      } else if (Collections.disjoint(replicas, isr)) {
+      } else {
         replicas.add(newcomer);
       }
     }
+    return replicas;
+  }
+
+  private PartitionImage next(
+      PartitionImage old,
+      List<Integer> replicas,
+      List<Integer> isr,
+      List<Integer> empty,
+      boolean lost) {
     return new PartitionImage(
         old.partition(),
         replicas,
@@ -102,7 +189,8 @@ record NewestLogRule(ClusterImage cluster, Map<Integer, ReportLogs> reports, int
         replicas.equals(old.replicas()) ? old.reassignment() : null,
         List.of(),
         those(replicas, id -> empty.contains(id) || old.wiped().contains(id)),
-        old.remote());
+        old.remote(),
+        lost);
   }
 
   private static List<Integer> those(Collection<Integer> brokers, Predicate<Integer> condition) {

@@ -86,19 +86,31 @@ public final class Partitions {
     }
   }
 
-  /** Accepts the given brokers if the disk of their replica of the partition works. */
+  /**
+   * Accepts the given brokers if the disk of their replica of the partition works. Every automatic
+   * election takes its candidates from here, so none is accepted for a partition that waits for an
+   * operator.
+   */
   public static IntPredicate serving(
       MetadataImage image, TopicImage topic, PartitionImage state, IntPredicate takesPart) {
     return id -> {
       BrokerImage broker = image.cluster().broker(id);
       return broker != null
+          && !waitsForOperator(image, topic, state)
           && takesPart.test(id)
           && !broker.storage().isOffline(topic.id(), state.partition());
     };
   }
 
-  /** Accepts active brokers if the disk of their replica of the partition works. */
+  /** The same for all active brokers. */
   public static IntPredicate serving(MetadataImage image, TopicImage topic, PartitionImage state) {
-    return id -> image.cluster().serves(id, topic.id(), state.partition());
+    return id ->
+        !waitsForOperator(image, topic, state)
+            && image.cluster().serves(id, topic.id(), state.partition());
+  }
+
+  private static boolean waitsForOperator(
+      MetadataImage image, TopicImage topic, PartitionImage state) {
+    return state.lost() && !image.allowsUncleanElection(topic.name());
   }
 }

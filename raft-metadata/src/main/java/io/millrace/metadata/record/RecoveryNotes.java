@@ -58,10 +58,14 @@ public record RecoveryNotes(KvView store) {
             .collect(Collectors.joining(" ")));
   }
 
-  /** Turns off the retention of a topic whose real configs are unknown. */
+  /** Turns off the retention and compaction of a topic whose real configs are unknown. */
   public static List<MetadataChange> keepRecords(String topic) {
-    return Stream.of("retention.ms", "retention.bytes")
-        .map(key -> MetadataChange.put(new ConfigRecord(ConfigResource.topic(topic), key, "-1")))
+    ConfigResource resource = ConfigResource.topic(topic);
+    return Stream.of(
+            new ConfigRecord(resource, "retention.ms", "-1"),
+            new ConfigRecord(resource, "retention.bytes", "-1"),
+            new ConfigRecord(resource, "cleanup.policy", "delete"))
+        .map(MetadataChange::put)
         .toList();
   }
 

@@ -129,6 +129,7 @@ public record RecoveredState(
         old.reassignment(),
         old.eligible(),
         old.wiped(),
-        old.remote());
+        old.remote(),
+        old.lost());
   }
 }

@@ -52,10 +52,9 @@ public record ElectLeaders(boolean unclean, @Nullable List<Partition> partitions
       for (TopicImage topic : image.topics().byName()) {
         for (PartitionImage state : topic.partitions()) {
           // A replica that a move is adding leads only if its partition is named.
-          IntPredicate active = Partitions.serving(image, topic, state);
           PartitionImage next =
               unclean
-                  ? LeaderElector.elect(state, active, true)
+                  ? LeaderElector.elect(state, alive(image, topic, state), true)
                   : elect(image, topic, state, false);
           if (!next.equals(state)) {
             changes.add(MetadataChange.put(new PartitionRecord(topic.id(), next)));
@@ -81,10 +80,15 @@ public record ElectLeaders(boolean unclean, @Nullable List<Partition> partitions
 
   private static PartitionImage elect(
       MetadataImage image, TopicImage topic, PartitionImage state, boolean unclean) {
-    IntPredicate active = Partitions.serving(image, topic, state);
     return unclean
-        ? LeaderElector.electAny(state, active)
-        : LeaderElector.electPreferred(state, active.and(id -> !image.isSlow(id)));
+        ? LeaderElector.electAny(state, alive(image, topic, state))
+        : LeaderElector.electPreferred(
+            state, Partitions.serving(image, topic, state).and(id -> !image.isSlow(id)));
+  }
+
+  /** Unlike {@link Partitions#serving}, this accepts the replicas of a lost partition too. */
+  private static IntPredicate alive(MetadataImage image, TopicImage topic, PartitionImage state) {
+    return id -> image.cluster().serves(id, topic.id(), state.partition());
   }
 
   private static Result result(

@@ -132,7 +132,7 @@ public record RegisterBroker(
   private static @Nullable String partitionWithoutOtherReplica(MetadataImage image, int id) {
     for (TopicImage topic : image.topics().byName()) {
       for (PartitionImage state : topic.partitions()) {
-        if (state.isr().equals(List.of(id)) && state.eligible().isEmpty()) {
+        if (state.isr().equals(List.of(id)) && state.eligible().isEmpty() && !state.lost()) {
           return topic.name() + "-" + state.partition();
         }
       }

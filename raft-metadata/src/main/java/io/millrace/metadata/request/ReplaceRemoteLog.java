@@ -47,7 +47,8 @@ public record ReplaceRemoteLog(
             state.reassignment(),
             state.eligible(),
             state.wiped(),
-            wanted.startingAt(present.startOffset()));
+            wanted.startingAt(present.startOffset()),
+            state.lost());
     return ControlDecision.write(new MetadataRecord.PartitionRecord(topicId, next), Result.OK);
   }
 }

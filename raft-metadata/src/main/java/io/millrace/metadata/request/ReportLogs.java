@@ -1,5 +1,6 @@
 package io.millrace.metadata.request;
 
+import io.millrace.api.Internal;
 import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
@@ -20,15 +21,55 @@ import org.jspecify.annotations.Nullable;
  * @param directory as in {@link RegisterBroker}
  * @param complete false if the broker may have further logs that it cannot read
  * @param logs by topic id and partition
- * @param names of these topics, except those that the broker has deleted
+ * @param names of these topics, except those whose logs are closed
+ * @param details null from a broker of release 1.1.0
  */
 public record ReportLogs(
     int brokerId,
     Uuid directory,
     boolean complete,
     Map<Uuid, Map<Integer, LogEnd>> logs,
-    Map<Uuid, String> names)
+    Map<Uuid, String> names,
+    @Internal @Nullable Details details)
     implements ControllerRequest<ReportLogs.Response> {
+
+  public ReportLogs(
+      int brokerId,
+      Uuid directory,
+      boolean complete,
+      Map<Uuid, Map<Integer, LogEnd>> logs,
+      Map<Uuid, String> names) {
+    this(brokerId, directory, complete, logs, names, null);
+  }
+
+  /**
+   * @param allDisksWork whether the broker has no logs but the reported and the unreadable ones
+   * @param topics all topics of which the broker has a log
+   * @param internalTopics how the broker would create them, by name
+   */
+  @Internal
+  public record Details(
+      boolean allDisksWork, Map<Uuid, Topic> topics, Map<String, InternalTopic> internalTopics) {}
+
+  /**
+   * @param name empty if no log of the topic has a readable one
+   * @param unreadable the partitions whose logs are damaged
+   * @param newestMs the highest timestamp in the open logs; 0 if it is unknown
+   */
+  @Internal
+  public record Topic(String name, Use use, List<Integer> unreadable, long newestMs) {}
+
+  /** What the broker last knew of a topic. */
+  @Internal
+  public enum Use {
+    OPEN,
+    /** Its logs are closed, because some metadata did not know the topic. */
+    SET_ASIDE,
+    DELETED
+  }
+
+  @Internal
+  public record InternalTopic(int partitions, Map<String, String> configs) {}
 
   /**
    * @param compared whether the broker may go on
@@ -43,6 +84,16 @@ public record ReportLogs(
     return logs.getOrDefault(topicId, Map.of()).get(partition);
   }
 
+  /** Whether the broker may have a log of this partition that it cannot read. */
+  @Internal
+  public boolean mayHide(Uuid topicId, int partition) {
+    if (details == null) {
+      return !complete;
+    }
+    Topic topic = details.topics().get(topicId);
+    return !details.allDisksWork() || (topic != null && topic.unreadable().contains(partition));
+  }
+
   @Override
   public ControlDecision<Response> decide(MetadataImage image, DecisionContext context) {
     RecoveryNotes notes = new RecoveryNotes(context.store().get());
@@ -50,6 +101,7 @@ public record ReportLogs(
       return ControlDecision.answer(new Response(false, Map.of(), List.of()));
     }
     int firstEpoch = notes.epoch();
+    LateReport late = new LateReport(this, image, notes);
     Map<Uuid, List<Integer>> setAside = new HashMap<>();
     logs.forEach(
         (topicId, ends) -> {
@@ -61,6 +113,7 @@ public record ReportLogs(
                 if (topic != null
                     && !chosen.isEmpty()
                     && end.epoch() < firstEpoch
+                    && !late.isBestCopy(topicId, index)
                     && isAhead(end, topic.partition(index), chosen)) {
                   setAside.computeIfAbsent(topicId, id -> new ArrayList<>()).add(index);
                 }
@@ -70,7 +123,7 @@ public record ReportLogs(
         logs.keySet().stream()
             .filter(id -> !image.topics().isKept(id) && notes.wasPurged(id))
             .toList();
-    return ControlDecision.answer(new Response(true, setAside, purged));
+    return new ControlDecision<>(late.changes(), new Response(true, setAside, purged));
   }
 
   private boolean isAhead(LogEnd end, @Nullable PartitionImage state, List<LogEnd> chosen) {

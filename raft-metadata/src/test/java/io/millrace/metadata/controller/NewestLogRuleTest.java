@@ -47,6 +47,7 @@ class NewestLogRuleTest {
     report(2);
     assertThat(state(0).isr()).containsExactly(3);
     assertThat(state(0).wiped()).containsExactly(1, 2);
+    assertThat(state(0).lost()).isTrue();
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.millrace.server.health;
 import io.millrace.health.Check;
 import io.millrace.health.Finding;
 import io.millrace.health.NodeRules;
+import io.millrace.health.Phrases;
 import io.millrace.health.Subject;
 import io.millrace.health.TopicRules;
 import io.millrace.metadata.image.BrokerImage;
@@ -49,7 +50,10 @@ final class ImageFindings {
     found.addAll(localOnly(brokers));
     var settings = new TopicSettings(nodeId, () -> image, topicDefaults);
     var rules = new TopicRules(brokers);
-    image.topics().byName().forEach(one -> found.addAll(rules.judge(topic(settings, one))));
+    for (TopicImage topic : image.topics().byName()) {
+      found.addAll(lost(topic));
+      found.addAll(rules.judge(topic(settings, topic)));
+    }
     // Internal topics come last, so that they do not hide the others in a shortened list.
     found.sort(Comparator.comparing(one -> InternalTopics.isInternal(one.subject().topic())));
 
@@ -61,6 +65,14 @@ final class ImageFindings {
               "The store has been on hold since the " + hold.name().toLowerCase(Locale.ROOT)));
     }
     return found;
+  }
+
+  private static List<Finding> lost(TopicImage topic) {
+    int count = (int) topic.partitions().stream().filter(PartitionImage::lost).count();
+    String cause = topic.name() + " (" + Phrases.count(count, "partition") + ")";
+    return count == 0
+        ? List.of()
+        : List.of(Check.PARTITION_LOST.found(Subject.ofTopic(topic.name()), count, cause));
   }
 
   /** Localhost is fine as long as all brokers use it. */

@@ -213,6 +213,60 @@ final class QuorumRecoveryIT {
     }
   }
 
+  @Test
+  @Tag("thorough")
+  void recreatedTopicAndItsGroupReturn_andALostPartitionWaitsForTheOperator() throws Exception {
+    String backup = directory.resolve("metadata.backup").toString();
+    try (DisasterSite site = new DisasterSite(directory)) {
+      // given a backup from before the first group, and from before a topic was recreated
+      site.start(1, 2, 3);
+      assertSucceeds(
+          site.run(1, "configs", "alter", "--broker-defaults", "delete.topic.grace.ms=3600000"));
+      site.create("orders", 1);
+      site.send(1, "orders", "old");
+      site.create("single", 3);
+      site.send(3, "single", "lost");
+      assertSucceeds(site.run(1, "metadata", "backup", backup));
+      site.delete(1, "orders");
+      site.create("orders", 1);
+      site.send(1, "orders", "new");
+      assertSucceeds(
+          site.run(
+              1,
+              "groups",
+              "reset-offsets",
+              "billing",
+              "--topic=orders",
+              "--topic=single",
+              "--to-latest",
+              "--execute"));
+      site.kill(1, 2, 3);
+      site.lose(site.data(1).resolve("__metadata"));
+      site.lose(site.data(2).resolve("__metadata"));
+      site.lose(site.data(3));
+
+      // when
+      assertSucceeds(site.recover(1, "--from", backup, "--wait-s=3", "--yes"));
+      site.start(1, 2, 3);
+
+      // then
+      site.awaitRecords(1, "orders", "new");
+      Await.until(
+          "the offsets are loaded",
+          PATIENCE,
+          () -> site.run(1, "groups", "describe", "billing").out().contains("orders"));
+      assertThat(site.run(1, "cluster", "status").out())
+          .contains("without a complete copy", "leaders elect --unclean single");
+      CommandNode.Ended election = site.run(1, "leaders", "elect", "--unclean", "single", "--yes");
+      assertSucceeds(election);
+      assertThat(election.err()).contains("Group billing has offsets in single:0", "reset-offsets");
+      site.send(3, "single", "first again");
+      site.awaitRecords(3, "single", "first again");
+      assertSucceeds(site.run(1, "topics", "undelete", "orders", "--replace"));
+      site.awaitRecords(1, "orders", "old");
+    }
+  }
+
   private static void assertSucceeds(CommandNode.Ended command) {
     assertThat(command.code()).as("%s", command).isZero();
   }

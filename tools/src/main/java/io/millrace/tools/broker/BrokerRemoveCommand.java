@@ -1,16 +1,16 @@
 package io.millrace.tools.broker;
 
-import java.util.Set;
-import io.millrace.client.TopicPartition;
-import io.millrace.tools.groups.ReusedOffsets;
 import io.millrace.client.Admin;
 import io.millrace.client.BrokerInfo;
+import io.millrace.client.TopicPartition;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.CommandFailure;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.groups.GroupText;
+import io.millrace.tools.groups.ReusedOffsets;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -66,8 +66,16 @@ final class BrokerRemoveCommand implements Callable<Integer> {
       }
       Set<TopicPartition> atRisk = survey.onlyInSync(id);
       if (!atRisk.isEmpty()) {
-        console.err().println("Broker " + id + " is the only in-sync replica of " + GroupText.partitions(atRisk)
-           + ". They continue with what other replicas have, or with what a new broker " + id + " has.");
+        console
+            .err()
+            .println(
+                "Broker "
+                    + id
+                    + " is the only in-sync replica of "
+                    + GroupText.partitions(atRisk)
+                    + ". They continue with what other replicas have, or with what a new broker "
+                    + id
+                    + " has.");
         ReusedOffsets.warn(console.err(), admin, atRisk);
       }
       cluster.await(admin.unregisterBroker(id));

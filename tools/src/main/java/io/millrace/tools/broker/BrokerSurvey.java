@@ -1,7 +1,5 @@
 package io.millrace.tools.broker;
 
-import java.util.Set;
-import java.util.HashSet;
 import io.millrace.client.Admin;
 import io.millrace.client.BrokerInfo;
 import io.millrace.client.ConfigChange;
@@ -18,8 +16,10 @@ import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.ListedTopics;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +58,9 @@ final class BrokerSurvey {
           }
         }
         if (partition.inSyncReplicas().size() == 1) {
-          survey.onlyInSync.computeIfAbsent(partition.inSyncReplicas().get(0), none -> new HashSet<>())
+          survey
+              .onlyInSync
+              .computeIfAbsent(partition.inSyncReplicas().get(0), none -> new HashSet<>())
               .add(new TopicPartition(topic.name(), partition.partition()));
         }
         if (partition.hasLeader()) {

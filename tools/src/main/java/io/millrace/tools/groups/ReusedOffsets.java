@@ -28,11 +28,15 @@ public final class ReusedOffsets {
   private ReusedOffsets() {}
 
   public static void warn(PrintWriter out, Admin admin, Set<TopicPartition> partitions) {
-    out.println("New records take the offsets of the lost ones, and groups and queues keep their positions.");
-    out.println("A group that has read lost records can skip as many new ones. To prevent that, stop it and run:");
-    out.println("  millrace groups reset-offsets GROUP --topic TOPIC:PARTITION --to-earliest --execute");
+    out.println(
+        "New records take the offsets of the lost ones, and groups and queues keep their positions.");
+    out.println(
+        "A group that has read lost records can skip as many new ones. To prevent that, stop it and run:");
+    out.println(
+        "  millrace groups reset-offsets GROUP --topic TOPIC:PARTITION --to-earliest --execute");
     if (partitions.stream().anyMatch(one -> one.topic().equals("__consumer_offsets"))) {
-      out.println("Groups whose offsets are lost with __consumer_offsets continue as their auto.offset.reset says.");
+      out.println(
+          "Groups whose offsets are lost with __consumer_offsets continue as their auto.offset.reset says.");
     }
     List<String> readers = new ArrayList<>();
     boolean isComplete = findReaders(admin, partitions, readers);
@@ -43,16 +47,22 @@ public final class ReusedOffsets {
     out.flush();
   }
 
-  private static boolean findReaders(Admin admin, Set<TopicPartition> partitions, List<String> readers) {
+  private static boolean findReaders(
+      Admin admin, Set<TopicPartition> partitions, List<String> readers) {
     try {
       GroupListings listed = inTime(admin.listGroups()).join();
       List<String> groups =
-          listed.groups().stream().filter(one -> one.type() != GroupType.SHARE).map(GroupListing::groupId).toList();
-      Map<String, CompletableFuture<Map<TopicPartition, OffsetAndMetadata>>> answers = new TreeMap<>();
+          listed.groups().stream()
+              .filter(one -> one.type() != GroupType.SHARE)
+              .map(GroupListing::groupId)
+              .toList();
+      Map<String, CompletableFuture<Map<TopicPartition, OffsetAndMetadata>>> answers =
+          new TreeMap<>();
       admin.committedOffsets(groups).forEach((group, answer) -> answers.put(group, inTime(answer)));
       answers.forEach(
           (group, answer) -> {
-            List<TopicPartition> read = answer.join().keySet().stream().filter(partitions::contains).toList();
+            List<TopicPartition> read =
+                answer.join().keySet().stream().filter(partitions::contains).toList();
             if (!read.isEmpty()) {
               readers.add("Group " + group + " has offsets in " + GroupText.partitions(read) + ".");
             }

@@ -1,7 +1,5 @@
 package io.millrace.tools.leaders;
 
-import java.util.Comparator;
-import io.millrace.tools.groups.ReusedOffsets;
 import io.millrace.client.Admin;
 import io.millrace.client.LogDirectory;
 import io.millrace.client.MillraceException;
@@ -15,6 +13,7 @@ import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.ListedTopics;
 import io.millrace.tools.cli.TopicArguments;
+import io.millrace.tools.groups.ReusedOffsets;
 import io.millrace.tools.output.ByteCount;
 import io.millrace.tools.output.Table;
 import java.io.BufferedReader;
@@ -23,6 +22,7 @@ import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -132,7 +132,10 @@ final class LeadersElectCommand implements Callable<Integer> {
     Table table = new Table("PARTITION", "IN SYNC", "CANDIDATE", ">ITS SIZE");
     due.forEach(
         (partition, state) -> {
-          String inSync = state.offlineReplicas().containsAll(state.inSyncReplicas()) ? ids(state.inSyncReplicas()) + " (down)" : "none (lost)";
+          String inSync =
+              state.offlineReplicas().containsAll(state.inSyncReplicas())
+                  ? ids(state.inSyncReplicas()) + " (down)"
+                  : "none (lost)";
           List<Integer> candidates = candidates(state, moving.get(partition));
           if (candidates.isEmpty()) {
             table.row(partition, inSync, "none, all are down", "-");
@@ -163,8 +166,10 @@ final class LeadersElectCommand implements Callable<Integer> {
       PartitionDescription state, @Nullable PartitionReassignment move) {
     List<Integer> adding = move == null ? List.of() : move.addingReplicas();
     List<Integer> alive =
-        state.replicas().stream().filter(id -> !state.offlineReplicas().contains(id))
-        .sorted(Comparator.comparing(id -> !state.inSyncReplicas().contains(id))).toList();
+        state.replicas().stream()
+            .filter(id -> !state.offlineReplicas().contains(id))
+            .sorted(Comparator.comparing(id -> !state.inSyncReplicas().contains(id)))
+            .toList();
     return adding.containsAll(alive)
         ? alive
         : alive.stream().filter(id -> !adding.contains(id)).toList();

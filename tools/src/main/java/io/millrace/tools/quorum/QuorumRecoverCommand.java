@@ -62,13 +62,13 @@ final class QuorumRecoverCommand implements Callable<Integer> {
       paramLabel = "TOPIC",
       split = ",",
       description =
-          "Turn off the retention of these topics, because it was raised after the metadata was saved.")
+          "Turn off the retention and compaction of these topics, because their configs were changed to keep more after the metadata was saved.")
   private Set<String> keepRecords = new TreeSet<>();
 
   @Option(
       names = "--adopt-topics",
       description =
-          "Bring back topics that the brokers have and the metadata lacks. They get default configs, but no limit on retention.")
+          "Bring back topics that the brokers have and the metadata lacks. They get default configs, but neither retention nor compaction.")
   private boolean adoptTopics;
 
   @Option(

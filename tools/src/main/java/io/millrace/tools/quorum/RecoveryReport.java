@@ -39,20 +39,22 @@ record RecoveryReport(Console console, int nodeId, RecoveryPlan plan) {
     console.say(
         "- Changes of the metadata after this revision. Users, passwords and ACLs that were removed since are valid again.");
     console.say(
-        "- Old records of topics whose retention was raised since, unless you name them in --keep-records.");
+        "- Old records of topics whose retention was raised or whose compaction was turned off since, unless you name them in --keep-records.");
     console.say(
         adoptTopics
             ? "- The configs of topics that were created since. These topics will be adopted from the brokers' logs, with default configs and unlimited retention."
             : "- Topics that were created since. Their logs are kept, and --adopt-topics brings them back.");
     console.say(
-        "- Records that only lost brokers have. Each partition continues with the newest log of the brokers that start.");
+        "- The configs of topics that were deleted and created again since. The topic that was in use keeps the name, and the other becomes a deleted topic.");
+    console.say(
+        "- Records that only lost brokers have. Each partition continues with the newest log of the brokers that start. If none is complete, it waits for 'millrace leaders elect --unclean'.");
     list(
         "- This node has no in-sync replica of these partitions, so they depend on other brokers: ",
         plan.elsewhere());
     list(
         adoptTopics
-            ? "- The metadata does not know these logs of this node. Their topics will be adopted, unless they are internal or share a name with another topic: "
-            : "- The metadata does not know these logs of this node. Their files are kept: ",
+            ? "- The metadata does not know these logs of this node. Their topics will be adopted, unless a later topic has the name: "
+            : "- The metadata does not know these logs of this node. Their files are kept, and internal or recreated topics are adopted: ",
         plan.unknownLogs());
     list(
         "- These topics are deleted, and can be undeleted for "

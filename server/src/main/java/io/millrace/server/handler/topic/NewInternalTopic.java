@@ -5,6 +5,7 @@ import io.millrace.config.TopicConfigs;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.SchemaTopic;
 import io.millrace.metadata.request.CreateTopics.NewTopic;
+import io.millrace.metadata.request.ReportLogs;
 import io.millrace.server.config.InternalTopicConfig;
 import io.millrace.server.config.QuorumConfig;
 import io.millrace.server.coordinator.group.GroupCoordinator;
@@ -63,6 +64,11 @@ final class NewInternalTopic {
       wanted = Math.max(1, placeable);
     }
     return new NewTopic(config.name(), config.partitions(), wanted, Map.of(), topicConfigs(wanted));
+  }
+
+  /** With the configs that suit any number of replicas. */
+  ReportLogs.InternalTopic template() {
+    return new ReportLogs.InternalTopic(config.partitions(), topicConfigs(1));
   }
 
   private boolean isPatienceOver() {

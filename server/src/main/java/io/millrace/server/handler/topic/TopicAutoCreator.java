@@ -1,5 +1,6 @@
 package io.millrace.server.handler.topic;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.SchemaTopic;
@@ -7,6 +8,7 @@ import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.metadata.request.CreateTopics;
 import io.millrace.metadata.request.CreateTopics.CreatedTopic;
 import io.millrace.metadata.request.CreateTopics.NewTopic;
+import io.millrace.metadata.request.ReportLogs;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.server.config.InternalTopicConfig;
 import io.millrace.server.config.NodeConfig;
@@ -35,7 +37,7 @@ public final class TopicAutoCreator {
 
   private final MetadataClient metadata;
   private final TopicDefaults defaults;
-  private final Map<String, NewInternalTopic> internal = new HashMap<>();
+  private final Map<String, NewInternalTopic> internal;
   private final Supplier<CompletableFuture<Void>> settled;
   private final Map<String, CompletableFuture<ErrorCode>> underWay = new ConcurrentHashMap<>();
 
@@ -50,6 +52,19 @@ public final class TopicAutoCreator {
     this.metadata = metadata;
     this.defaults = config.topics();
     this.settled = settled;
+    this.internal = internalTopics(config, clock);
+  }
+
+  /** How this node would create each internal topic, by name. */
+  @Internal
+  public static Map<String, ReportLogs.InternalTopic> templates(NodeConfig config, Clock clock) {
+    Map<String, ReportLogs.InternalTopic> templates = new HashMap<>();
+    internalTopics(config, clock).forEach((name, topic) -> templates.put(name, topic.template()));
+    return templates;
+  }
+
+  private static Map<String, NewInternalTopic> internalTopics(NodeConfig config, Clock clock) {
+    Map<String, NewInternalTopic> internal = new HashMap<>();
     for (InternalTopicConfig topic :
         List.of(
             config.groups().topic(),
@@ -58,6 +73,7 @@ public final class TopicAutoCreator {
             RegistryConfig.topic(config))) {
       internal.put(topic.name(), new NewInternalTopic(topic, config.quorum(), clock));
     }
+    return internal;
   }
 
   boolean isEnabled() {

@@ -1,0 +1,115 @@
+package io.millrace.metadata.controller;
+
+import io.millrace.metadata.record.LogEnd;
+import io.millrace.metadata.request.ReportLogs;
+import io.millrace.metadata.request.ReportLogs.Use;
+import io.millrace.protocol.Uuid;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** What the reports of all brokers say about one topic id after a recovery. */
+final class FoundTopic {
+  /** How likely it is that a topic was in use when the quorum was lost, in rising order. */
+  enum Evidence {
+    NO_LOGS,
+    DELETED,
+    /** The logs may be in use, or be left over from a deletion that their brokers have missed. */
+    DOUBTFUL,
+    /** There are no logs, but a broker that should have one has not reported. */
+    NOT_REPORTED,
+    /** Some brokers have missed a deletion, or the others have missed the undelete. */
+    DISPUTED,
+    IN_USE
+  }
+
+  private final Set<Use> uses = new HashSet<>();
+  private final Map<Integer, LogEnd> undeletedEnds = new HashMap<>();
+  private final Map<Integer, LogEnd> deletedEnds = new HashMap<>();
+  private String name = "";
+  private long newestMs;
+
+  static Map<Uuid, FoundTopic> in(Collection<ReportLogs> reports) {
+    Map<Uuid, FoundTopic> found = new HashMap<>();
+    for (ReportLogs report : reports) {
+      topicsOf(report)
+          .forEach(
+              (id, topic) ->
+                  found
+                      .computeIfAbsent(id, key -> new FoundTopic())
+                      .add(topic, report.logs().getOrDefault(id, Map.of())));
+    }
+    return found;
+  }
+
+  private static Map<Uuid, ReportLogs.Topic> topicsOf(ReportLogs report) {
+    if (report.details() != null) {
+      return report.details().topics();
+    }
+    Map<Uuid, ReportLogs.Topic> topics = new HashMap<>();
+    for (Uuid id : report.logs().keySet()) {
+      String name = report.names().getOrDefault(id, "");
+      topics.put(
+          id, new ReportLogs.Topic(name, name.isEmpty() ? Use.DELETED : Use.OPEN, List.of(), 0));
+    }
+    return topics;
+  }
+
+  private void add(ReportLogs.Topic topic, Map<Integer, LogEnd> ends) {
+    uses.add(topic.use());
+    name = name.isEmpty() ? topic.name() : name;
+    newestMs = Math.max(newestMs, topic.newestMs());
+    Map<Integer, LogEnd> newest = topic.use() == Use.DELETED ? deletedEnds : undeletedEnds;
+    ends.forEach((index, end) -> newest.merge(index, end, (a, b) -> a.compareTo(b) > 0 ? a : b));
+  }
+
+  /** Empty if no broker knows the name. */
+  String name() {
+    return name;
+  }
+
+  long newestMs() {
+    return newestMs;
+  }
+
+  Evidence evidence() {
+    if (uses.isEmpty()) {
+      return Evidence.NO_LOGS;
+    }
+    if (!isUndeletedAnywhere() || isAhead(deletedEnds, undeletedEnds)) {
+      return Evidence.DELETED;
+    }
+    if (!uses.contains(Use.OPEN)) {
+      return Evidence.DOUBTFUL;
+    }
+    return !uses.contains(Use.DELETED) || isAhead(undeletedEnds, deletedEnds)
+        ? Evidence.IN_USE
+        : Evidence.DISPUTED;
+  }
+
+  boolean hasRecords() {
+    return undeletedEnds.values().stream().anyMatch(end -> end.offset() > 0);
+  }
+
+  boolean isUndeletedAnywhere() {
+    return uses.contains(Use.OPEN) || uses.contains(Use.SET_ASIDE);
+  }
+
+  /** Whether a log that is not deleted has records of a later leader epoch. */
+  boolean wasWrittenAfter(int partition, int leaderEpoch) {
+    return undeletedEnds.getOrDefault(partition, LogEnd.EMPTY).epoch() > leaderEpoch;
+  }
+
+  /** Brokers with a longer log ran later, and so have seen later metadata. */
+  private static boolean isAhead(Map<Integer, LogEnd> these, Map<Integer, LogEnd> others) {
+    int ahead = 0;
+    for (Map.Entry<Integer, LogEnd> one : these.entrySet()) {
+      LogEnd other = others.get(one.getKey());
+      ahead += other == null ? 0 : Integer.signum(one.getValue().compareTo(other));
+    }
+    return ahead > 0;
+  }
+}

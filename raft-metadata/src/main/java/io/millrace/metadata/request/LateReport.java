@@ -1,0 +1,107 @@
+package io.millrace.metadata.request;
+
+import io.millrace.metadata.image.BrokerImage;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.record.LogEnd;
+import io.millrace.metadata.record.MetadataChange;
+import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
+import io.millrace.metadata.record.RecoveryNotes;
+import io.millrace.protocol.Uuid;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What the logs of a broker that has missed the comparison mean for the partitions that have had no
+ * leader since the recovery. Pure.
+ */
+record LateReport(ReportLogs report, MetadataImage image, RecoveryNotes notes) {
+
+  List<MetadataChange> changes() {
+    List<MetadataChange> changes = new ArrayList<>();
+    for (TopicImage topic : image.topics().unsettled().values()) {
+      List<LogEnd> before = notes.chosenEnds(topic.id());
+      List<LogEnd> chosen = new ArrayList<>(before);
+      for (PartitionImage state : topic.partitions()) {
+        int index = state.partition();
+        if (!isWaiting(state, before)) {
+          continue;
+        }
+        LogEnd end = report.endOf(topic.id(), index);
+        if (end != null && isBestCopy(state, end, before.get(index))) {
+          changes.add(MetadataChange.put(new PartitionRecord(topic.id(), withBestCopy(state))));
+          chosen.set(index, end);
+        } else if (isAwaitedInVain(topic.id(), state, before.get(index))) {
+          changes.add(MetadataChange.put(new PartitionRecord(topic.id(), notAwaited(state))));
+        }
+      }
+      if (!chosen.equals(before)) {
+        changes.add(RecoveryNotes.choose(topic.id(), chosen));
+      }
+    }
+    return changes;
+  }
+
+  /** Whether the partition is lost, and this broker has more of it than any other. */
+  boolean isBestCopy(Uuid topicId, int partition) {
+    PartitionImage state = image.topics().partition(topicId, partition);
+    if (state == null || !state.lost()) {
+      return false;
+    }
+    LogEnd end = report.endOf(topicId, partition);
+    List<LogEnd> chosen = notes.chosenEnds(topicId);
+    return end != null && isWaiting(state, chosen) && isBestCopy(state, end, chosen.get(partition));
+  }
+
+  private static boolean isBestCopy(PartitionImage state, LogEnd end, LogEnd chosen) {
+    return state.lost() && end.compareTo(orEmpty(chosen)) > 0;
+  }
+
+  private boolean isWaiting(PartitionImage state, List<LogEnd> chosen) {
+    return !state.hasLeader()
+        && state.leaderEpoch() == notes.epoch()
+        && state.partition() < chosen.size();
+  }
+
+  /** The lost quorum may have moved the replica away, or the broker has lost its disk. */
+  private boolean isAwaitedInVain(Uuid topicId, PartitionImage state, LogEnd chosen) {
+    if (!state.isr().contains(report.brokerId()) || state.lost()) {
+      return false;
+    }
+    LogEnd end = report.endOf(topicId, state.partition());
+    if (end == null) {
+      return !report.mayHide(topicId, state.partition());
+    }
+    BrokerImage broker = image.cluster().broker(report.brokerId());
+    boolean hasNewDisk = broker != null && !broker.directory().equals(report.directory());
+    return end.compareTo(orEmpty(chosen)) < 0 || (hasNewDisk && end.equals(LogEnd.EMPTY));
+  }
+
+  private PartitionImage withBestCopy(PartitionImage state) {
+    List<Integer> replicas = new ArrayList<>(state.replicas());
+    if (!replicas.contains(report.brokerId())) {
+      replicas.add(report.brokerId());
+    }
+    return state
+        .withReplicas(replicas, state.isr(), PartitionImage.NO_LEADER, null)
+        .asLost(List.of(report.brokerId()));
+  }
+
+  private PartitionImage notAwaited(PartitionImage state) {
+    int broker = report.brokerId();
+    List<Integer> awaited = state.isr().stream().filter(id -> id != broker).toList();
+    if (!awaited.isEmpty()) {
+      return state.next(PartitionImage.NO_LEADER, awaited).withoutEligible(id -> id == broker);
+    }
+    List<Integer> others =
+        state.replicas().stream()
+            .filter(id -> id != broker && !state.wiped().contains(id))
+            .toList();
+    return state.asLost(others.isEmpty() ? state.isr() : others);
+  }
+
+  private static LogEnd orEmpty(LogEnd chosen) {
+    return chosen.equals(LogEnd.UNDECIDED) ? LogEnd.EMPTY : chosen;
+  }
+}

@@ -1,0 +1,111 @@
+package io.millrace.server.recovery;
+
+import io.millrace.api.Internal;
+import io.millrace.log.EpochEnd;
+import io.millrace.log.LogManager;
+import io.millrace.log.LogStorageException;
+import io.millrace.log.PartitionLog;
+import io.millrace.log.TimestampOffset;
+import io.millrace.log.TopicPartitionId;
+import io.millrace.metadata.record.LogEnd;
+import io.millrace.metadata.request.ReportLogs;
+import io.millrace.metadata.request.ReportLogs.Topic;
+import io.millrace.metadata.request.ReportLogs.Use;
+import io.millrace.protocol.Uuid;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Every log of a broker that has not registered yet: open, closed or damaged. Reads the disk. */
+@Internal
+public final class LogInventory {
+  private final Map<Uuid, Map<Integer, LogEnd>> ends = new HashMap<>();
+  private final Map<Uuid, Topic> topics = new HashMap<>();
+
+  /**
+   * @param kept the ends of the closed logs
+   * @param withTimes whether to look up the newest timestamps, which costs a read for each log
+   */
+  public LogInventory(LogManager logs, Map<TopicPartitionId, EpochEnd> kept, boolean withTimes) {
+    kept.forEach((id, end) -> add(id, "", Use.DELETED, readable(end), 0));
+    for (PartitionLog log : logs.logs()) {
+      LogEnd end = log.isOffline() ? null : endOf(log);
+      add(log.id(), log.id().topic(), Use.OPEN, end, end != null && withTimes ? newestMs(log) : 0);
+    }
+    logs.damagedLogs().keySet().forEach(id -> add(id, id.topic(), Use.OPEN, null, 0));
+  }
+
+  /**
+   * @param allDisksWork false if a directory is missing or offline
+   */
+  public ReportLogs report(
+      int nodeId,
+      Uuid directory,
+      boolean allDisksWork,
+      Map<String, ReportLogs.InternalTopic> internalTopics) {
+    Map<Uuid, String> names = new HashMap<>();
+    topics.forEach(
+        (id, topic) -> {
+          if (topic.use() == Use.OPEN) {
+            names.put(id, topic.name());
+          }
+        });
+    boolean complete =
+        allDisksWork && topics.values().stream().allMatch(topic -> topic.unreadable().isEmpty());
+    return new ReportLogs(
+        nodeId,
+        directory,
+        complete,
+        ends,
+        names,
+        new ReportLogs.Details(allDisksWork, topics, internalTopics));
+  }
+
+  /**
+   * @param end null if the log cannot be read
+   */
+  private void add(TopicPartitionId id, String name, Use use, @Nullable LogEnd end, long newestMs) {
+    if (end != null) {
+      ends.computeIfAbsent(id.topicId(), topic -> new HashMap<>()).put(id.partition(), end);
+    }
+    List<Integer> unreadable = end == null ? List.of(id.partition()) : List.of();
+    topics.merge(id.topicId(), new Topic(name, use, unreadable, newestMs), LogInventory::merge);
+  }
+
+  private static Topic merge(Topic one, Topic other) {
+    return new Topic(
+        other.name().isEmpty() ? one.name() : other.name(),
+        Stream.of(one.use(), other.use()).min(Comparator.naturalOrder()).orElseThrow(),
+        Stream.concat(one.unreadable().stream(), other.unreadable().stream()).toList(),
+        Math.max(one.newestMs(), other.newestMs()));
+  }
+
+  private static @Nullable LogEnd readable(EpochEnd end) {
+    return end.equals(EpochEnd.UNKNOWN) ? null : new LogEnd(end.epoch(), end.endOffset());
+  }
+
+  /** A leader notes its epoch before it has written anything, and that does not count. */
+  private static LogEnd endOf(PartitionLog log) {
+    long end = log.logEndOffset();
+    EpochEnd previous = log.endOffsetForEpoch(log.latestEpoch() - 1);
+    return end == 0
+        ? LogEnd.EMPTY
+        : new LogEnd(
+            previous.endOffset() == end && end > log.logStartOffset()
+                ? previous.epoch()
+                : log.latestEpoch(),
+            end);
+  }
+
+  private static long newestMs(PartitionLog log) {
+    try {
+      TimestampOffset newest = log.offsetForTimestamp(PartitionLog.MAX_TIMESTAMP);
+      return newest == null ? 0 : Math.max(0, newest.timestamp());
+    } catch (LogStorageException e) {
+      return 0; // the time only breaks ties, and the log reports its own damage
+    }
+  }
+}
