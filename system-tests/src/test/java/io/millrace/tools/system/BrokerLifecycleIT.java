@@ -57,9 +57,11 @@ class BrokerLifecycleIT {
   private static void restartOneAfterAnother(ProcessCluster cluster) throws Exception {
     for (int id = 1; id < NEW; id++) {
       NodeProcess node = cluster.node(id);
+      LeaderChanges leaders = LeaderChanges.beforeRestart(cluster, TOPIC, id);
       assertThat(node.stop()).isZero();
       node.restart();
       command(cluster, 0, "cluster", "status", "--wait-s", "60");
+      leaders.verify();
     }
   }
 

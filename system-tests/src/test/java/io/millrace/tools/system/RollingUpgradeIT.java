@@ -53,6 +53,7 @@ class RollingUpgradeIT {
           JobWorkload jobs = new JobWorkload(cluster)) {
         jobs.awaitProgress();
         for (Step step : STEPS) {
+          LeaderChanges leaders = LeaderChanges.beforeUpgrade(cluster, "records", step.node());
           assertThat(cluster.node(step.node()).stop()).as("%s", step).isZero();
           cluster.node(step.node()).restartAs(step.build());
           cluster.awaitBrokers(3);
@@ -65,6 +66,7 @@ class RollingUpgradeIT {
               .forEach(cluster::awaitInSync);
           records.awaitProgress(200);
           jobs.awaitProgress();
+          leaders.verify();
         }
         records.finish();
         records.verify();
