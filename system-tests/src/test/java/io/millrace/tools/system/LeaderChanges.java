@@ -24,7 +24,8 @@ final class LeaderChanges {
   private final Map<Integer, Integer> epochsBefore;
   private final List<TopicPartitionInfo> before;
 
-  private LeaderChanges(ProcessCluster cluster, String topic, int restarted, boolean withRelease) throws Exception {
+  private LeaderChanges(ProcessCluster cluster, String topic, int restarted, boolean withRelease)
+      throws Exception {
     this.cluster = cluster;
     this.topic = topic;
     this.restarted = restarted;
@@ -41,7 +42,8 @@ final class LeaderChanges {
   }
 
   /** The same for a cluster whose controller may be of the previous release. */
-  static LeaderChanges beforeUpgrade(ProcessCluster cluster, String topic, int node) throws Exception {
+  static LeaderChanges beforeUpgrade(ProcessCluster cluster, String topic, int node)
+      throws Exception {
     return new LeaderChanges(cluster, topic, node, true);
   }
 
