@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.LoopFailureHandler;
@@ -17,6 +18,7 @@ import io.millrace.metadata.network.VoterConnection;
 import io.millrace.metadata.network.VoterService;
 import io.millrace.metadata.publish.MetadataClient;
 import io.millrace.metadata.publish.RemoteMetadataClient;
+import io.millrace.metadata.publish.SeenHistory;
 import io.millrace.metadata.quorum.KnownVoters;
 import io.millrace.metadata.quorum.QuorumConfig;
 import io.millrace.metadata.quorum.QuorumGeneration;
@@ -24,6 +26,7 @@ import io.millrace.metadata.quorum.RatisQuorum;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.quorum.VoterSurvey;
 import io.millrace.metadata.quorum.proto.VoterStatus;
+import io.millrace.metadata.record.HistoryPosition;
 import io.millrace.metadata.record.RecordKey;
 import io.millrace.metadata.record.RecoveryNotes;
 import io.millrace.protocol.network.NetworkLoops;
@@ -69,6 +72,7 @@ public final class MetadataNode implements AutoCloseable {
   private final QuorumGeneration generation;
   private final ControllerNetwork network;
   private final NetworkLoops clientThread;
+  private final SeenHistory history;
   private final RemoteMetadataClient client;
   private final CompletableFuture<Void> started;
   private final CompletableFuture<Void> removed = new CompletableFuture<>();
@@ -84,7 +88,9 @@ public final class MetadataNode implements AutoCloseable {
   // Guarded by the lock.
   private @Nullable ControllerListener listener;
 
-  private MetadataNode(MetadataConfig config, Clock clock, RatisQuorum.FatalHandler fatal) {
+  private MetadataNode(
+      MetadataConfig config, HistoryPosition seen, Clock clock, RatisQuorum.FatalHandler fatal) {
+    this.history = new SeenHistory(seen);
     this.config = config;
     this.clock = clock;
     this.fatal = fatal;
@@ -121,7 +127,8 @@ public final class MetadataNode implements AutoCloseable {
                 config.login()),
             clientThread.nextLoop(),
             clock,
-            config.controller().sessions().timeout());
+            config.controller().sessions().timeout(),
+            history);
 
     this.started = quorum == null ? CompletableFuture.completedFuture(null) : startVoter(quorum);
     if (config.heartbeatInterval() != null) {
@@ -296,7 +303,20 @@ public final class MetadataNode implements AutoCloseable {
    */
   public static MetadataNode start(
       MetadataConfig config, Clock clock, RatisQuorum.FatalHandler fatal) {
-    return new MetadataNode(config, clock, fatal);
+    return start(config, HistoryPosition.NONE, clock, fatal);
+  }
+
+  /** The same for a node that follows only a history which contains what it has seen before. */
+  @Internal
+  public static MetadataNode start(
+      MetadataConfig config, HistoryPosition seen, Clock clock, RatisQuorum.FatalHandler fatal) {
+    return new MetadataNode(config, seen, clock, fatal);
+  }
+
+  /** What this node has seen of the metadata. */
+  @Internal
+  public SeenHistory history() {
+    return history;
   }
 
   /**

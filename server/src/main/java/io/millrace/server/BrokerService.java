@@ -7,6 +7,7 @@ import io.millrace.server.network.NettyServer;
 import io.millrace.server.peer.BrokerDialer;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +26,7 @@ final class BrokerService implements NodeService {
   private final MetadataClient metadata;
   private @Nullable BrokerRuntime runtime;
   private @Nullable BrokerSettings settings;
+  private @Nullable CompletableFuture<Void> rolesEnded;
 
   BrokerService(
       NodeContext context,
@@ -78,11 +80,19 @@ final class BrokerService implements NodeService {
     return Objects.requireNonNull(settings);
   }
 
+  /** The broker neither leads nor follows any partition from now on. Any thread. */
+  synchronized CompletableFuture<Void> endRoles() {
+    if (rolesEnded == null) {
+      rolesEnded = runtime().endRoles();
+    }
+    return rolesEnded;
+  }
+
   @Override
   public void drain() {
     if (runtime != null) {
       listeners.server().disconnect();
-      NodeServices.await("end roles", runtime.endRoles());
+      NodeServices.await("end roles", endRoles());
     }
   }
 
@@ -102,7 +112,7 @@ final class BrokerService implements NodeService {
   @Override
   public void kill() {
     listeners.stop();
-    NodeServices.await("end roles", runtime().endRoles());
+    NodeServices.await("end roles", endRoles());
     runtime().abandonLogs();
   }
 }

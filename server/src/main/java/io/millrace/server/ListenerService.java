@@ -65,6 +65,7 @@ final class ListenerService implements NodeService {
             context.metrics(),
             context.clock());
     netty = server;
+    context.onStartNotice(server::explainStart);
     List<Endpoint> endpoints = new ArrayList<>();
     try {
       for (Endpoint listener : context.config().listeners().client()) {

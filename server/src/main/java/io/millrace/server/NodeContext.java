@@ -11,6 +11,7 @@ import io.millrace.server.identity.AuditLog;
 import io.millrace.server.metrics.HeapBudgets;
 import io.millrace.server.metrics.Metric;
 import io.millrace.server.metrics.ServerMetrics;
+import io.millrace.server.network.StartNotice;
 import io.millrace.server.peer.NodeReports;
 import io.millrace.server.schemas.LocalRegistry;
 import io.millrace.server.schemas.SchemaLog;
@@ -22,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +35,7 @@ public final class NodeContext {
 
   private final NodeEnvironment environment;
   private final NodeProgress progress;
+  private Consumer<@Nullable StartNotice> startNotices = notice -> {};
   private final CheckedClock clock;
   private final long beganNanos;
   private final AuditLog auditLog;
@@ -207,6 +210,18 @@ public final class NodeContext {
   /** Only for the start thread. */
   SplittableRandom random() {
     return random;
+  }
+
+  /** Sets who tells clients what the start is waiting for. */
+  void onStartNotice(Consumer<@Nullable StartNotice> listener) {
+    startNotices = listener;
+  }
+
+  /**
+   * @param notice null when the start goes on
+   */
+  void startNotice(@Nullable StartNotice notice) {
+    startNotices.accept(notice);
   }
 
   NodeProgress progress() {

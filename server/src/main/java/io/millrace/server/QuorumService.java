@@ -1,16 +1,23 @@
 package io.millrace.server;
 
+import io.millrace.concurrent.Futures;
+import io.millrace.health.Finding;
 import io.millrace.metadata.MetadataNode;
 import io.millrace.metadata.image.CredentialsImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.publish.MetadataClient;
+import io.millrace.metadata.publish.SeenHistory;
 import io.millrace.metadata.quorum.RecoveredStorage;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.request.AddInitialUser;
 import io.millrace.metadata.request.DescribeQuorum;
 import io.millrace.server.config.InitialUser;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.health.DivergenceFindings;
+import io.millrace.server.history.PositionFile;
+import io.millrace.server.history.PositionWriter;
 import io.millrace.server.metrics.Metric;
+import io.millrace.server.network.StartNotice;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Path;
@@ -24,6 +31,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +43,9 @@ import org.slf4j.LoggerFactory;
 final class QuorumService implements NodeService {
   private static final Logger LOG = LoggerFactory.getLogger(QuorumService.class);
   private static final long POLL_MILLIS = 100;
+  private static final long STORE_SECONDS = 3;
+  private static final String REPAIR =
+      "a repair, because the metadata quorum has gone back in time";
 
   private final NodeContext context;
   private final NodeSecurity security;
@@ -42,6 +53,7 @@ final class QuorumService implements NodeService {
   private final VoterDiscovery discovery;
   private volatile @Nullable MetadataNode metadata;
   private boolean isFirstStart;
+  private List<PositionWriter> positions = List.of();
 
   QuorumService(
       NodeContext context,
@@ -74,6 +86,7 @@ final class QuorumService implements NodeService {
                 diskOf(directories.ofMetadata()),
                 config.storage().metadataDir(),
                 security),
+            PositionFile.readNewest(logDirectories()),
             context.clock(),
             context::fatal);
     context.loops().countFailuresOf(metadata::failedTasks);
@@ -127,6 +140,7 @@ final class QuorumService implements NodeService {
     directories.ofLogs().joinCluster(clusterId);
     directories.ofMetadata().joinCluster(clusterId);
     metadata().joined();
+    keepPosition();
     discovery.rememberBootstrapServers();
     addInitialUsers(metadata().client());
     isFirstStart = false;
@@ -137,6 +151,27 @@ final class QuorumService implements NodeService {
   public void stop() {
     if (metadata != null) {
       metadata.close();
+    }
+    Futures.all(positions, writer -> writer.close().thenApply(closed -> true))
+        .completeOnTimeout(List.of(), STORE_SECONDS, TimeUnit.SECONDS) // a disk may hang
+        .join();
+  }
+
+  private List<Path> logDirectories() {
+    return context.config().quorum().broker() ? directories.ofLogs().paths() : List.of();
+  }
+
+  /** Only after the join, because the first image may be that of another cluster. */
+  private void keepPosition() {
+    if (positions.isEmpty()) {
+      SeenHistory history = metadata().history();
+      List<PositionWriter> writers =
+          logDirectories().stream()
+              .map(directory -> new PositionWriter(context.nodeId(), directory, history::position))
+              .toList();
+      positions = writers;
+      history.onAdvance(() -> writers.forEach(PositionWriter::advanced));
+      writers.forEach(PositionWriter::advanced);
     }
   }
 
@@ -193,6 +228,22 @@ final class QuorumService implements NodeService {
     }
   }
 
+  private String repair() {
+    Finding finding =
+        DivergenceFindings.of(context.nodeId(), metadata().history().position().last());
+    return REPAIR
+        + ". "
+        + finding.cause()
+        + ". "
+        + finding.kind().advice()
+        + " Command: "
+        + finding.kind().command()
+        + ". To give up the newer changes instead, stop this node and delete "
+        + logDirectories().stream()
+            .map(directory -> directory.resolve(PositionFile.NAME).toString())
+            .collect(Collectors.joining(" and "));
+  }
+
   /**
    * Waits for a step of the start that needs the quorum, and tells the operator what is missing.
    */
@@ -200,15 +251,21 @@ final class QuorumService implements NodeService {
     StartWait wait = new StartWait(forWhat, context.clock().monotonicNanos());
     while (true) {
       try {
-        return future.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        T result = future.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        context.startNotice(null);
+        return result;
       } catch (TimeoutException e) {
         if (context.isCancelled()) {
           throw new NodeStartException("the start was cancelled while waiting for " + forWhat);
         }
-        String news = wait.poll(context.clock().monotonicNanos(), metadata()::surveyVoters);
+        boolean diverged = metadata().history().hasDiverged();
+        long now = context.clock().monotonicNanos();
+        String news =
+            diverged ? wait.tell(now, repair()) : wait.poll(now, metadata()::surveyVoters);
         if (news != null) {
           LOG.info("waiting for {}, node={}", news, context.nodeId());
-          context.progress().waiting(news, isFirstStart || wait.lacksMajority());
+          context.startNotice(new StartNotice(diverged ? REPAIR : wait.summary(), news));
+          context.progress().waiting(news, diverged || isFirstStart || wait.lacksMajority());
         }
       } catch (ExecutionException e) {
         Throwable cause = e.getCause() == null ? e : e.getCause();

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.concurrent.IdleThreadExecutor;
 import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.metadata.MetadataNode;
 import io.millrace.metadata.image.BrokerImage;
@@ -68,6 +69,11 @@ final class RegistrationService implements NodeService {
       quorum.await(runtime.checkFileSettings(), "the settings of the other brokers");
     }
     runtime.follow();
+    // In another history, the same leader epoch can stand for other records.
+    metadata
+        .history()
+        .diverged()
+        .thenRunAsync(broker::endRoles, new IdleThreadExecutor("end-roles@" + context.nodeId()));
     listeners.dispatchTo(runtime.dispatcher());
     register(metadata, registration, broker.settings());
     if (directories.anyMissing()

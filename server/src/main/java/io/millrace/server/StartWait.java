@@ -23,6 +23,7 @@ final class StartWait {
   private long sayAgainNanos;
   private @Nullable String said;
   private boolean lacksMajority;
+  private boolean blamesVoters;
   private @Nullable CompletableFuture<VoterSurvey> asked;
 
   StartWait(String forWhat, long nowNanos) {
@@ -58,7 +59,12 @@ final class StartWait {
               + " do not recognize it");
     }
     lacksMajority = found.lacksMajority();
-    String news = describe(found);
+    blamesVoters = lacksMajority || !found.advice().isEmpty();
+    return tell(nowNanos, describe(found));
+  }
+
+  /** Returns the news if they are to be reported now, otherwise null. */
+  @Nullable String tell(long nowNanos, String news) {
     if (news.equals(said) && nowNanos - sayAgainNanos < 0) {
       return null;
     }
@@ -70,6 +76,13 @@ final class StartWait {
   /** Whether the last report said that too few voters respond to form a quorum. */
   boolean lacksMajority() {
     return lacksMajority;
+  }
+
+  /** The last report without any names. */
+  String summary() {
+    return blamesVoters
+        ? "a majority of the voters of the metadata quorum"
+        : "the metadata quorum or other brokers";
   }
 
   private String describe(VoterSurvey found) {

@@ -242,6 +242,12 @@ final class Connector {
           null);
       return;
     }
+    if (!response.waitingFor().isEmpty()) {
+      connection.close();
+      var starting = new NodeStartingException(response.waitingFor());
+      fail(String.valueOf(starting.getMessage()), starting);
+      return;
+    }
     if (response.errorCode() != ErrorCode.NONE.code()) {
       connection.close();
       fail("versions were not negotiated: " + ErrorCode.forCode(response.errorCode()), null);

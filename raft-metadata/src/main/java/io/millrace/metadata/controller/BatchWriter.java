@@ -16,6 +16,8 @@ import io.millrace.metadata.record.ImageReplay;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.MetadataRecord.PartitionRecord;
 import io.millrace.metadata.record.RecordKey;
+import io.millrace.metadata.request.Heartbeat;
+import io.millrace.metadata.request.RegisterBroker;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,6 +27,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +61,10 @@ final class BatchWriter {
   /** An upper bound on the size of a partition's state. */
   private static final int MAX_PARTITION_BYTES = 10_000;
 
+  /** A broker answers questions about health only after these. */
+  private static final Set<String> STARTING_A_BROKER =
+      Set.of(RegisterBroker.class.getSimpleName(), Heartbeat.class.getSimpleName());
+
   private static final int MAX_ATTEMPTS = 8;
   private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);
 
@@ -65,6 +72,7 @@ final class BatchWriter {
   private final EventLoop loop;
   private final Clock clock;
   private final ChangeAudit audit;
+  private final DivergedNodes diverged;
   private final int maxPending;
   private final Runnable onDeposed;
   private final Deque<Operation<?>> pending = new ArrayDeque<>();
@@ -82,12 +90,14 @@ final class BatchWriter {
       EventLoop loop,
       Clock clock,
       ChangeAudit audit,
+      DivergedNodes diverged,
       int maxPending,
       Runnable onDeposed) {
     this.log = log;
     this.loop = loop;
     this.clock = clock;
     this.audit = audit;
+    this.diverged = diverged;
     this.maxPending = maxPending;
     this.onDeposed = onDeposed;
   }
@@ -171,6 +181,10 @@ final class BatchWriter {
     }
     Decided<?> decided = operation.decide(batch.working);
     List<MetadataChange> changes = decided.decision().changes();
+    if (!changes.isEmpty() && diverged.any() && !STARTING_A_BROKER.contains(operation.name())) {
+      refuse(operation, "the metadata have gone back in time; see 'millrace cluster status'");
+      return true;
+    }
     if (!audit.hasRoomFor(changes)) {
       refuse(operation, "the audit log does not keep up");
       return true;

@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
@@ -73,6 +74,7 @@ public final class Controller implements AutoCloseable {
   private final FrozenController frozen;
   private final LogReplay replay;
   private final ChangeAudit audit;
+  private final DivergedNodes diverged;
   private final BatchWriter writer;
   private final BrokerSessions sessions;
   private final BrokerRevisions revisions = new BrokerRevisions();
@@ -129,12 +131,14 @@ public final class Controller implements AutoCloseable {
     this.backups = new OpenBackups(loop);
     this.random = random.split();
     this.audit = new ChangeAudit(auditWriter);
+    this.diverged = new DivergedNodes(clock);
     this.writer =
         new BatchWriter(
             log,
             loop,
             clock,
             audit,
+            diverged,
             config.maxPendingOperations(),
             () -> deactivate("a write was fenced"));
     this.sessions =
@@ -560,6 +564,10 @@ public final class Controller implements AutoCloseable {
     if (!active) {
       return;
     }
+    if (diverged.any()) {
+      scheduleSessionCheck(); // the writer would refuse all that follows
+      return;
+    }
     long now = clock.monotonicNanos();
     // While this loop was blocked, it did not process heartbeats.
     sessions.postpone(Math.max(0, now - nextSessionCheck));
@@ -644,6 +652,12 @@ public final class Controller implements AutoCloseable {
     } else if (active && MoveThrottle.mayBeNeededSoon(step.delta())) {
       endMoveThrottleLater();
     }
+  }
+
+  /** The nodes that have seen a revision which the quorum lacks. Any thread. */
+  @Internal
+  public DivergedNodes divergedNodes() {
+    return diverged;
   }
 
   /** The estimated size of the lines that wait for the audit log. Any thread. */

@@ -75,6 +75,11 @@ final class PeerAdmission {
     }
   }
 
+  /** The id in the peer's greeting; -1 if there was none. */
+  int nodeId() {
+    return peer == null ? -1 : peer.getNodeId();
+  }
+
   private NodeInfo info() {
     return Objects.requireNonNullElse(peer, NodeInfo.getDefaultInstance());
   }

@@ -1,5 +1,6 @@
 package io.millrace.metadata.network;
 
+import io.millrace.api.Internal;
 import io.millrace.metadata.network.proto.NodeInfo;
 import io.millrace.metadata.network.proto.ProbeCall;
 import io.millrace.metadata.network.proto.Request;
@@ -8,6 +9,7 @@ import io.millrace.metadata.network.proto.WatchCall;
 import io.millrace.metadata.network.proto.WatchEvent;
 import io.millrace.metadata.quorum.VoterAddress;
 import io.millrace.metadata.quorum.proto.VoterStatus.Formation;
+import io.millrace.metadata.record.HistoryPosition;
 import io.millrace.protocol.network.FrameDecoder;
 import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.protocol.sasl.LoginFailure;
@@ -260,22 +262,32 @@ public final class VoterConnection implements AutoCloseable {
    * watch.
    */
   public void watch(long afterRevision, Consumer<WatchEvent> events) {
-    watch(WatchCall.newBuilder().setAfterRevision(afterRevision), events);
+    watch(afterRevision, HistoryPosition.NONE, events);
+  }
+
+  /** The same, but the voter sends only revisions that continue what this node has seen. */
+  @Internal
+  public void watch(long afterRevision, HistoryPosition seen, Consumer<WatchEvent> events) {
+    watch(
+        Request.newBuilder()
+            .setWatch(WatchCall.newBuilder().setAfterRevision(afterRevision))
+            .setSeen(Positions.write(seen)),
+        events);
   }
 
   /** Ends the watch. Other requests on this connection go on. */
   public void endWatch() {
-    watch(WatchCall.newBuilder().setEnd(true), null);
+    watch(Request.newBuilder().setWatch(WatchCall.newBuilder().setEnd(true)), null);
   }
 
-  private void watch(WatchCall.Builder call, @Nullable Consumer<WatchEvent> events) {
+  private void watch(Request.Builder call, @Nullable Consumer<WatchEvent> events) {
     CompletableFuture<Response> unanswered = new CompletableFuture<>();
     onLoop(
         unanswered,
         () -> {
           answers.watchId = answers.nextId++;
           answers.watcher = events;
-          Request request = Request.newBuilder().setId(answers.watchId).setWatch(call).build();
+          Request request = call.setId(answers.watchId).build();
           channel.writeAndFlush(ControllerProtocol.frame(channel.alloc(), request));
         });
   }

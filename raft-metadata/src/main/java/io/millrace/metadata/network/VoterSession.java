@@ -2,8 +2,10 @@ package io.millrace.metadata.network;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.millrace.concurrent.Clock;
+import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.controller.ControllerUnavailableException;
 import io.millrace.metadata.controller.Turn;
+import io.millrace.metadata.kv.MetadataLog;
 import io.millrace.metadata.kv.QuorumStatus;
 import io.millrace.metadata.network.proto.OperationCall;
 import io.millrace.metadata.network.proto.Request;
@@ -12,6 +14,7 @@ import io.millrace.metadata.network.proto.Unavailable;
 import io.millrace.metadata.quorum.proto.JoinAnswer;
 import io.millrace.metadata.quorum.proto.JoinRequest;
 import io.millrace.metadata.quorum.proto.RaftCall;
+import io.millrace.metadata.record.HistoryPosition;
 import io.millrace.metadata.request.AlterPartition;
 import io.millrace.metadata.request.ControllerRequest;
 import io.millrace.metadata.request.ControllerResponse;
@@ -62,6 +65,7 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
   private final long opened;
   private final RecentTurns turns = new RecentTurns();
   private @Nullable WatchStream watch;
+  private boolean sharesHistory;
   private int inFlight;
   private long lastRead;
   private long burstEnd;
@@ -112,11 +116,7 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
         if (watch != null) {
           watch.close();
         }
-        watch =
-            request.getWatch().getEnd()
-                ? null
-                : new WatchStream(
-                    ctx, service.log(), request.getId(), request.getWatch().getAfterRevision());
+        watch = request.getWatch().getEnd() ? null : startWatch(ctx, request);
       }
       case OPERATION, FOLLOWING -> answerLater(ctx, request.getId(), control(request));
       case APPLIED_REVISION ->
@@ -133,6 +133,41 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
               request.getId(),
               Response.newBuilder().setRejected("this voter does not know the kind of request"));
     }
+  }
+
+  private WatchStream startWatch(ChannelHandlerContext ctx, Request request) {
+    MetadataLog log = service.log();
+    var history =
+        new HistoryCheck(
+            log,
+            service.controller().divergedNodes(),
+            peer.nodeId(),
+            Positions.read(request.getSeen()));
+    return new WatchStream(
+        ctx, log, history, request.getId(), request.getWatch().getAfterRevision());
+  }
+
+  /**
+   * Why this voter must not act for a sender that has seen other or newer metadata; null if it may.
+   * One success is enough, because the store does not go back while the connection lasts.
+   */
+  private @Nullable ControllerUnavailableException compareHistories(Request request) {
+    if (sharesHistory || !request.hasSeen()) {
+      return null;
+    }
+    MetadataLog log;
+    try {
+      log = service.log();
+    } catch (IllegalStateException observer) {
+      return new ControllerUnavailableException("this node is not a voter", QuorumStatus.NO_LEADER);
+    }
+    HistoryPosition seen = Positions.read(request.getSeen());
+    sharesHistory = !seen.isMissingFrom(log.view());
+    return sharesHistory
+        ? null
+        : new ControllerUnavailableException(
+            "this voter lacks revision " + seen.last().revision() + ", which the sender has seen",
+            Controller.leaderHint(log));
   }
 
   private CompletableFuture<Response.Builder> receive(RaftCall call) {
@@ -195,6 +230,10 @@ final class VoterSession extends SimpleChannelInboundHandler<ByteBuf> {
               new ControllerUnavailableException(
                   "this voter does not belong to cluster " + call.getClusterId(),
                   QuorumStatus.NO_LEADER)));
+    }
+    ControllerUnavailableException behind = compareHistories(message);
+    if (behind != null) {
+      return CompletableFuture.completedFuture(unavailable(behind));
     }
     ControllerResponse refusal = admitBroker(request);
     if (refusal != null) {

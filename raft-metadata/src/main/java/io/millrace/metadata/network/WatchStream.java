@@ -12,6 +12,7 @@ import io.millrace.metadata.network.proto.Tick;
 import io.millrace.metadata.network.proto.WatchEvent;
 import io.millrace.metadata.quorum.proto.VoterIdentity;
 import io.millrace.metadata.record.History;
+import io.millrace.metadata.record.HistoryPosition;
 import io.millrace.metadata.record.RecordKey;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.concurrent.Future;
@@ -32,15 +33,23 @@ final class WatchStream {
 
   private final ChannelHandlerContext ctx;
   private final MetadataLog log;
+  private final HistoryCheck history;
   private final long id;
   private final Future<?> ticker;
   private long sentRevision;
+  private boolean closed;
   private MetadataLog.@Nullable Subscription subscription;
   private @Nullable Feed feed;
 
-  WatchStream(ChannelHandlerContext ctx, MetadataLog log, long id, long afterRevision) {
+  WatchStream(
+      ChannelHandlerContext ctx,
+      MetadataLog log,
+      HistoryCheck history,
+      long id,
+      long afterRevision) {
     this.ctx = ctx;
     this.log = log;
+    this.history = history;
     this.id = id;
     this.sentRevision = afterRevision;
     this.ticker =
@@ -58,12 +67,13 @@ final class WatchStream {
   }
 
   void close() {
+    closed = true;
     ticker.cancel(false);
     pause();
   }
 
   private void resume() {
-    Feed fresh = new Feed();
+    Feed fresh = new Feed(history.passes());
     feed = fresh;
     // A watcher of the last leader may be ahead of this voter. It needs no snapshot, only newer
     // revisions.
@@ -79,7 +89,7 @@ final class WatchStream {
   }
 
   private void tick() {
-    if (ctx.channel().isWritable()) {
+    if (!closed && ctx.channel().isWritable()) {
       send(WatchEvent.newBuilder().setTick(quorum()));
       ctx.flush();
     }
@@ -102,6 +112,7 @@ final class WatchStream {
                 .setHost(voter.host())
                 .setPort(voter.port()));
       }
+      history.addTo(tick, () -> ctx.executor().execute(this::tick));
     } catch (IllegalStateException closing) {
       // This connection will end too.
     }
@@ -133,6 +144,10 @@ final class WatchStream {
             chunk[0] = chunk(view);
           }
         });
+    KvEntry position = view.get(HistoryPosition.keyOf(view.revision()));
+    if (position != null) {
+      chunk[0].addEntries(position);
+    }
     send(WatchEvent.newBuilder().setSnapshot(chunk[0].setLast(true)));
     sentRevision = view.revision();
     sent();
@@ -157,6 +172,13 @@ final class WatchStream {
 
   /** Receives the calls of one subscription. Calls after a pause are ignored. */
   private final class Feed implements MetadataLogListener {
+    /** If not, the events only tell when to compare the histories again. */
+    private final boolean continuesHistory;
+
+    Feed(boolean continuesHistory) {
+      this.continuesHistory = continuesHistory;
+    }
+
     @Override
     public void onApplied(KvDelta delta) {
       onLoop(() -> delta(delta));
@@ -171,8 +193,14 @@ final class WatchStream {
       ctx.executor()
           .execute(
               () -> {
-                if (feed == this && ctx.channel().isActive()) {
+                if (feed != this || !ctx.channel().isActive()) {
+                  return;
+                }
+                if (continuesHistory) {
                   event.run();
+                } else if (history.passes()) {
+                  pause();
+                  resume();
                 }
               });
     }

@@ -6,14 +6,21 @@ import io.millrace.concurrent.SingleWriter;
 import io.millrace.metadata.image.ImageListener;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.kv.proto.KvDelta;
+import io.millrace.metadata.kv.proto.KvEntry;
+import io.millrace.metadata.network.Positions;
 import io.millrace.metadata.network.VoterConnection;
 import io.millrace.metadata.network.proto.SnapshotChunk;
+import io.millrace.metadata.network.proto.Tick;
 import io.millrace.metadata.network.proto.WatchEvent;
 import io.millrace.metadata.quorum.VoterAddress;
+import io.millrace.metadata.record.HistoryPosition;
 import io.millrace.metadata.record.ImageReplay;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
@@ -25,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Follows the metadata from one voter at a time. This is the leader of the quorum if it is known,
  * because the others learn of a commit only later. If a voter does not answer or is behind this
  * node, the next one is used. The image never moves backwards: older revisions and terms are
- * ignored.
+ * ignored. Voters send only what continues the {@link SeenHistory}.
  *
  * <p>Runs on the client's loop; the image may be read from any thread.
  */
@@ -46,6 +53,7 @@ final class ImageFollower {
   private final VoterConnections connections;
   private final EventLoop loop;
   private final Clock clock;
+  private final SeenHistory history;
   private final List<ImageListener> listeners = new ArrayList<>();
   private final List<Waiter> waiters = new ArrayList<>();
   private volatile MetadataImage image = MetadataImage.EMPTY;
@@ -71,7 +79,8 @@ final class ImageFollower {
   /** The last other cluster that was logged. */
   private String foreignCluster = "";
 
-  ImageFollower(VoterConnections connections, EventLoop loop, Clock clock) {
+  ImageFollower(VoterConnections connections, EventLoop loop, Clock clock, SeenHistory history) {
+    this.history = history;
     this.connections = connections;
     this.loop = loop;
     this.clock = clock;
@@ -146,6 +155,9 @@ final class ImageFollower {
       sayLost(watched.voter(), watched.isOpen() ? "silent" : "connection broken");
       watched.close(); // no request on it would be answered either
       leave();
+    }
+    if (watched == null) {
+      history.divergedNodes(Map.of());
     }
     if (watched == null && !connecting && (!isStuck() || now - nextReplay >= 0)) {
       connect();
@@ -241,6 +253,7 @@ final class ImageFollower {
     leaderlessTicks = 0;
     connection.watch(
         seenAny && failedReplays == 0 ? image.revision() : -1,
+        history.position(),
         event -> {
           try {
             loop.execute(
@@ -266,6 +279,7 @@ final class ImageFollower {
         if (leaveIfForeign(event.getTick().getClusterId())) {
           return;
         }
+        noteDivergence(event.getTick());
         leaderHint = event.getTick().getLeaderId();
         if (leaderHint >= 0 && watched != null) { // otherwise the voter may be cut off
           String source = watched.voter().host();
@@ -282,6 +296,20 @@ final class ImageFollower {
     }
   }
 
+  /** The watch goes on afterwards, because it keeps the controller from making changes. */
+  private void noteDivergence(Tick tick) {
+    Map<Integer, HistoryPosition.Mark> nodes = new HashMap<>();
+    tick.getDivergedNodesMap().forEach((id, seen) -> nodes.put(id, Positions.read(seen)));
+    history.divergedNodes(nodes);
+    if (tick.getDiverged() && !history.hasDiverged()) {
+      LOG.error(
+          "No longer following the metadata, because the quorum has gone back in time. For the"
+              + " repair, run 'millrace cluster status', seenRevision={}",
+          history.position().last().revision());
+      history.diverge();
+    }
+  }
+
   /** A source without a leader gets no changes. It may be cut off, or not be a voter after all. */
   private void leaveIfLeaderless() {
     leaderlessTicks = leaderHint < 0 ? leaderlessTicks + 1 : 0;
@@ -292,6 +320,9 @@ final class ImageFollower {
 
   /** After a failure, later events of the watch would give an image with a gap. */
   private void replay(Runnable event) {
+    if (history.hasDiverged()) {
+      return;
+    }
     try {
       event.run();
     } catch (RuntimeException e) {
@@ -322,7 +353,7 @@ final class ImageFollower {
       leave();
       return;
     }
-    publish(ImageReplay.step(before, delta));
+    publish(ImageReplay.step(before, delta), delta.getPutsList());
   }
 
   private void onSnapshot(SnapshotChunk chunk) {
@@ -342,7 +373,7 @@ final class ImageFollower {
       snapshot = null;
       ImageReplay.Step step = replay.finish(chunk.getRevision(), chunk.getTerm());
       if (!leaveIfForeign(step.image().cluster().clusterId())) {
-        publish(step);
+        publish(step, chunk.getEntriesList());
       }
     }
   }
@@ -366,7 +397,9 @@ final class ImageFollower {
     return true;
   }
 
-  private void publish(ImageReplay.Step step) {
+  private void publish(ImageReplay.Step step, List<KvEntry> entries) {
+    String cluster = Objects.requireNonNullElse(step.image().cluster().clusterId(), "");
+    history.advance(history.position().after(cluster, step.image().revision(), entries));
     seenAny = true;
     failedReplays = 0;
     image = step.image();

@@ -1,5 +1,6 @@
 package io.millrace.metadata.publish;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.metadata.image.ImageListener;
@@ -7,6 +8,7 @@ import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.kv.QuorumStatus;
 import io.millrace.metadata.network.ControllerNetwork;
 import io.millrace.metadata.quorum.VoterAddress;
+import io.millrace.metadata.record.HistoryPosition;
 import io.millrace.metadata.request.AllocateProducerIds;
 import io.millrace.metadata.request.AlterPartition;
 import io.millrace.metadata.request.ControlledShutdown;
@@ -63,13 +65,35 @@ public final class RemoteMetadataClient implements MetadataClient {
       EventLoop loop,
       Clock clock,
       Duration sessionTimeout) {
+    this(
+        nodeId,
+        voters,
+        onVotersChanged,
+        network,
+        loop,
+        clock,
+        sessionTimeout,
+        new SeenHistory(HistoryPosition.NONE));
+  }
+
+  /** The same for a node that knows what it has seen in its last run. */
+  @Internal
+  public RemoteMetadataClient(
+      int nodeId,
+      List<VoterAddress> voters,
+      Consumer<List<VoterAddress>> onVotersChanged,
+      ControllerNetwork network,
+      EventLoop loop,
+      Clock clock,
+      Duration sessionTimeout,
+      SeenHistory history) {
     this.nodeId = nodeId;
     this.loop = loop;
     this.clock = clock;
     this.connections =
         new VoterConnections(
             network, loop, nodeId, voters, onVotersChanged, this::connectionBroken);
-    this.follower = new ImageFollower(connections, loop, clock);
+    this.follower = new ImageFollower(connections, loop, clock, history);
     this.calls =
         new ControllerCalls(
             connections,
@@ -82,6 +106,8 @@ public final class RemoteMetadataClient implements MetadataClient {
         new SessionKeeper(
             calls, connections, loop, clock, () -> follower.image().revision(), sessionTimeout);
     session.pauseWhile(follower::isStuck);
+    connections.requirePosition(history::position);
+    history.diverged().thenRun(session::abandon);
   }
 
   /** Sets the time between the heartbeats of an unfenced broker. */

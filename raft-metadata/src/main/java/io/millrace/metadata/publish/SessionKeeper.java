@@ -57,6 +57,7 @@ final class SessionKeeper {
   private boolean silent;
   private long silentSince;
   private boolean closed;
+  private boolean abandoned;
   private EventLoop.@Nullable Timer timer;
 
   /**
@@ -133,6 +134,13 @@ final class SessionKeeper {
     }
   }
 
+  /** Ends the session for good, without telling a controller. The broker counts as fenced. */
+  void abandon() {
+    abandoned = true;
+    closed = true;
+    lease.lost();
+  }
+
   /** Tells the controller that this broker stops. Fails if the controller does not answer. */
   CompletableFuture<Void> leave() {
     closed = true;
@@ -163,6 +171,9 @@ final class SessionKeeper {
         .ask(request, actor(request.brokerId()), () -> true, REGISTER_TIMEOUT_NANOS)
         .whenComplete(
             (answer, error) -> {
+              if (abandoned) {
+                return; // the start keeps waiting, and says why
+              }
               if (closed) {
                 registered.completeExceptionally(
                     new IllegalStateException("the metadata client is closed"));

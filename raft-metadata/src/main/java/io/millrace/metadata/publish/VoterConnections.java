@@ -3,10 +3,12 @@ package io.millrace.metadata.publish;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.metadata.network.ControllerNetwork;
+import io.millrace.metadata.network.Positions;
 import io.millrace.metadata.network.VoterConnection;
 import io.millrace.metadata.network.proto.Request;
 import io.millrace.metadata.network.proto.Response;
 import io.millrace.metadata.quorum.VoterAddress;
+import io.millrace.metadata.record.HistoryPosition;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 
 /**
  * Holds at most one connection to each voter, which the watch, the session and the requests share.
@@ -44,6 +47,7 @@ final class VoterConnections implements ControllerCalls.Voters {
   /** Whether a controller has named the voters. */
   private boolean confirmed;
 
+  private Supplier<HistoryPosition> seen = () -> HistoryPosition.NONE;
   private boolean closed;
 
   /**
@@ -85,6 +89,11 @@ final class VoterConnections implements ControllerCalls.Voters {
     return List.copyOf(order);
   }
 
+  /** From now on, each request names the position that a voter must have to execute it. */
+  void requirePosition(Supplier<HistoryPosition> position) {
+    seen = position;
+  }
+
   /** Uses the current voters from now on. Connections to others stay open until they break. */
   void use(List<VoterAddress> current) {
     if (!current.isEmpty() && !(confirmed && Set.copyOf(current).equals(Set.copyOf(voters)))) {
@@ -101,6 +110,10 @@ final class VoterConnections implements ControllerCalls.Voters {
 
   @Override
   public CompletableFuture<Response> call(int voter, Request.Builder request, long timeoutNanos) {
+    HistoryPosition position = seen.get();
+    if (!position.equals(HistoryPosition.NONE)) {
+      request.setSeen(Positions.write(position));
+    }
     CompletableFuture<VoterConnection> ready = to(voter).copy();
     if (!ready.isDone()) {
       // A name lookup has no time limit. A request that is sent late could undo a newer one.

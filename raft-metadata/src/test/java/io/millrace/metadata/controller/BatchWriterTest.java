@@ -43,7 +43,8 @@ class BatchWriterTest {
   private final EventLoop loop = time.loop("controller");
   private final SizedLog log = new SizedLog();
   private final BatchWriter writer =
-      new BatchWriter(log, loop, time, new ChangeAudit(Runnable::run), 100, () -> {});
+      new BatchWriter(
+          log, loop, time, new ChangeAudit(Runnable::run), new DivergedNodes(time), 100, () -> {});
 
   private static Operation<String> naming(String clusterId) {
     return new Operation<>(

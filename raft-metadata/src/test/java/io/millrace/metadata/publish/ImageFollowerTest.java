@@ -12,6 +12,7 @@ import io.millrace.metadata.network.proto.SnapshotChunk;
 import io.millrace.metadata.network.proto.Tick;
 import io.millrace.metadata.network.proto.WatchEvent;
 import io.millrace.metadata.quorum.VoterAddress;
+import io.millrace.metadata.record.HistoryPosition;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.simulation.SimulatedScheduler;
 import io.millrace.protocol.network.NetworkLoops;
@@ -114,7 +115,8 @@ class ImageFollowerTest {
               changed -> {},
               broken -> {});
       Clock standing = new SimulatedScheduler(new SplittableRandom(1)); // no source is ever silent
-      ImageFollower follower = new ImageFollower(connections, loop, standing);
+      ImageFollower follower =
+          new ImageFollower(connections, loop, standing, new SeenHistory(HistoryPosition.NONE));
       loop.execute(() -> follower.start((delta, image) -> {}));
       assertThat(first.nextRequest().getWatch().getEnd()).isFalse();
       scenario.run(follower, first, leader);

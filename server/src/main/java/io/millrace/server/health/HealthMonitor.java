@@ -33,6 +33,7 @@ public final class HealthMonitor {
   private final MetadataClient metadata;
   private final NodeFindings own;
   private final ImageFindings images;
+  private final DivergenceFindings divergence;
   private final SharedLookup<Optional<QuorumStatus>> quorum;
   private final SharedLookup<List<Finding>> peers;
   private final SharedLookup<List<Finding>> controllers;
@@ -53,6 +54,7 @@ public final class HealthMonitor {
     this.nodeId = config.quorum().nodeId();
     this.metadata = metadata;
     this.own = own;
+    this.divergence = new DivergenceFindings(nodeId, voters.metadata().history());
     this.images = new ImageFindings(nodeId, config.topicConfigDefaults());
     this.quorum = new SharedLookup<>(clock, this::askController);
     this.peers =
@@ -67,7 +69,7 @@ public final class HealthMonitor {
 
   /** What only this node knows. */
   public CompletableFuture<HealthReport> ofNode() {
-    return own.collect().thenApplyAsync(HealthReport::new, thread);
+    return own.collect().thenApplyAsync(found -> unlessDiverged(new HealthReport(found)), thread);
   }
 
   /**
@@ -83,12 +85,21 @@ public final class HealthMonitor {
   public CompletableFuture<HealthReport> ofCluster() {
     return withoutPeers()
         .thenCombineAsync(peers.get(), HealthReport::plus, thread)
-        .thenCombineAsync(controllers.get(), HealthReport::plus, thread);
+        .thenCombineAsync(controllers.get(), HealthReport::plus, thread)
+        .thenApply(this::unlessDiverged);
   }
 
   /** What the metadata and this node know. Metrics use it, because every node is scraped. */
   public CompletableFuture<HealthReport> withoutPeers() {
-    return ofMetadata().thenCombineAsync(own.collect(), HealthReport::plus, thread);
+    return ofMetadata()
+        .thenCombineAsync(own.collect(), HealthReport::plus, thread)
+        .thenApply(this::unlessDiverged);
+  }
+
+  /** Other findings rest on metadata that are wrong, and their remedies could lose records. */
+  private HealthReport unlessDiverged(HealthReport report) {
+    List<Finding> diverged = divergence.all();
+    return diverged.isEmpty() ? report : new HealthReport(diverged);
   }
 
   /** Empty if no controller answers. Otherwise the node's image is as new as the answer. */

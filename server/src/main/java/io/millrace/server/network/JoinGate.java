@@ -10,7 +10,6 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.net.InetAddress;
-import java.util.function.BooleanSupplier;
 
 /**
  * Answers the first frame of a connection if it asks for a node's certificate, and then closes the
@@ -20,16 +19,11 @@ import java.util.function.BooleanSupplier;
 final class JoinGate extends ChannelInboundHandlerAdapter {
   private final JoinService joins;
   private final InetAddress from;
-  private final BooleanSupplier servesClients;
   private boolean ended;
 
-  /**
-   * @param servesClients false while the node starts: other connections are then closed
-   */
-  JoinGate(JoinService joins, InetAddress from, BooleanSupplier servesClients) {
+  JoinGate(JoinService joins, InetAddress from) {
     this.joins = joins;
     this.from = from;
-    this.servesClients = servesClients;
   }
 
   @Override
@@ -39,7 +33,7 @@ final class JoinGate extends ChannelInboundHandlerAdapter {
         frame.readableBytes() > Integer.BYTES
             && frame.readableBytes() <= JoinMessages.MAX_BYTES
             && frame.getInt(frame.readerIndex()) == JoinMessages.MAGIC;
-    if (!ended && !isJoin && servesClients.getAsBoolean()) {
+    if (!ended && !isJoin) {
       ctx.pipeline().remove(this);
       ctx.fireChannelRead(frame);
       return;

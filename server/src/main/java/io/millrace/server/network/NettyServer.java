@@ -1,5 +1,6 @@
 package io.millrace.server.network;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.BudgetUser;
 import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.DeferredWakeUps;
@@ -9,6 +10,7 @@ import io.millrace.protocol.codec.FrameLimits;
 import io.millrace.protocol.network.FrameDecoder;
 import io.millrace.protocol.network.NetworkLoops;
 import io.millrace.protocol.network.OutboundFrameWriter;
+import io.millrace.protocol.security.SecurityProtocol;
 import io.millrace.server.authority.JoinService;
 import io.millrace.server.config.Endpoint;
 import io.millrace.server.config.NetworkConfig;
@@ -60,6 +62,7 @@ public final class NettyServer implements AutoCloseable {
   private volatile IntSupplier maxConnections = () -> MAX_EARLY_CONNECTIONS;
   private volatile @Nullable JoinService joins;
   private volatile boolean isOpen;
+  private volatile @Nullable StartNotice notice;
 
   /**
    * @param nodeId part of the thread names
@@ -162,11 +165,32 @@ public final class NettyServer implements AutoCloseable {
 
   /**
    * Begins to answer nodes that ask for a certificate. This cannot wait for {@link #open}, because
-   * the quorum may need those nodes. Until then, other connections are closed.
+   * the quorum may need those nodes. Until then, other requests are held.
    */
   public void acceptJoins(JoinService service) {
     joins = service;
     listeners.forEach(channel -> channel.config().setAutoRead(true));
+  }
+
+  /**
+   * Tells clients why the node is not {@link #open} yet.
+   *
+   * @param waiting null when the start goes on
+   */
+  @Internal
+  public void explainStart(@Nullable StartNotice waiting) {
+    notice = waiting;
+    if (waiting != null) {
+      listeners.forEach(channel -> channel.config().setAutoRead(true));
+    }
+  }
+
+  private @Nullable String waitingFor(SecurityProtocol protocol) {
+    StartNotice waiting = notice;
+    if (waiting == null) {
+      return null;
+    }
+    return protocol == SecurityProtocol.PLAINTEXT ? waiting.details() : waiting.summary();
   }
 
   /** Closes the connections, without waiting. New ones are accepted. Any thread. */
@@ -310,12 +334,12 @@ public final class NettyServer implements AutoCloseable {
           .addLast(OutboundFrameWriter.INSTANCE);
       JoinService service = joins;
       if (service != null && transport.protocol().usesTls()) {
+        channel.pipeline().addLast(new JoinGate(service, transport.identity().address()));
+      }
+      if (!isOpen) {
         channel
             .pipeline()
-            .addLast(new JoinGate(service, transport.identity().address(), () -> isOpen));
-      } else if (!isOpen) {
-        channel.close();
-        return;
+            .addLast(new StartGate(() -> isOpen, () -> waitingFor(transport.protocol())));
       }
       if (transport.protocol().usesSasl()) {
         channel

@@ -125,7 +125,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
     while (true) {
       long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
       HealthReport report = HealthLookup.read(admin, cluster::await);
-      if (report.has(Check.HIDDEN)) {
+      if (report.has(Check.HIDDEN) || report.has(Check.METADATA_DIVERGED)) {
         return new State(report, null);
       }
       // An election can take longer than the report waits, so the quorum gets the whole timeout.

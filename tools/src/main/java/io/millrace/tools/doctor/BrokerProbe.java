@@ -8,6 +8,7 @@ import io.millrace.protocol.network.Connection;
 import io.millrace.protocol.network.ConnectionConfig;
 import io.millrace.protocol.network.ConnectionException;
 import io.millrace.protocol.network.NetworkLoops;
+import io.millrace.protocol.network.NodeStartingException;
 import io.millrace.protocol.security.SecurityProtocol;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -76,6 +77,12 @@ final class BrokerProbe implements AutoCloseable {
 
   private Failed explain(Throwable failure) {
     String reason = String.valueOf(failure.getMessage());
+    if (failure.getCause() instanceof NodeStartingException) {
+      return new Failed(
+          reason,
+          "Start the nodes that are down. On this node's machine, 'millrace node status FILE' shows what is missing. If voters are lost for good or have gone back in time, see 'millrace quorum recover --help'.",
+          false);
+    }
     if (failure.getCause() instanceof UnknownHostException) {
       return new Failed(
           reason,
@@ -103,7 +110,7 @@ final class BrokerProbe implements AutoCloseable {
       case NOT_CONNECTED ->
           protocol.usesTls()
               ? "If this port does not use TLS, set security.protocol to PLAINTEXT or SASL_PLAINTEXT."
-              : "The port is open, but the broker may be stuck, or this may be another kind of port, such as that of the web console (8092 by default; clients use 9092). If the port uses TLS, set security.protocol to SSL or SASL_SSL.";
+              : "The port is open, but the broker may be stuck or still starting: 'millrace node status FILE' shows whether it is waiting for the voters. Or this may be another kind of port, such as that of the web console (8092 by default; clients use 9092). If the port uses TLS, set security.protocol to SSL or SASL_SSL.";
       case CLOSED ->
           protocol.usesSasl()
               ? "The broker's log says why it closed the connection."
