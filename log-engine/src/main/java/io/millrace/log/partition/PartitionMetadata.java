@@ -1,5 +1,9 @@
 package io.millrace.log.partition;
 
+import io.millrace.api.Internal;
+import java.util.HexFormat;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogFile;
@@ -14,7 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The file {@code partition.metadata} of a partition's directory: which topic it belongs to, in
- * Kafka's form.
+ * Kafka's form. A third line has a checksum, because a flipped bit would name another topic. Earlier
+ * releases neither write nor read that line.
  */
 public final class PartitionMetadata {
 
@@ -25,13 +30,53 @@ public final class PartitionMetadata {
   private static final String VERSION_LINE = "version: 0";
   private static final String ID_PREFIX = "topic_id: ";
 
+  private static final Pattern CHECKSUM_LINE = Pattern.compile("crc32c: [0-9a-f]{8}");
+
   private PartitionMetadata() {}
+
+  private static byte[] encode(Uuid topicId) {
+    String idLine = ID_PREFIX + topicId;
+    return (VERSION_LINE + "\n" + idLine + "\n" + checksumOf(idLine) + "\n")
+        .getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static String checksumOf(String idLine) {
+    CRC32C crc = new CRC32C();
+    crc.update(idLine.getBytes(StandardCharsets.UTF_8));
+    return "crc32c: " + HexFormat.of().toHexDigits((int) crc.getValue());
+  }
+
+  /** Adds the checksum to a file that lacks it. A power cut can only undo that, so no flush. */
+  @Internal
+  public static void addChecksum(LogStorage storage, TopicPartitionId id) {
+    byte[] whole = encode(id.topicId());
+    int start = whole.length - checksumOf("").length() - 1;
+    try (LogFile file = storage.open(AtomicFile.join(id.directoryName(), FILE), false)) {
+      if (file.size() == start) {
+        file.write(ByteBuffer.wrap(whole, start, whole.length - start), start);
+      }
+    } catch (IOException e) { // a full disk must not keep the log from opening
+      LOG.debug("cannot add a checksum path={}/{}", storage.describe(), id.directoryName(), e);
+    }
+  }
+
+  /** Tells an operator how to write the file by hand. */
+  @Internal
+  public static String remedy(TopicPartitionId id) {
+    return "If the directory has the log of the topic with the id "
+        + id.topicId()
+        + ", replace the file's content with the two lines '"
+        + VERSION_LINE
+        + "' and '"
+        + ID_PREFIX
+        + id.topicId()
+        + "'. Otherwise move the directory away. Then restart the node";
+  }
 
   /** Writes the file; it becomes durable with the log's first records. */
   public static void write(LogStorage storage, TopicPartitionId id) throws IOException {
-    String text = VERSION_LINE + "\n" + ID_PREFIX + id.topicId() + "\n";
     try (LogFile file = storage.open(AtomicFile.join(id.directoryName(), FILE), true)) {
-      file.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0);
+      file.write(ByteBuffer.wrap(encode(id.topicId())), 0);
     }
   }
 
@@ -52,8 +97,8 @@ public final class PartitionMetadata {
   /**
    * Reads which partition a directory belongs to.
    *
-   * @return null when the name is not a partition's, or the file is missing or incomplete: such a
-   *     log was never durable
+   * @return null when the name is not a partition's, or the file is missing, incomplete or
+   *     damaged
    */
   public static @Nullable TopicPartitionId read(LogStorage storage, String directory)
       throws IOException {
@@ -66,6 +111,11 @@ public final class PartitionMetadata {
     }
     String[] lines = new String(bytes, StandardCharsets.UTF_8).split("\n", -1);
     if (lines.length < 2 || !lines[0].equals(VERSION_LINE) || !lines[1].startsWith(ID_PREFIX)) {
+      return null;
+    }
+    if (lines.length > 2
+        && CHECKSUM_LINE.matcher(lines[2]).matches()
+        && !lines[2].equals(checksumOf(lines[1]))) {
       return null;
     }
     try {
