@@ -123,6 +123,12 @@ public enum Check {
       "These partitions of {topic} get no leader, because new records would reuse the offsets of lost ones.",
       "Start any broker that may still have their logs. Otherwise accept the loss, or delete the topic if it is no longer needed.",
       "millrace leaders elect --unclean {topic}"),
+  LAST_COPY_UNREADABLE(
+      Severity.CRITICAL,
+      "partitions whose last in-sync replica cannot be opened",
+      "These partitions of {topic} get no leader, because new records would reuse the offsets of lost ones.",
+      "The broker's log names the files. Restore them and restart it, or accept the loss with the command below and undo that setting afterwards. Groups can then skip new records, until you run 'millrace groups reset-offsets'.",
+      "millrace configs alter --topic {topic} unclean.leader.election.enable=true"),
   NO_LEADER(
       Severity.CRITICAL,
       "partitions without a leader",

@@ -20,6 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** Judges the metadata, once for each revision. */
 final class ImageFindings {
@@ -51,7 +52,9 @@ final class ImageFindings {
     var settings = new TopicSettings(nodeId, () -> image, topicDefaults);
     var rules = new TopicRules(brokers);
     for (TopicImage topic : image.topics().byName()) {
-      found.addAll(lost(topic));
+      found.addAll(find(Check.PARTITION_LOST, topic, PartitionImage::lost));
+      found.addAll(
+          find(Check.LAST_COPY_UNREADABLE, topic, state -> isUnreadable(image, topic, state)));
       found.addAll(rules.judge(topic(settings, topic)));
     }
     // Internal topics come last, so that they do not hide the others in a shortened list.
@@ -67,12 +70,26 @@ final class ImageFindings {
     return found;
   }
 
-  private static List<Finding> lost(TopicImage topic) {
-    int count = (int) topic.partitions().stream().filter(PartitionImage::lost).count();
+  private static List<Finding> find(
+      Check check, TopicImage topic, Predicate<PartitionImage> affected) {
+    int count = (int) topic.partitions().stream().filter(affected).count();
+    if (count == 0) {
+      return List.of();
+    }
     String cause = topic.name() + " (" + Phrases.count(count, "partition") + ")";
-    return count == 0
-        ? List.of()
-        : List.of(Check.PARTITION_LOST.found(Subject.ofTopic(topic.name()), count, cause));
+    return List.of(check.found(Subject.ofTopic(topic.name()), count, cause));
+  }
+
+  /** A broker that is down, or a disk that is full, can return with all records. */
+  private static boolean isUnreadable(MetadataImage image, TopicImage topic, PartitionImage state) {
+    if (state.hasLeader() || state.isr().size() > 1 || !state.eligible().isEmpty()) {
+      return false;
+    }
+    BrokerImage broker = image.cluster().broker(state.isr().get(0));
+    return broker != null
+        && broker.isActive()
+        && broker.storage().failedDirectories() == 0
+        && broker.storage().isOffline(topic.id(), state.partition());
   }
 
   /** Localhost is fine as long as all brokers use it. */
