@@ -1,5 +1,7 @@
 package io.millrace.log;
 
+import io.millrace.api.Internal;
+import java.util.function.Predicate;
 import io.millrace.protocol.Uuid;
 import java.util.Collection;
 import java.util.List;
@@ -29,7 +31,7 @@ public interface LogManager {
   /**
    * The log of a partition, created, if it is missing, in the online directory with the fewest
    * logs. A log that belongs to an earlier incarnation of the topic (another topic id) is set aside
-   * for deletion first. Touches the disk briefly; any thread.
+   * first, and a log of this topic id that was set aside is opened again. Touches the disk briefly; any thread.
    *
    * @param isNew whether the replica cannot have been here before. Otherwise no log is created
    *     while a directory is missing, because the records may be there
@@ -99,6 +101,39 @@ public interface LogManager {
     throw new UnsupportedOperationException("keep");
   }
 
+  /** As {@link #keep}, for a log whose topic the metadata do not know. */
+  @Internal
+  default void keepUnknown(TopicPartitionId id) {
+    keep(id);
+  }
+
+  /** The logs that are here, but could not be opened. */
+  @Internal
+  default Set<TopicPartitionId> unopenedLogs() {
+    return Set.of();
+  }
+
+  /** The closed logs of some topics. Can block on the disk; any thread. */
+  @Internal
+  default List<SetAsideLog> setAsideLogs(Predicate<Uuid> topics) {
+    return List.of();
+  }
+
+  /** All closed logs. */
+  @Internal
+  default List<SetAsideLog> setAsideLogs() {
+    return setAsideLogs(topicId -> true);
+  }
+
+  /**
+   * Removes the logs of some topics that are not in service: those that were set aside, could not
+   * be opened, or are in an offline directory. Any thread.
+   */
+  @Internal
+  default void eraseTopics(Predicate<Uuid> purged) {
+    eraseKept((topicId, partition) -> purged.test(topicId));
+  }
+
   /**
    * Removes logs that {@link #keep} has kept. Any thread.
    *
@@ -107,16 +142,22 @@ public interface LogManager {
   default void eraseKept(BiPredicate<Uuid, Integer> obsolete) {}
 
   /**
-   * Where the kept logs end, or {@link EpochEnd#UNKNOWN} for those that cannot be read. Their
-   * topics are all named "deleted". Call before any log is kept or erased. Blocks on the disk.
+   * Where the {@link #setAsideLogs} end, or {@link EpochEnd#UNKNOWN} for those that cannot be read.
+   * Blocks on the disk; any thread.
    */
   default Map<TopicPartitionId, EpochEnd> keptEnds() {
+    return keptEnds(topicId -> true);
+  }
+
+  /** As {@link #keptEnds()}, for some topics. */
+  @Internal
+  default Map<TopicPartitionId, EpochEnd> keptEnds(Predicate<Uuid> topics) {
     return Map.of();
   }
 
   /**
-   * Closes a log that is unused or kept since the start, and durably gives its directory a name
-   * that is never deleted. Does nothing if there is no such log. Blocks on the disk; any thread.
+   * Closes a log that is unused or kept since the start, and keeps it under a new topic id, so that
+   * its partition can go on without it. Does nothing if there is no such log. Blocks on the disk; any thread.
    *
    * @throws LogStorageException if the disk fails
    */

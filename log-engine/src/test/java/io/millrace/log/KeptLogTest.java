@@ -4,6 +4,9 @@ import static io.millrace.log.LogFixture.ID;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.log.SetAsideLog.Reason;
+import static org.assertj.core.api.Assertions.entry;
+import static org.assertj.core.api.Assertions.tuple;
 import io.millrace.protocol.Uuid;
 import io.millrace.testing.Seeds;
 import java.io.IOException;
@@ -117,9 +120,99 @@ class KeptLogTest {
     assertThat(fixture.manager.keptEnds().values()).containsExactly(new EpochEnd(epoch, 3));
 
     fixture.manager.keptEnds().keySet().forEach(fixture.manager::setAside);
-    assertThat(fixture.manager.keptEnds()).isEmpty();
+    assertThat(fixture.manager.keptEnds().keySet())
+        .singleElement()
+        .matches(id -> !id.topicId().equals(ID.topicId()));
     assertThat(fixture.disk.list(""))
         .contains("stray." + ID.topicId() + "." + ID.partition() + "-stray");
+  }
+
+  @Test
+  void logWhoseNameANewTopicNeeds_survivesAPowerCutAtAnyStep() {
+    boolean died = true;
+    for (int step = 0; died; step++) {
+      LogFixture fixture = written();
+      fixture.disk.dieAfter(step);
+      try {
+        open(fixture, SUCCESSOR);
+        fixture.append("new");
+      } catch (RuntimeException e) {
+        assertThat(fixture.disk.hasDied()).as("%s", e).isTrue();
+      }
+      died = fixture.disk.hasDied();
+      fixture.disk.crash();
+      fixture.reopenDirectory();
+      open(fixture, SUCCESSOR);
+
+      assertThat(fixture.manager.setAsideLogs())
+          .as("step %d", step)
+          .extracting(SetAsideLog::id, SetAsideLog::reason, SetAsideLog::records)
+          .containsExactly(tuple(ID, Reason.UNKNOWN, 2L));
+      open(fixture, ID);
+      assertThat(fixture.values()).containsExactly("b", "c");
+    }
+  }
+
+  @Test
+  void damagedLogWhoseNameANewTopicNeeds_isKept_andStillCountsAsDamaged() throws IOException {
+    LogFixture fixture = written();
+    keep(fixture);
+    fixture.disk.cut(keptDirectories(fixture).get(0) + "/00000000000000000000.log", 10);
+    assertThatThrownBy(() -> open(fixture, ID)).isInstanceOf(LogStorageException.class);
+
+    open(fixture, SUCCESSOR);
+
+    assertThat(fixture.manager.damagedLogs()).isEmpty();
+    assertThat(fixture.manager.keptEnds()).containsExactly(entry(ID, EpochEnd.UNKNOWN));
+  }
+
+  @Test
+  void supersededLog_isNotReopenedForItsPartition_butUnderItsNewId() {
+    LogFixture fixture = written();
+    fixture.manager.setAside(ID);
+    fixture.run();
+    fixture.disk.crash();
+    fixture.reopenDirectory();
+
+    open(fixture, ID);
+    assertThat(fixture.log.logEndOffset()).isZero();
+
+    SetAsideLog former = fixture.manager.setAsideLogs().get(0);
+    assertThat(former.reason()).isEqualTo(Reason.SUPERSEDED);
+    assertThat(former.bytes()).isPositive();
+    var renamed = new TopicPartitionId(former.id().topicId(), "former", ID.partition());
+    open(fixture, renamed);
+    fixture.disk.crash();
+    fixture.reopenDirectory();
+    open(fixture, renamed);
+    assertThat(fixture.values()).containsExactly("b", "c");
+  }
+
+  @Test
+  void supersededLog_goesWithThePurgeOfItsTopic() throws IOException {
+    LogFixture fixture = written();
+    fixture.manager.setAside(ID);
+    fixture.run();
+
+    fixture.manager.eraseTopics(ID.topicId()::equals);
+    fixture.clock.advanceMillis(fixture.config.fileDeleteDelayMs());
+    fixture.run();
+
+    assertThat(fixture.disk.list("")).noneMatch(name -> name.startsWith("stray."));
+  }
+
+  @Test
+  void logWithADamagedNote_isStillListed() throws IOException {
+    LogFixture fixture = written();
+    fixture.manager.keepUnknown(ID);
+    fixture.run();
+    fixture.disk.cut("stray." + ID.topicId() + "." + ID.partition() + "-stray/set-aside", 10);
+    fixture.reopenDirectory();
+
+    SetAsideLog found = fixture.manager.setAsideLogs().get(0);
+    assertThat(found.hasName()).isFalse();
+    open(fixture, found.id());
+    assertThat(fixture.values()).endsWith("b", "c");
   }
 
   @Test

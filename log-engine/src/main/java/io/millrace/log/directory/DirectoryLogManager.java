@@ -1,5 +1,6 @@
 package io.millrace.log.directory;
 
+import java.util.LinkedHashSet;
 import io.millrace.concurrent.Clock;
 import io.millrace.log.CleanerStats;
 import io.millrace.log.DirectoryStatus;
@@ -12,6 +13,10 @@ import io.millrace.log.LogManagerConfig;
 import io.millrace.log.LogStorageException;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.ScrubStats;
+import io.millrace.log.SetAsideLog;
+import io.millrace.log.SetAsideLog.Reason;
+import io.millrace.log.partition.OffsetsCheckpoint;
+import java.util.function.Predicate;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.partition.LogDamage;
 import io.millrace.log.partition.SegmentedLog;
@@ -70,9 +75,6 @@ public final class DirectoryLogManager implements LogManager {
 
   /** Replicas whose logs were probably in a missing directory. */
   private final Set<TopicPartitionId> lost = ConcurrentHashMap.newKeySet();
-
-  /** Kept logs that still have their names, because they or their directories are out of order. */
-  private final Set<TopicPartitionId> keptInPlace = new HashSet<>();
 
   private final boolean anyMissing;
   private boolean knowsReplicas;
@@ -242,14 +244,13 @@ public final class DirectoryLogManager implements LogManager {
   @Override
   public synchronized PartitionLog getOrCreate(
       TopicPartitionId id, LogConfig config, boolean isNew) {
-    keptInPlace.remove(id);
     SegmentedLog existing = log(id);
     if (existing != null) {
       if (existing.isOffline()) {
         throw new LogStorageException("log " + id + " is offline with its directory");
       }
       existing.configure(config);
-      deleteLogsOfEarlierTopics(id);
+      freeName(id);
       return existing;
     }
     Unopened damaged = unopened.get(id);
@@ -275,7 +276,7 @@ public final class DirectoryLogManager implements LogManager {
               + id
               + " has a directory that could not be opened at the start; repair it and restart the node");
     }
-    deleteLogsOfEarlierTopics(id);
+    freeName(id);
     if (!isNew && anyMissing) {
       lost.add(id);
       throw new LogStorageException("log " + id + ": " + LOST);
@@ -288,7 +289,7 @@ public final class DirectoryLogManager implements LogManager {
     if (!runtime.isOnline()) {
       throw new LogStorageException("log " + id + " is offline with its directory");
     }
-    deleteLogsOfEarlierTopics(id);
+    freeName(id);
     try {
       return runtime.catalog().reopen(kept, id, config);
     } catch (DamagedSegmentException e) {
@@ -300,14 +301,17 @@ public final class DirectoryLogManager implements LogManager {
     }
   }
 
-  private void deleteLogsOfEarlierTopics(TopicPartitionId id) {
+  /** Sets aside the logs of other topics with this name. */
+  private void freeName(TopicPartitionId id) {
     for (Served served : directories) {
       SegmentedLog log = served.runtime().catalog().log(id.directoryName());
-      if (log != null && keptInPlace.contains(log.id())) {
-        keep(log.id()); // its directory may be back in service
-      } else if (log != null && !log.id().equals(id)) {
-        LOG.info("deleting the log of an earlier topic old={} new={}", log.id(), id);
-        served.runtime().catalog().delete(log);
+      if (log != null && !log.id().equals(id) && served.runtime().isOnline()) {
+        served.runtime().catalog().keep(log, Reason.UNKNOWN);
+      }
+    }
+    for (TopicPartitionId other : unopened.keySet()) {
+      if (!other.equals(id) && other.directoryName().equals(id.directoryName())) {
+        keepUnopened(other, Reason.UNKNOWN);
       }
     }
   }
@@ -426,52 +430,107 @@ public final class DirectoryLogManager implements LogManager {
   }
 
   @Override
+  public Set<TopicPartitionId> unopenedLogs() {
+    return new LinkedHashSet<>(unopened.keySet());
+  }
+
+  @Override
   public synchronized void keep(TopicPartitionId id) {
-    lost.remove(id);
-    keptInPlace.add(id);
     SegmentedLog log = log(id);
-    if (log == null || closed || !holderOf(log).isOnline()) {
+    if (log != null && !closed && isBlank(log)) {
+      deleteFrom(log); // saves two flushes, and an undelete creates the same log again
+    } else {
+      keep(id, Reason.DELETED);
+    }
+  }
+
+  private boolean isBlank(SegmentedLog log) {
+    return holderOf(log).isOnline() && log.logEndOffset() == 0 && log.damage() == null;
+  }
+
+  @Override
+  public synchronized void keepUnknown(TopicPartitionId id) {
+    keep(id, Reason.UNKNOWN);
+  }
+
+  private void keep(TopicPartitionId id, Reason reason) {
+    lost.remove(id);
+    if (closed) {
       return;
     }
-    if (log.logEndOffset() == 0 && log.damage() == null) {
-      deleteFrom(log);
-    } else {
-      holderOf(log).catalog().keep(log);
+    SegmentedLog log = log(id);
+    if (log != null && holderOf(log).isOnline()) {
+      holderOf(log).catalog().keep(log, reason);
     }
-    keptInPlace.remove(id);
+    Unopened found = unopened.get(id);
+    // A log that is merely unreadable stays, because its newest records may be in the journal.
+    if (found != null && found.log().damage() != null) {
+      keepUnopened(id, reason);
+    }
+  }
+
+  private void keepUnopened(TopicPartitionId id, Reason reason) {
+    Unopened found = unopened.get(id);
+    if (found != null && found.runtime().isOnline()) {
+      OffsetsCheckpoint.Entry known = found.log().known();
+      found
+          .runtime()
+          .catalog()
+          .keepUnopened(
+              known != null && known.id().equals(id) ? known : OffsetsCheckpoint.Entry.unknown(id),
+              reason);
+      unopened.remove(id);
+    }
   }
 
   @Override
   public synchronized void setAside(TopicPartitionId id) {
     SegmentedLog log = log(id);
     if (log != null) {
-      holderOf(log).catalog().keepAsStray(log);
+      holderOf(log).catalog().keep(log, Reason.SUPERSEDED);
     } else {
-      directories.forEach(served -> served.runtime().catalog().kept().setAside(id));
+      directories.forEach(served -> served.runtime().catalog().kept().supersede(id));
+      keepUnopened(id, Reason.SUPERSEDED);
     }
   }
 
   @Override
-  public synchronized Map<TopicPartitionId, EpochEnd> keptEnds() {
+  public List<SetAsideLog> setAsideLogs(Predicate<Uuid> topics) {
+    return directories.stream()
+        .flatMap(served -> served.runtime().catalog().kept().list(topics).stream())
+        .toList();
+  }
+
+  @Override
+  public synchronized Map<TopicPartitionId, EpochEnd> keptEnds(Predicate<Uuid> topics) {
     Map<TopicPartitionId, EpochEnd> ends = new HashMap<>();
-    directories.forEach(served -> served.runtime().catalog().keptEnds().forEach(ends::putIfAbsent));
+    for (Served served : directories) {
+      served.runtime().catalog().keptEnds(topics).forEach(ends::putIfAbsent);
+    }
     return ends;
   }
 
   @Override
   public synchronized void eraseKept(BiPredicate<Uuid, Integer> obsolete) {
-    directories.forEach(served -> served.runtime().catalog().kept().erase(obsolete));
-    for (TopicPartitionId id : List.copyOf(keptInPlace)) {
-      if (obsolete.test(id.topicId(), id.partition())) {
-        keptInPlace.remove(id);
-        SegmentedLog log = log(id);
-        if (log == null) {
-          delete(id);
-        } else {
-          holderOf(log).catalog().delete(log, 0);
+    for (Served served : directories) {
+      served.runtime().catalog().kept().erase(obsolete, topicId -> false);
+    }
+  }
+
+  @Override
+  public synchronized void eraseTopics(Predicate<Uuid> purged) {
+    for (Served served : directories) {
+      LogCatalog catalog = served.runtime().catalog();
+      catalog.kept().erase((topicId, partition) -> purged.test(topicId), purged);
+      if (!served.runtime().isOnline()) { // a full disk needs the space now
+        for (SegmentedLog log : List.copyOf(catalog.logs())) {
+          if (purged.test(log.id().topicId())) {
+            catalog.delete(log, 0);
+          }
         }
       }
     }
+    unopenedLogs().stream().filter(id -> purged.test(id.topicId())).forEach(this::delete);
   }
 
   @Override
@@ -484,7 +543,7 @@ public final class DirectoryLogManager implements LogManager {
     for (Served served : directories) {
       DirectoryRuntime runtime = served.runtime();
       if (runtime.root().equals(directory) && runtime.isOnline()) {
-        deleteLogsOfEarlierTopics(id);
+        freeName(id);
         return runtime.catalog().createCopy(id, config);
       }
     }

@@ -1,70 +1,138 @@
 package io.millrace.log.directory;
 
+import io.millrace.log.SetAsideLog.Reason;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.partition.OffsetsCheckpoint;
+import io.millrace.log.storage.LogStorage;
 import io.millrace.protocol.Uuid;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The closed log of a topic that can still be undeleted. Its checkpoint entry is in the name of its
- * directory, so that one rename puts the log aside. Earlier releases take that name for the
- * leftover of a deletion, and remove it.
+ * A closed log that has given up its directory name.
+ *
+ * <p>The log of a deleted topic has its checkpoint entry in its new name, so that one rename puts
+ * it aside. Any other is named {@code stray.*-stray}, which no earlier release removes, and has the
+ * entry in its note.
+ *
+ * @param note made up from the name of the directory if the file is missing or damaged
  */
-record KeptLog(Key key, long recoveryPoint, long highWatermark, long logStart, long cleanedTo) {
-  private static final Pattern NAME =
-      Pattern.compile(
-          "deleted\\.([\\w-]{21}[AQgw])\\.(\\d+)\\.(\\d+)\\.(\\d+)\\.(\\d+)\\.(\\d+)-delete");
+record KeptLog(String directory, SetAsideNote note) {
+  private static final String ID = "([\\w-]{21}[AQgw])";
+  private static final Pattern DELETED =
+      Pattern.compile("deleted\\." + ID + "\\.(\\d+)\\.(\\d+)\\.(\\d+)\\.(\\d+)\\.(\\d+)-delete");
+  private static final Pattern STRAY =
+      Pattern.compile("stray\\." + ID + "\\.(\\d{1,9})(\\.\\d+)?-stray");
 
-  /** A partition without its topic's name, which can be too long to add to the directory's. */
+  /** A partition without its topic's name, which can change at an undelete. */
   record Key(Uuid topicId, int partition) {
     static Key of(TopicPartitionId id) {
       return new Key(id.topicId(), id.partition());
     }
   }
 
-  static KeptLog of(OffsetsCheckpoint.Entry entry) {
+  static KeptLog ofDeletedTopic(SetAsideNote note) {
+    OffsetsCheckpoint.Entry known = note.known();
     return new KeptLog(
-        Key.of(entry.id()),
-        entry.recoveryPoint(),
-        entry.highWatermark(),
-        entry.logStart(),
-        entry.cleanedTo());
+        String.format(
+            Locale.ROOT,
+            "deleted.%s.%d.%d.%d.%d.%d-delete",
+            known.id().topicId(),
+            known.id().partition(),
+            known.recoveryPoint(),
+            known.highWatermark(),
+            known.logStart(),
+            known.cleanedTo()),
+        note);
   }
 
-  /** Null if this is not the name of a kept log. */
-  static @Nullable KeptLog parse(String directory) {
-    Matcher name = NAME.matcher(directory);
-    if (!name.matches()) {
-      return null;
-    }
+  /** The checkpoint entry in the name of a deleted topic's log; null for any other name. */
+  static OffsetsCheckpoint.@Nullable Entry parse(String directory) {
+    Matcher name = DELETED.matcher(directory);
     try {
-      return new KeptLog(
-          new Key(Uuid.parse(name.group(1)), Integer.parseInt(name.group(2))),
-          Long.parseLong(name.group(3)),
-          Long.parseLong(name.group(4)),
-          Long.parseLong(name.group(5)),
-          Long.parseLong(name.group(6)));
-    } catch (NumberFormatException tooLarge) {
+      return !name.matches()
+          ? null
+          : new OffsetsCheckpoint.Entry(
+              unnamed(Uuid.parse(name.group(1)), Integer.parseInt(name.group(2))),
+              Long.parseLong(name.group(3)),
+              Long.parseLong(name.group(4)),
+              Long.parseLong(name.group(5)),
+              Long.parseLong(name.group(6)),
+              -1);
+    } catch (IllegalArgumentException tooLarge) {
       return null;
     }
   }
 
-  String directory() {
-    return String.format(
-        Locale.ROOT,
-        "deleted.%s.%d.%d.%d.%d.%d-delete",
-        key.topicId,
-        key.partition,
-        recoveryPoint,
-        highWatermark,
-        logStart,
-        cleanedTo);
+  /** Null if the directory is not a kept log. */
+  static @Nullable KeptLog read(LogStorage storage, String directory) throws IOException {
+    OffsetsCheckpoint.Entry inName = parse(directory);
+    Matcher stray = STRAY.matcher(directory);
+    if (inName == null && !stray.matches()) {
+      return null;
+    }
+    SetAsideNote note = SetAsideNote.read(storage, directory);
+    if (inName != null) {
+      Uuid topicId = inName.id().topicId();
+      boolean fits =
+          note != null
+              && note.listedAs().equals(topicId)
+              && ofDeletedTopic(note).directory.equals(directory);
+      return new KeptLog(
+          directory,
+          note != null && fits
+              ? note
+              : new SetAsideNote(topicId, inName, inName.recoveryPoint(), 0));
+    }
+    if (note != null && note.known().id().topicId().toString().equals(stray.group(1))) {
+      return new KeptLog(directory, note);
+    }
+    if (!Occupant.of(storage, directory).hasOnlyLogFiles()) {
+      return null;
+    }
+    // The id in the name may be that of a log which needed the place, so it must not be used.
+    long sinceMs = storage.modifiedMs(directory + "/" + storage.list(directory).get(0));
+    Uuid listedAs = derivedId(directory + " " + sinceMs);
+    var known = OffsetsCheckpoint.Entry.unknown(unnamed(listedAs, Integer.parseInt(stray.group(2))));
+    return new KeptLog(directory, new SetAsideNote(listedAs, known, 0, sinceMs));
+  }
+
+  /** A topic id that depends only on the text. It never starts with a dash, as an option does. */
+  static Uuid derivedId(String text) {
+    UUID hash = UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
+    return new Uuid(hash.getMostSignificantBits() & Long.MAX_VALUE, hash.getLeastSignificantBits());
+  }
+
+  private static TopicPartitionId unnamed(Uuid topicId, int partition) {
+    return new TopicPartitionId(topicId, "unnamed-" + topicId, partition);
+  }
+
+  /** The id under which the log is listed. */
+  TopicPartitionId id() {
+    TopicPartitionId real = note.known().id();
+    return new TopicPartitionId(note.listedAs(), real.topic(), real.partition());
+  }
+
+  boolean hasName() {
+    TopicPartitionId real = note.known().id();
+    return !real.equals(unnamed(real.topicId(), real.partition()));
+  }
+
+  Reason reason() {
+    if (parse(directory) != null) {
+      return Reason.DELETED;
+    }
+    return hasName() && id().equals(note.known().id()) ? Reason.UNKNOWN : Reason.SUPERSEDED;
   }
 
   OffsetsCheckpoint.Entry entry(TopicPartitionId id) {
-    return new OffsetsCheckpoint.Entry(id, recoveryPoint, highWatermark, logStart, cleanedTo, -1);
+    OffsetsCheckpoint.Entry known = note.known();
+    return new OffsetsCheckpoint.Entry(
+        id, known.recoveryPoint(), known.highWatermark(), known.logStart(), known.cleanedTo(), -1);
   }
 }

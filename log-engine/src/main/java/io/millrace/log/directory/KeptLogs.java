@@ -1,57 +1,89 @@
 package io.millrace.log.directory;
 
+import io.millrace.concurrent.Clock;
 import io.millrace.concurrent.HeapBudget;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.LogConfig;
 import io.millrace.log.LogStorageException;
+import io.millrace.log.SetAsideLog;
+import io.millrace.log.SetAsideLog.Reason;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.partition.LogRecovery;
+import io.millrace.log.partition.OffsetsCheckpoint;
 import io.millrace.log.partition.PartitionMetadata;
+import io.millrace.log.storage.AtomicFile;
+import io.millrace.log.storage.DiskFullException;
+import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
+import io.millrace.log.storage.TooManyOpenFilesException;
 import io.millrace.protocol.Uuid;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The {@link KeptLog}s of a directory. Any thread. */
+/** The {@link KeptLog}s of a directory. Changed under the lock of the manager; any thread reads. */
 final class KeptLogs {
   private static final Logger LOG = LoggerFactory.getLogger(KeptLogs.class);
+  private static final CompletableFuture<Void> CLOSED = CompletableFuture.completedFuture(null);
 
-  /**
-   * @param closed completes when the last readers have had their time
-   */
-  private record Entry(KeptLog log, CompletableFuture<Void> closed) {}
+  private static final class Entry {
+    final KeptLog log;
+
+    /** Completes when the last readers have had their time. */
+    final CompletableFuture<Void> closed;
+
+    /** Measured at the first listing. */
+    volatile long bytes = -1;
+
+    Entry(KeptLog log, CompletableFuture<Void> closed) {
+      this.log = log;
+      this.closed = closed;
+    }
+  }
 
   private final Map<KeptLog.Key, Entry> entries = new ConcurrentHashMap<>();
-  private final LogStorage storage;
-  private final FlushLoopWork disk;
-  private final FileShrinker shrinker;
 
-  KeptLogs(LogStorage storage, FlushLoopWork disk, FileShrinker shrinker) {
+  /** New ids whose logs were undeleted or purged in this run. They are not given out again. */
+  private final Set<Uuid> retiredIds = new HashSet<>();
+
+  private final LogStorage storage;
+  private final Clock clock;
+  private final FlushLoopWork disk;
+  private final LogEraser eraser;
+
+  /** Gives the logs of one topic that are superseded in one run of the node the same new id. */
+  private final long openedMs;
+
+  KeptLogs(LogStorage storage, Clock clock, FlushLoopWork disk, LogEraser eraser) {
     this.storage = storage;
+    this.clock = clock;
     this.disk = disk;
-    this.shrinker = shrinker;
+    this.eraser = eraser;
+    this.openedMs = clock.wallMillis();
   }
 
   /** Adds those that a start finds in the directory. */
   void findAmong(List<String> names) {
     for (String name : names) {
-      KeptLog log = KeptLog.parse(name);
-      if (log != null) {
-        add(log, CompletableFuture.completedFuture(null));
+      try {
+        KeptLog log = KeptLog.read(storage, name);
+        if (log != null) {
+          entries.putIfAbsent(KeptLog.Key.of(log.id()), new Entry(log, CLOSED));
+        }
+      } catch (IOException e) {
+        LOG.warn("cannot read a log that was set aside path={}/{}", storage.describe(), name, e);
       }
     }
-  }
-
-  void add(KeptLog log, CompletableFuture<Void> closed) {
-    entries.put(log.key(), new Entry(log, closed));
   }
 
   @Nullable KeptLog get(TopicPartitionId id) {
@@ -59,68 +91,196 @@ final class KeptLogs {
     return entry == null ? null : entry.log;
   }
 
+  /** As the other method, for a log without open files. */
+  void putAside(String directory, OffsetsCheckpoint.Entry known, Reason reason) throws IOException {
+    putAside(directory, known, known.recoveryPoint(), reason, CLOSED);
+  }
+
+  /**
+   * Durably renames the directory of a log that nothing writes to.
+   *
+   * @param closed completes when its files are closed
+   */
+  void putAside(
+      String directory,
+      OffsetsCheckpoint.Entry known,
+      long endOffset,
+      Reason reason,
+      CompletableFuture<Void> closed)
+      throws IOException {
+    TopicPartitionId id = known.id();
+    boolean needsNewId = reason == Reason.SUPERSEDED || get(id) != null;
+    var note =
+        new SetAsideNote(
+            needsNewId ? unusedId(id) : id.topicId(), known, endOffset, clock.wallMillis());
+    KeptLog log;
+    if (reason == Reason.DELETED && !needsNewId) {
+      log = KeptLog.ofDeletedTopic(note);
+      writeIfPossible(note, directory);
+    } else {
+      log = new KeptLog(DirectoryOpener.strayName(storage, id), note);
+      note.write(storage, directory, true);
+    }
+    storage.rename(directory, log.directory());
+    storage.syncDirectory(""); // before a checkpoint leaves out the log
+    entries.put(KeptLog.Key.of(log.id()), new Entry(log, closed));
+    String path = storage.describe() + "/" + log.directory();
+    if (log.reason() == Reason.DELETED) {
+      LOG.info("keeping the log of a deleted topic partition={} path={}", id, path);
+    } else {
+      LOG.warn(
+          "set a log aside, because {}; 'millrace topics list --deleted' shows it partition={} listedAs={} path={}",
+          needsNewId ? "its partition goes on without it" : "the metadata do not know its topic",
+          id,
+          note.listedAs(),
+          path);
+    }
+  }
+
+  /** The metadata have the name of a deleted topic too, so its note is not worth a flush. */
+  private void writeIfPossible(SetAsideNote note, String directory) throws IOException {
+    try {
+      note.write(storage, directory, false);
+    } catch (DiskFullException | TooManyOpenFilesException e) {
+      LOG.debug("cannot note the name of a deleted topic partition={}", note.known().id(), e);
+    }
+  }
+
+  private Uuid unusedId(TopicPartitionId id) {
+    for (int attempt = 0; ; attempt++) {
+      Uuid next =
+          KeptLog.derivedId(storage.describe() + id.topicId() + " " + openedMs + " " + attempt);
+      if (!retiredIds.contains(next)
+          && !entries.containsKey(new KeptLog.Key(next, id.partition()))) {
+        return next;
+      }
+    }
+  }
+
+  private void remove(KeptLog log) {
+    entries.remove(KeptLog.Key.of(log.id()));
+    if (log.reason() == Reason.SUPERSEDED) {
+      retiredIds.add(log.id().topicId());
+    }
+  }
+
   /** Gives the directory the name of a log again, durably. */
   void moveBack(KeptLog log, TopicPartitionId id) throws IOException {
+    if (log.reason() == Reason.SUPERSEDED) {
+      // Before the rename: after a crash, the directory must not pass for a log of the former id.
+      PartitionMetadata.replace(storage, log.directory(), id.topicId());
+    }
     storage.rename(log.directory(), id.directoryName());
-    entries.remove(log.key());
+    remove(log);
     if (!id.equals(PartitionMetadata.read(storage, id.directoryName()))) {
       PartitionMetadata.restore(storage, id); // the power failed before the log's first flush
     }
     storage.syncDirectory("");
+    storage.delete(AtomicFile.join(id.directoryName(), SetAsideNote.FILE));
+  }
+
+  /** Gives a kept log a new topic id, if it is here. */
+  void supersede(TopicPartitionId id) {
+    Entry entry = entries.get(KeptLog.Key.of(id));
+    if (entry == null || entry.log.reason() == Reason.SUPERSEDED) {
+      return;
+    }
+    SetAsideNote note = entry.log.note();
+    try {
+      putAside(
+          entry.log.directory(), note.known(), note.endOffset(), Reason.SUPERSEDED, entry.closed);
+      remove(entry.log);
+    } catch (IOException e) {
+      disk.failed(e);
+      throw new LogStorageException(
+          "cannot set log " + entry.log.directory() + " aside: " + e.getMessage(), e);
+    }
+  }
+
+  /** Blocks on the disk for each log that is listed for the first time. */
+  List<SetAsideLog> list(Predicate<Uuid> topics) {
+    return entries.values().stream()
+        .filter(entry -> topics.test(entry.log.id().topicId()))
+        .map(this::describe)
+        .toList();
+  }
+
+  private SetAsideLog describe(Entry entry) {
+    KeptLog log = entry.log;
+    if (entry.bytes < 0) {
+      try {
+        entry.bytes = bytesIn(log.directory());
+      } catch (IOException e) { // it may have been erased or opened just now
+        LOG.debug("cannot measure a kept log path={}", log.directory(), e);
+      }
+    }
+    return new SetAsideLog(
+        log.id(),
+        log.hasName(),
+        log.reason(),
+        storage.describe() + "/" + log.directory(),
+        entry.bytes,
+        log.note().endOffset() - log.note().known().logStart(),
+        log.note().sinceMs());
+  }
+
+  private long bytesIn(String path) throws IOException {
+    if (!storage.isDirectory(path)) {
+      try (LogFile file = storage.open(path, false)) {
+        return file.size();
+      }
+    }
+    long bytes = 0;
+    for (String name : storage.list(path)) {
+      bytes += bytesIn(AtomicFile.join(path, name));
+    }
+    return bytes;
   }
 
   /** See {@link io.millrace.log.LogManager#keptEnds}. */
-  Map<TopicPartitionId, EpochEnd> ends(HeapBudget producers, long nowMs) {
+  Map<TopicPartitionId, EpochEnd> ends(Predicate<Uuid> topics, HeapBudget producers) {
     Map<TopicPartitionId, EpochEnd> ends = new HashMap<>();
     for (Entry entry : entries.values()) {
-      KeptLog log = entry.log;
-      var id = new TopicPartitionId(log.key().topicId(), "deleted", log.key().partition());
-      try {
-        var recovery =
-            new LogRecovery(
-                storage, log.directory(), id, LogConfig.DEFAULT, false, log.entry(id), 0, nowMs);
-        ends.put(id, recovery.findEnd(producers));
-      } catch (IOException e) {
-        LOG.warn(
-            "cannot read the log of a deleted topic path={}/{}",
-            storage.describe(),
-            log.directory(),
-            e);
-        ends.put(id, EpochEnd.UNKNOWN);
+      if (topics.test(entry.log.id().topicId())) {
+        ends.put(entry.log.id(), endOf(entry.log, producers));
       }
     }
     return ends;
   }
 
-  /** Durably gives the directory a name that is never deleted, if this log is kept here. */
-  void setAside(TopicPartitionId id) {
-    KeptLog log = get(id);
-    if (log == null) {
-      return;
-    }
+  private EpochEnd endOf(KeptLog log, HeapBudget producers) {
+    TopicPartitionId id = log.id();
     try {
-      storage.rename(log.directory(), DirectoryOpener.strayName(storage, id));
-      entries.remove(log.key());
-      storage.syncDirectory("");
+      return new LogRecovery(
+              storage,
+              log.directory(),
+              id,
+              LogConfig.DEFAULT,
+              false,
+              log.entry(id),
+              0,
+              clock.wallMillis())
+          .findEnd(producers);
     } catch (IOException e) {
-      disk.failed(e);
-      throw new LogStorageException(
-          "cannot set log " + log.directory() + " aside: " + e.getMessage(), e);
+      LOG.warn("cannot read a kept log path={}/{}", storage.describe(), log.directory(), e);
+      return EpochEnd.UNKNOWN;
     }
   }
 
-  /** Removes the files of these partitions in the background. */
-  void erase(BiPredicate<Uuid, Integer> obsolete) {
-    entries.forEach(
-        (key, entry) -> {
-          if (obsolete.test(key.topicId(), key.partition()) && entries.remove(key, entry)) {
-            entry.closed.thenRun(() -> disk.run(() -> erase(entry.log.directory())));
-          }
-        });
-  }
-
-  private void erase(String directory) {
-    LOG.info("erasing the log of a deleted topic path={}/{}", storage.describe(), directory);
-    shrinker.shrinkLog(directory, () -> disk.run(() -> storage.delete(directory)));
+  /**
+   * Removes the files of these partitions in the background.
+   *
+   * @param superseded also removes the superseded logs of these topics
+   */
+  void erase(BiPredicate<Uuid, Integer> obsolete, Predicate<Uuid> superseded) {
+    for (Entry entry : entries.values()) {
+      TopicPartitionId id = entry.log.id();
+      Uuid realId = entry.log.note().known().id().topicId();
+      if (obsolete.test(id.topicId(), id.partition())
+          || (entry.log.reason() == Reason.SUPERSEDED && superseded.test(realId))) {
+        remove(entry.log);
+        entry.closed.thenRun(() -> eraser.eraseKept(entry.log));
+      }
+    }
   }
 }

@@ -6,6 +6,9 @@ import io.millrace.concurrent.HeapBudget;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.LogConfig;
 import io.millrace.log.LogStorageException;
+import io.millrace.log.SetAsideLog.Reason;
+import io.millrace.protocol.Uuid;
+import java.util.function.Predicate;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.partition.LogDamage;
 import io.millrace.log.partition.LogHost;
@@ -56,18 +59,12 @@ final class LogCatalog {
   /** Unfinished copies of logs in other directories. */
   private final ConcurrentHashMap<String, SegmentedLog> copies = new ConcurrentHashMap<>();
 
-  /**
-   * The number of deleted logs with each directory name whose files may still exist. A new log with
-   * such a name flushes its own files first, which also makes the deletion durable.
-   */
-  private final ConcurrentHashMap<String, Integer> deletions = new ConcurrentHashMap<>();
-
   private final LogStorage storage;
   private final Clock clock;
   private final EventLoop appendLoop;
   private final LogHost host;
   private final FlushLoopWork disk;
-  private final FileShrinker shrinker;
+  private final LogEraser eraser;
   private final TailCache tails;
   private final Checkpointer checkpointer;
   private final HeapBudget producerBudget;
@@ -89,14 +86,14 @@ final class LogCatalog {
     this.appendLoop = appendLoop;
     this.host = host;
     this.disk = disk;
-    this.shrinker = shrinker;
+    this.eraser = new LogEraser(storage, appendLoop, host, disk, shrinker);
     this.tails = tails;
     this.checkpointer = checkpointer;
-    this.kept = new KeptLogs(storage, disk, shrinker);
+    this.kept = new KeptLogs(storage, clock, disk, eraser);
   }
 
-  Map<TopicPartitionId, EpochEnd> keptEnds() {
-    return kept.ends(producerBudget, clock.wallMillis());
+  Map<TopicPartitionId, EpochEnd> keptEnds(Predicate<Uuid> topics) {
+    return kept.ends(topics, producerBudget);
   }
 
   KeptLogs kept() {
@@ -146,7 +143,7 @@ final class LogCatalog {
   }
 
   /**
-   * Creates an empty log, replacing any leftovers of a log with that name. Its directory and files
+   * Creates an empty log, and sets aside what is left of a log with that name. Its directory and files
    * become durable with its first records.
    *
    * @throws LogStorageException when the disk fails, or the name is taken: by files that are not a
@@ -155,7 +152,7 @@ final class LogCatalog {
   SegmentedLog create(TopicPartitionId id, LogConfig logConfig) {
     SegmentedLog log = make(id, logConfig, false);
     logs.put(id.directoryName(), log);
-    if (deletions.containsKey(id.directoryName())) { // the checkpoint may describe the deleted log
+    if (eraser.isLeaving(id.directoryName())) { // the checkpoint may describe the deleted log
       appendLoop.execute(() -> host.checkpointSoon(() -> {}));
     }
     return log;
@@ -201,13 +198,10 @@ final class LogCatalog {
     }
     Occupant occupant = occupantOf(id);
     releaseJournal(name);
-    if (occupant == Occupant.UNMARKED) {
+    if (occupant.hasOnlyLogFiles()) {
       moveAway(name, id);
     }
     try {
-      if (occupant == Occupant.LOG) {
-        storage.delete(name);
-      }
       checkpointer.forget(name);
       storage.createDirectory(name);
       if (isCopy) {
@@ -216,7 +210,7 @@ final class LogCatalog {
       mark(id, occupant);
       Segment first = Segment.create(storage, name, 0);
       LogState state = stateOf(id, logConfig, LogRecovery.RecoveredLog.empty(first));
-      state.created(first, occupant == Occupant.NOBODY && !isCopy && !deletions.containsKey(name));
+      state.created(first, occupant == Occupant.NOBODY && !isCopy && !eraser.isLeaving(name));
       return new SegmentedLog(state, appendLoop, host);
     } catch (IOException e) {
       if (e instanceof TooManyOpenFilesException && !isCopy) {
@@ -251,7 +245,20 @@ final class LogCatalog {
 
   private void moveAway(String name, TopicPartitionId inTheWayOf) {
     try {
-      setAside(name, inTheWayOf);
+      TopicPartitionId other = PartitionMetadata.read(storage, name);
+      if (other != null) {
+        kept.putAside(name, OffsetsCheckpoint.Entry.unknown(other), Reason.UNKNOWN);
+        return;
+      }
+      String aside = DirectoryOpener.strayName(storage, inTheWayOf);
+      LOG.warn(
+          "moving files away from the path of a replica's log partition={} path={} to={}",
+          inTheWayOf,
+          path(name),
+          aside);
+      storage.delete(AtomicFile.join(name, SetAsideNote.FILE));
+      storage.rename(name, aside);
+      kept.findAmong(List.of(aside));
     } catch (IOException e) { // not a disk failure: the path may be a mount point
       throw new LogStorageException(
           "cannot create log " + path(name) + ": the existing files cannot be set aside: " + e, e);
@@ -507,60 +514,20 @@ final class LogCatalog {
     storage.syncDirectory(directory);
   }
 
-  /** Renames a log that must not be used, and keeps its files; before the service begins. */
+  /** Sets aside the older of two logs of a replica, before the service begins. */
   void setAside(SegmentedLog log) throws IOException {
     logs.remove(log.directory(), log);
     log.closeFiles();
-    setAside(log.directory(), log.id());
-    storage.syncDirectory("");
-  }
-
-  private void setAside(String name, TopicPartitionId inTheWayOf) throws IOException {
-    String aside = DirectoryOpener.strayName(storage, inTheWayOf);
-    LOG.warn(
-        "moving files away from the path of a replica's log partition={} path={} to={}",
-        inTheWayOf,
-        path(name),
-        aside);
-    storage.rename(name, aside);
+    kept.putAside(log.directory(), log.lastCheckpointEntry(), Reason.SUPERSEDED);
   }
 
   /**
-   * Takes a log out of service and renames its directory. The files are deleted after the delay, or
-   * at once if it is a copy, which has no readers.
+   * Takes a log out of service and erases it after the delay, or at once if it is a copy, which has
+   * no readers.
    */
   CompletableFuture<Void> delete(SegmentedLog log, long readersDelayMs) {
-    CompletableFuture<Void> done = new CompletableFuture<>();
     logs.remove(log.directory(), log);
-    long delayMs = copies.remove(log.directory(), log) ? 0 : readersDelayMs;
-    log.retire("log " + log.id() + " was deleted", true);
-    String aside = DirectoryOpener.deletedName(log.id());
-    deletions.merge(log.directory(), 1, Integer::sum);
-    try {
-      storage.delete(aside);
-      storage.rename(log.directory(), aside);
-    } catch (IOException e) {
-      disk.failed(e);
-      appendLoop.execute(
-          () -> {
-            log.endWrites();
-            log.dropTail();
-            disk.runLater(log::closeFiles, delayMs);
-          });
-      done.completeExceptionally(
-          new LogStorageException(
-              "cannot delete log " + path(log.directory()) + ": " + e.getMessage(), e));
-      return done;
-    }
-    LOG.info("deleting log partition={} path={}", log.id(), path(aside));
-    appendLoop.execute(
-        () -> {
-          log.endWrites(); // a power cut can still bring the directory back
-          log.dropTail();
-          disk.runThen(() -> storage.syncDirectory(""), () -> done.complete(null));
-          disk.runLater(() -> closeAndRemove(log), delayMs);
-        });
-    return done;
+    return eraser.erase(log, copies.remove(log.directory(), log) ? 0 : readersDelayMs);
   }
 
   /** Deletes a log after the delay of its topic. */
@@ -568,59 +535,47 @@ final class LogCatalog {
     return delete(log, log.config().fileDeleteDelayMs());
   }
 
-  /** Turns a log that nothing writes to into a {@link KeptLog}. */
-  void keep(SegmentedLog log) {
-    KeptLog aside = KeptLog.of(log.lastCheckpointEntry());
-    kept.add(aside, closeAs(log, aside.directory()));
-    LOG.info(
-        "keeping the log of a deleted topic partition={} path={}",
-        log.id(),
-        path(aside.directory()));
-  }
-
-  /** As {@link #setAside(SegmentedLog)}, while the directory is in service. */
-  void keepAsStray(SegmentedLog log) {
-    try {
-      String aside = DirectoryOpener.strayName(storage, log.id());
-      closeAs(log, aside);
-      LOG.warn(
-          "set a log aside; remove it when you no longer need it partition={} path={}",
-          log.id(),
-          path(aside));
-    } catch (IOException e) {
-      disk.failed(e);
-      throw new LogStorageException("cannot set log " + log.id() + " aside: " + e.getMessage(), e);
-    }
-  }
-
-  /**
-   * Frees the name of a log and keeps all its records.
-   *
-   * @return completes when its files are closed
-   */
-  private CompletableFuture<Void> closeAs(SegmentedLog log, String aside) {
-    releaseJournal(log.directory()); // a replay would not find the files
+  /** Turns a log that nothing writes to into a {@link KeptLog}, which frees its name. */
+  void keep(SegmentedLog log, Reason reason) {
+    String name = log.directory();
+    releaseJournal(name); // a replay would not find the files
     log.retire("log " + log.id() + " was deleted", true);
+    CompletableFuture<Void> closed = new CompletableFuture<>();
     try {
-      storage.rename(log.directory(), aside);
-      storage.syncDirectory(""); // before a checkpoint leaves out the log
+      kept.putAside(name, log.lastCheckpointEntry(), log.logEndOffset(), reason, closed);
     } catch (IOException e) {
       disk.failed(e);
-      throw new LogStorageException(
-          "cannot rename log " + path(log.directory()) + ": " + e.getMessage(), e);
+      throw new LogStorageException("cannot rename log " + path(name) + ": " + e.getMessage(), e);
     }
-    logs.remove(log.directory(), log);
-    deletions.merge(log.directory(), 1, Integer::sum);
-    CompletableFuture<Void> closed = new CompletableFuture<>();
+    logs.remove(name, log);
+    eraser.beginLeaving(name);
     appendLoop.execute(log::dropTail);
     disk.runLater(
         () -> {
           log.closeFiles();
           closed.complete(null);
-          endDeletion(log.id());
+          eraser.endLeaving(name);
         },
         log.config().fileDeleteDelayMs());
-    return closed;
+  }
+
+  /**
+   * As {@link #keep}, for a log that could not be opened. With its checkpoint entry, the damage is
+   * found again if the log is reopened.
+   */
+  void keepUnopened(OffsetsCheckpoint.Entry known, Reason reason) {
+    String name = known.id().directoryName();
+    releaseJournal(name);
+    try {
+      if (logs.get(name) == null && storage.exists(name)) {
+        kept.putAside(name, known, reason);
+      }
+    } catch (IOException e) { // not a disk failure: the log was already unreadable
+      throw new LogStorageException("cannot rename log " + path(name) + ": " + e.getMessage(), e);
+    }
+    checkpointer.forget(name);
+    eraser.beginLeaving(name);
+    appendLoop.execute(() -> host.checkpointSoon(() -> disk.run(() -> eraser.endLeaving(name))));
   }
 
   /** Takes a kept log into service again. It is recovered as after a kill. */
@@ -656,55 +611,11 @@ final class LogCatalog {
 
   /** As {@link #delete}, of a log that could not be opened at start. */
   CompletableFuture<Void> deleteUnopened(TopicPartitionId id) {
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    String name = id.directoryName();
-    deletions.merge(name, 1, Integer::sum);
-    try {
-      if (logs.get(name) == null) {
-        host.journal().release(name);
-      }
-      if (logs.get(name) == null && storage.exists(name)) {
-        storage.delete(DirectoryOpener.deletedName(id));
-        storage.rename(name, DirectoryOpener.deletedName(id));
-      }
-    } catch (IOException e) { // not a disk failure: the log was already unreadable
-      done.completeExceptionally(
-          new LogStorageException("cannot delete log " + path(name) + ": " + e.getMessage(), e));
-      return done;
+    CompletableFuture<Void> done = eraser.eraseUnopened(id, logs.get(id.directoryName()) == null);
+    if (!done.isCompletedExceptionally()) {
+      checkpointer.forget(id.directoryName());
     }
-    checkpointer.forget(name);
-    disk.runThen(
-        () -> {
-          storage.syncDirectory("");
-          removeDeleted(id);
-        },
-        () -> done.complete(null));
     return done;
-  }
-
-  private void closeAndRemove(SegmentedLog log) throws IOException {
-    log.closeFiles();
-    TopicPartitionId id = log.id();
-    if (log.sizeInBytes() <= FileShrinker.STEP_BYTES) {
-      removeDeleted(id);
-    } else {
-      shrinker.shrinkLog(DirectoryOpener.deletedName(id), () -> disk.run(() -> removeDeleted(id)));
-    }
-  }
-
-  private void removeDeleted(TopicPartitionId id) throws IOException {
-    String aside = DirectoryOpener.deletedName(id);
-    storage.deleteContents(aside);
-    // This fails if the disk is full. The empty directory then keeps a replay from recreating the
-    // log.
-    host.journal().releaseCreation(id.directoryName());
-    storage.delete(aside);
-    storage.syncDirectory("");
-    endDeletion(id);
-  }
-
-  private void endDeletion(TopicPartitionId id) {
-    deletions.computeIfPresent(id.directoryName(), (name, count) -> count == 1 ? null : count - 1);
   }
 
   private String path(String name) {

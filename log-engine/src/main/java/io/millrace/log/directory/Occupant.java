@@ -60,6 +60,8 @@ enum Occupant {
     return file.equals(PartitionMetadata.FILE)
         || file.equals(FlushUnit.EPOCHS_FILE)
         || file.equals(FlushUnit.EPOCHS_FILE + AtomicFile.TEMPORARY_SUFFIX)
+        || file.equals(PartitionMetadata.FILE + AtomicFile.TEMPORARY_SUFFIX)
+        || file.equals(SetAsideNote.FILE)
         || file.equals(LogDamage.FILE)
         || file.equals(LogDamage.FILE + AtomicFile.TEMPORARY_SUFFIX)
         || FormerSegments.isName(file)

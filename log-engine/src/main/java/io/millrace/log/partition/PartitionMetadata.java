@@ -87,6 +87,13 @@ public final class PartitionMetadata {
     force(storage, id.directoryName());
   }
 
+  /** Durably gives the log in any directory another topic id. */
+  @Internal
+  public static void replace(LogStorage storage, String directory, Uuid topicId)
+      throws IOException {
+    AtomicFile.write(storage, directory, FILE, encode(topicId));
+  }
+
   /** Makes the content of the file durable. */
   public static void force(LogStorage storage, String directory) throws IOException {
     try (LogFile file = storage.open(AtomicFile.join(directory, FILE), false)) {

@@ -1,0 +1,36 @@
+package io.millrace.log;
+
+import io.millrace.api.Internal;
+
+/**
+ * A closed log whose records stay on the disk. {@link LogManager#getOrCreate} opens it again, under
+ * any topic name.
+ *
+ * @param id with a made-up topic name if the real one is not known
+ * @param hasName false if the topic name is made up
+ * @param records the offsets between the log's start and end
+ * @param sinceMs when the log was set aside
+ */
+@Internal
+public record SetAsideLog(
+    TopicPartitionId id,
+    boolean hasName,
+    Reason reason,
+    String path,
+    long bytes,
+    long records,
+    long sinceMs) {
+
+  /** Why the log was closed. */
+  public enum Reason {
+    /** Its topic was deleted, and could still be undeleted. */
+    DELETED,
+    /** The metadata did not know its topic. */
+    UNKNOWN,
+    /**
+     * Its partition went on with another log. It has a new topic id, so that it is never mistaken
+     * for that log.
+     */
+    SUPERSEDED
+  }
+}

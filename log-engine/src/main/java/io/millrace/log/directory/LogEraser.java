@@ -1,0 +1,162 @@
+package io.millrace.log.directory;
+
+import io.millrace.concurrent.EventLoop;
+import io.millrace.log.LogStorageException;
+import io.millrace.log.TopicPartitionId;
+import io.millrace.log.partition.LogHost;
+import io.millrace.log.partition.SegmentedLog;
+import io.millrace.log.storage.LogStorage;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Removes the directories of whole logs. Any thread; the files go on the flush loop. */
+final class LogEraser {
+  private static final Logger LOG = LoggerFactory.getLogger(LogEraser.class);
+
+  /** How many logs have given up each directory name, but may still have open files. */
+  private final ConcurrentHashMap<String, Integer> leaving = new ConcurrentHashMap<>();
+
+  private final LogStorage storage;
+  private final EventLoop appendLoop;
+  private final LogHost host;
+  private final FlushLoopWork disk;
+  private final FileShrinker shrinker;
+
+  LogEraser(
+      LogStorage storage,
+      EventLoop appendLoop,
+      LogHost host,
+      FlushLoopWork disk,
+      FileShrinker shrinker) {
+    this.storage = storage;
+    this.appendLoop = appendLoop;
+    this.host = host;
+    this.disk = disk;
+    this.shrinker = shrinker;
+  }
+
+  /**
+   * Whether another log had this directory name until recently. A new log then flushes its own
+   * files first, which also makes the rename of the other durable.
+   */
+  boolean isLeaving(String name) {
+    return leaving.containsKey(name);
+  }
+
+  void beginLeaving(String name) {
+    leaving.merge(name, 1, Integer::sum);
+  }
+
+  void endLeaving(String name) {
+    leaving.computeIfPresent(name, (key, count) -> count == 1 ? null : count - 1);
+  }
+
+  /**
+   * Renames the directory of a log, and removes the files after the delay.
+   *
+   * @return completes when the rename is durable
+   */
+  CompletableFuture<Void> erase(SegmentedLog log, long delayMs) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    log.retire("log " + log.id() + " was deleted", true);
+    beginLeaving(log.directory());
+    try {
+      rename(log.id());
+    } catch (IOException e) {
+      disk.failed(e);
+      appendLoop.execute(
+          () -> {
+            log.endWrites();
+            log.dropTail();
+            disk.runLater(log::closeFiles, delayMs);
+          });
+      return failure(log.id(), e);
+    }
+    LOG.info(
+        "deleting log partition={} path={}", log.id(), path(DirectoryOpener.deletedName(log.id())));
+    appendLoop.execute(
+        () -> {
+          log.endWrites(); // a power cut can still bring the directory back
+          log.dropTail();
+          disk.runThen(() -> storage.syncDirectory(""), () -> done.complete(null));
+          disk.runLater(() -> closeAndRemove(log), delayMs);
+        });
+    return done;
+  }
+
+  /**
+   * As {@link #erase}, for a log that could not be opened.
+   *
+   * @param hasItsName false if an open log has taken the directory name
+   */
+  CompletableFuture<Void> eraseUnopened(TopicPartitionId id, boolean hasItsName) {
+    String name = id.directoryName();
+    beginLeaving(name);
+    try {
+      if (hasItsName) {
+        host.journal().release(name);
+      }
+      if (hasItsName && storage.exists(name)) {
+        rename(id);
+      }
+    } catch (IOException e) { // not a disk failure: the log was already unreadable
+      return failure(id, e);
+    }
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    disk.runThen(
+        () -> {
+          storage.syncDirectory("");
+          removeRenamed(id);
+        },
+        () -> done.complete(null));
+    return done;
+  }
+
+  void eraseKept(KeptLog log) {
+    String directory = log.directory();
+    disk.run(
+        () -> {
+          LOG.info("erasing a kept log partition={} path={}", log.id(), path(directory));
+          shrinker.shrinkLog(directory, () -> disk.run(() -> storage.delete(directory)));
+        });
+  }
+
+  private void rename(TopicPartitionId id) throws IOException {
+    storage.delete(DirectoryOpener.deletedName(id));
+    storage.rename(id.directoryName(), DirectoryOpener.deletedName(id));
+  }
+
+  private void closeAndRemove(SegmentedLog log) throws IOException {
+    log.closeFiles();
+    TopicPartitionId id = log.id();
+    if (log.sizeInBytes() <= FileShrinker.STEP_BYTES) {
+      removeRenamed(id);
+    } else {
+      shrinker.shrinkLog(DirectoryOpener.deletedName(id), () -> disk.run(() -> removeRenamed(id)));
+    }
+  }
+
+  private void removeRenamed(TopicPartitionId id) throws IOException {
+    String aside = DirectoryOpener.deletedName(id);
+    storage.deleteContents(aside);
+    // This fails if the disk is full. The empty directory then keeps a replay from recreating the
+    // log.
+    host.journal().releaseCreation(id.directoryName());
+    storage.delete(aside);
+    storage.syncDirectory("");
+    endLeaving(id.directoryName());
+  }
+
+  private CompletableFuture<Void> failure(TopicPartitionId id, IOException cause) {
+    return CompletableFuture.failedFuture(
+        new LogStorageException(
+            "cannot delete log " + path(id.directoryName()) + ": " + cause.getMessage(), cause));
+  }
+
+  private String path(String name) {
+    return storage.describe() + "/" + name;
+  }
+}
