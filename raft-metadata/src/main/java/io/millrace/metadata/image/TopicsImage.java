@@ -1,5 +1,6 @@
 package io.millrace.metadata.image;
 
+import io.millrace.api.Internal;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -18,13 +19,15 @@ import org.jspecify.annotations.Nullable;
  * @param replicas derived from {@code byId}
  * @param unsettled the topics of {@code byId} with a partition that is being moved, or is not led
  *     by its preferred replica; usually few
+ * @param purged the recent purges, and those that a broker has missed
  */
 public record TopicsImage(
     PersistentMap<Uuid, TopicImage> byId,
     PersistentMap<String, Uuid> idsByName,
     PersistentMap<Uuid, DeletedTopicImage> deleted,
     ReplicaIndex replicas,
-    PersistentMap<Uuid, TopicImage> unsettled) {
+    PersistentMap<Uuid, TopicImage> unsettled,
+    @Internal PersistentMap<Uuid, Purge> purged) {
 
   /** A partition together with its topic. */
   public record Partition(TopicImage topic, PartitionImage state) {}
@@ -35,6 +38,16 @@ public record TopicsImage(
   /** An image without deleted topics. */
   public TopicsImage(PersistentMap<Uuid, TopicImage> byId, PersistentMap<String, Uuid> idsByName) {
     this(byId, idsByName, PersistentMap.empty());
+  }
+
+  /** An image without purges. */
+  public TopicsImage(
+      PersistentMap<Uuid, TopicImage> byId,
+      PersistentMap<String, Uuid> idsByName,
+      PersistentMap<Uuid, DeletedTopicImage> deleted,
+      ReplicaIndex replicas,
+      PersistentMap<Uuid, TopicImage> unsettled) {
+    this(byId, idsByName, deleted, replicas, unsettled, PersistentMap.empty());
   }
 
   /** Builds the indexes. */
@@ -62,6 +75,15 @@ public record TopicsImage(
   /** Whether the records and offsets of a topic must be kept: it exists, or can be undeleted. */
   public boolean isKept(Uuid id) {
     return byId.containsKey(id) || deleted.containsKey(id);
+  }
+
+  /**
+   * Whether the logs and objects of a topic may be erased. A topic that is neither kept nor purged
+   * may just be newer than these metadata.
+   */
+  @Internal
+  public boolean isPurged(Uuid id) {
+    return purged.containsKey(id) && !isKept(id);
   }
 
   public @Nullable TopicImage topic(Uuid id) {
@@ -128,7 +150,8 @@ public record TopicsImage(
         deleted,
         replicas.replace(
             topic.id(), old == null ? List.of() : old.partitions(), topic.partitions()),
-        isUnsettled(topic) ? unsettled.with(topic.id(), topic) : unsettled.without(topic.id()));
+        isUnsettled(topic) ? unsettled.with(topic.id(), topic) : unsettled.without(topic.id()),
+ purged);
   }
 
   public TopicsImage without(Uuid id) {
@@ -143,15 +166,20 @@ public record TopicsImage(
         ownsName ? idsByName.without(topic.name()) : idsByName,
         deleted,
         replicas.replace(id, topic.partitions(), List.of()),
-        unsettled.without(id));
+        unsettled.without(id), purged);
   }
 
   public TopicsImage withDeleted(DeletedTopicImage topic) {
     return new TopicsImage(
-        byId, idsByName, deleted.with(topic.topic().id(), topic), replicas, unsettled);
+        byId, idsByName, deleted.with(topic.topic().id(), topic), replicas, unsettled, purged);
   }
 
   public TopicsImage withoutDeleted(Uuid id) {
-    return new TopicsImage(byId, idsByName, deleted.without(id), replicas, unsettled);
+    return new TopicsImage(byId, idsByName, deleted.without(id), replicas, unsettled, purged);
+  }
+
+  @Internal
+  public TopicsImage withPurged(PersistentMap<Uuid, Purge> now) {
+    return new TopicsImage(byId, idsByName, deleted, replicas, unsettled, now);
   }
 }

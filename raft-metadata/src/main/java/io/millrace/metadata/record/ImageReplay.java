@@ -1,5 +1,6 @@
 package io.millrace.metadata.record;
 
+import io.millrace.metadata.image.Purge;
 import io.millrace.metadata.image.AclsImage;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.BrokerStorage;
@@ -131,6 +132,8 @@ public final class ImageReplay {
       edit(topic.id()).rename(topic.name());
     } else if (record instanceof MetadataRecord.DeletedTopicRecord topic) {
       topics = topics.withDeleted(topic.deleted());
+    } else if (record instanceof MetadataRecord.PurgeRecord purge) {
+      topics = topics.withPurged(topics.purged().with(purge.topicId(), new Purge(revision, purge.brokers())));
     } else if (record instanceof MetadataRecord.CredentialRecord credential) {
       credentials = credential.addTo(credentials);
     } else if (record instanceof MetadataRecord.AclRecord rule) {
@@ -218,6 +221,8 @@ public final class ImageReplay {
       topics = topics.without(topic.id());
     } else if (key instanceof RecordKey.DeletedTopic topic) {
       topics = topics.withoutDeleted(topic.id());
+    } else if (key instanceof RecordKey.PurgedTopic topic) {
+      topics = topics.withPurged(topics.purged().without(topic.id()));
     } else if (key instanceof RecordKey.User user) {
       credentials = credentials.withoutUser(user.name());
     } else if (key instanceof RecordKey.Token token) {

@@ -1,5 +1,7 @@
 package io.millrace.metadata.record;
 
+import io.millrace.api.Internal;
+import io.millrace.metadata.record.proto.PurgeValue;
 import com.google.protobuf.ByteString;
 import io.millrace.metadata.image.BrokerStorage;
 import io.millrace.metadata.image.ConfigResource;
@@ -164,6 +166,20 @@ public sealed interface MetadataRecord {
     @Override
     public RecordKey key() {
       return new RecordKey.DeletedTopic(deleted.topic().id());
+    }
+  }
+
+  /** See {@link io.millrace.metadata.image.Purge}. */
+  @Internal
+  record PurgeRecord(Uuid topicId, List<Integer> brokers) implements MetadataRecord {
+    @Override
+    public RecordKey key() {
+      return new RecordKey.PurgedTopic(topicId);
+    }
+
+    @Override
+    public ByteString value() {
+      return PurgeValue.newBuilder().addAllBrokers(brokers).build().toByteString();
     }
   }
 

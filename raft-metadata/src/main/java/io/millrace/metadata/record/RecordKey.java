@@ -1,5 +1,6 @@
 package io.millrace.metadata.record;
 
+import io.millrace.api.Internal;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.acl.Acl;
@@ -124,6 +125,15 @@ public sealed interface RecordKey {
     }
   }
 
+  /** The purge of a topic. */
+  @Internal
+  record PurgedTopic(Uuid id) implements RecordKey {
+    @Override
+    public String text() {
+      return "/purged-topics/" + id;
+    }
+  }
+
   /** A link. */
   record LinkKey(String name) implements RecordKey {
     @Override
@@ -200,6 +210,7 @@ public sealed interface RecordKey {
         case "logins" -> parts.length == 3 && parts[2].equals("setup") ? new LoginSetup() : null;
         case "topics" -> parseTopic(parts);
         case "deleted-topics" -> parts.length == 3 ? new DeletedTopic(Uuid.parse(parts[2])) : null;
+        case "purged-topics" -> parts.length == 3 ? new PurgedTopic(Uuid.parse(parts[2])) : null;
         case "configs" -> parseConfig(parts);
         case "links" -> parts.length == 3 ? new LinkKey(parts[2]) : null;
         case "mirrors" -> parts.length == 3 ? new MirrorKey(Uuid.parse(parts[2])) : null;

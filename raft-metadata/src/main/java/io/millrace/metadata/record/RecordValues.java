@@ -1,5 +1,6 @@
 package io.millrace.metadata.record;
 
+import io.millrace.metadata.record.proto.PurgeValue;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.millrace.metadata.image.BrokerStorage;
@@ -75,6 +76,9 @@ public final class RecordValues {
     }
     if (key instanceof RecordKey.DeletedTopic topic) {
       return new MetadataRecord.DeletedTopicRecord(DeletedTopicValues.decode(topic.id(), value));
+    }
+    if (key instanceof RecordKey.PurgedTopic topic) {
+      return new MetadataRecord.PurgeRecord(topic.id(), PurgeValue.parseFrom(value).getBrokersList());
     }
     if (key instanceof RecordKey.LinkKey link) {
       return new MetadataRecord.LinkRecord(LinkValues.link(link.name(), value));

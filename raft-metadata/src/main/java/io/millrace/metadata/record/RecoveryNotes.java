@@ -23,7 +23,6 @@ import java.util.stream.Stream;
  *   /recovery/wait-ms             how long to wait for brokers; deleted when the logs are compared
  *   /recovery/adopt-topics        1 if topics that only the brokers know are added
  *   /recovery/log-ends/TOPIC-ID   epoch:offset of the chosen log of each partition
- *   /recovery/purged/SLOT         the id of a topic that was purged after the recovery
  * </pre>
  */
 public record RecoveryNotes(KvView store) {
@@ -70,9 +69,11 @@ public record RecoveryNotes(KvView store) {
   }
 
   /**
-   * Brokers keep the logs that recovered metadata do not know, so one that misses a purge needs a
-   * proof of it.
+   * The note by which release 1.1.0 told brokers of a purge that they had missed.
+   *
+   * @deprecated every purge now has a record in the image
    */
+  @Deprecated
   public static List<MetadataChange> purge(Uuid topicId, MetadataImage image) {
     return Feature.QUORUM_RECOVERY.level(image) > 0
         ? List.of(put(purgeOf(topicId), topicId))
@@ -116,6 +117,10 @@ public record RecoveryNotes(KvView store) {
             .toList();
   }
 
+  /**
+   * @deprecated see {@link #purge}
+   */
+  @Deprecated
   public boolean wasPurged(Uuid topicId) {
     KvEntry entry = store.get(purgeOf(topicId).text());
     return entry != null && entry.getValue().toStringUtf8().equals(topicId.toString());

@@ -1,5 +1,6 @@
 package io.millrace.metadata.record;
 
+import io.millrace.metadata.record.proto.PurgeValue;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -92,6 +93,8 @@ public final class ValueText {
         return TopicValue.parseFrom(value);
       } else if (parsed instanceof RecordKey.DeletedTopic) {
         return DeletedTopicValue.parseFrom(value);
+      } else if (parsed instanceof RecordKey.PurgedTopic) {
+        return PurgeValue.parseFrom(value);
       } else if (parsed instanceof RecordKey.LinkKey) {
         return LinkValue.parseFrom(value);
       } else if (parsed instanceof RecordKey.MirrorKey) {

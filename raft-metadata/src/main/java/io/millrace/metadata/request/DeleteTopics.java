@@ -53,6 +53,7 @@ public record DeleteTopics(List<TopicRef> topics, @Nullable GracePeriod grace)
     List<MetadataChange> changes = new ArrayList<>();
     List<DeletedTopic> answers = new ArrayList<>();
     Set<Uuid> deleted = new HashSet<>();
+    boolean purges = false;
     for (TopicRef ref : topics) {
       TopicImage topic = find(image, ref);
       if (topic == null || !deleted.add(topic.id())) {
@@ -73,12 +74,13 @@ public record DeleteTopics(List<TopicRef> topics, @Nullable GracePeriod grace)
       }
       changes.add(MetadataChange.delete(new RecordKey.Topic(topic.id())));
       List<MetadataChange> kept = grace == null ? List.of() : grace.begin(topic, image, context);
-      changes.addAll(kept.isEmpty() ? RecoveryNotes.purge(topic.id(), image) : kept);
-      if (kept.isEmpty()) {
-        changes.addAll(LinkChanges.purge(topic.id(), image));
-      }
+      changes.addAll(kept.isEmpty() ? Purges.of(topic, image) : kept);
+      purges |= kept.isEmpty();
       answers.add(new DeletedTopic(topic.id(), topic.name(), Result.OK));
     }
+    if (purges) {
+ changes.addAll(0, Purges.trim(image));
+ }
     return new ControlDecision<>(changes, new Response(answers));
   }
 

@@ -43,6 +43,8 @@ public final class Operations {
           new Operation<>(52, ReplaceRemoteLog.class, Result.class),
           new Operation<>(41, UndeleteTopic.class, UndeleteTopic.Response.class),
           new Operation<>(42, PurgeTopics.class, Result.class),
+          new Operation<>(43, AdoptTopic.class, UndeleteTopic.Response.class),
+          new Operation<>(44, PurgeUnknownTopics.class, Result.class),
           new Operation<>(70, PutLink.class, Result.class),
           new Operation<>(71, ChangeLink.class, Result.class),
           new Operation<>(72, CreateMirrors.class, CreateTopics.Response.class),

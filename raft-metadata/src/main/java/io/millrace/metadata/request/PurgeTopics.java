@@ -28,14 +28,13 @@ public record PurgeTopics(Map<Uuid, Long> deletions) implements ControllerReques
 
   @Override
   public ControlDecision<Result> decide(MetadataImage image, DecisionContext context) {
-    List<MetadataChange> changes = new ArrayList<>();
+    List<MetadataChange> changes = new ArrayList<>(Purges.trim(image));
     deletions.forEach(
         (id, deletedMs) -> {
           DeletedTopicImage deleted = image.topics().deleted().get(id);
           if (deleted != null && deleted.deletedMs() == deletedMs) {
             changes.add(MetadataChange.delete(new RecordKey.DeletedTopic(id)));
-            changes.addAll(RecoveryNotes.purge(id, image));
-            changes.addAll(LinkChanges.purge(id, image));
+            changes.addAll(Purges.of(deleted.topic(), image));
           }
         });
     return new ControlDecision<>(changes, Result.OK);

@@ -74,7 +74,7 @@ public record ReportLogs(
   /**
    * @param compared whether the broker may go on
    * @param setAside the logs with records that the cluster lacks, which replication would delete
-   * @param purged the topics whose logs the broker must erase
+   * @param purged the topics whose logs a broker of release 1.1.0 must erase
    */
   public record Response(boolean compared, Map<Uuid, List<Integer>> setAside, List<Uuid> purged)
       implements ControllerResponse {}
@@ -121,7 +121,7 @@ public record ReportLogs(
         });
     List<Uuid> purged =
         logs.keySet().stream()
-            .filter(id -> !image.topics().isKept(id) && notes.wasPurged(id))
+            .filter(image.topics()::isPurged)
             .toList();
     return new ControlDecision<>(late.changes(), new Response(true, setAside, purged));
   }

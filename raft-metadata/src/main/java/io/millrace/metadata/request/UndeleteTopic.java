@@ -52,7 +52,11 @@ public record UndeleteTopic(Uuid id, @Nullable GracePeriod replace)
               : Result.of(
                   ErrorCode.INVALID_REQUEST, "the grace period of topic " + id + " is over"));
     }
-    String name = deleted.topic().name();
+    return bringBack(deleted, deleted.topic().name(), image, context);
+  }
+
+  ControlDecision<Response> bringBack(
+      DeletedTopicImage deleted, String name, MetadataImage image, DecisionContext context) {
     Result allowed = check(name, image, context);
     if (!allowed.isOk()) {
       return answer(allowed);
@@ -133,7 +137,7 @@ public record UndeleteTopic(Uuid id, @Nullable GracePeriod replace)
     return LeaderElector.elect(state, active, false);
   }
 
-  private static ControlDecision<Response> answer(Result result) {
+  static ControlDecision<Response> answer(Result result) {
     return ControlDecision.answer(new Response(result, List.of()));
   }
 }

@@ -141,6 +141,10 @@ class OperationsTest {
             new UndeleteTopic.Response(ERROR, List.of(3))),
         new Example<>(new PurgeTopics(Map.of(ID, 1L)), ERROR),
         new Example<>(
+            new AdoptTopic(ID, "t", Map.of(0, Map.of(1, new LogEnd(-1, 2))), true, new GracePeriod(1, 2, true)),
+            new UndeleteTopic.Response(ERROR, List.of(3))),
+        new Example<>(new PurgeUnknownTopics(List.of(ID)), ERROR),
+        new Example<>(
             new CreatePartitions(
                 List.of(new CreatePartitions.Growth("t", 3, List.of(List.of(1), List.of(2)))),
                 false),

@@ -185,7 +185,8 @@ class TopicOperationsTest {
     MetadataImage after =
         Images.after(image, decide(image, new DeleteTopics(List.of(TopicRef.of(id)))));
 
-    assertThat(after.topics()).isEqualTo(three.topics());
+    assertThat(after.topics().isPurged(id)).isTrue();
+    assertThat(after.topics()).isEqualTo(three.topics().withPurged(after.topics().purged()));
     assertThat(after.configs().of(ConfigResource.topic("t")).isEmpty()).isTrue();
     assertThat(topic(created(after, topic), "t").id()).isNotEqualTo(id);
   }

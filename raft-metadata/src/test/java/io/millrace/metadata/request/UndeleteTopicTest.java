@@ -2,6 +2,8 @@ package io.millrace.metadata.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.record.LogEnd;
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.Feature;
 import io.millrace.metadata.image.MetadataImage;
@@ -92,6 +94,70 @@ class UndeleteTopicTest {
     run(new PurgeTopics(Map.of(id, GRACE.startMs())));
     assertThat(run(restore)).isEqualTo(Result.OK);
     assertThat(image.topics().topic(id)).isNotNull();
+  }
+
+  @Test
+  void adoptedTopic_continuesWithItsNewestLogs_andWaitsForAMissingOne() {
+    Uuid id = new Uuid(4, 4);
+    var logs =
+        Map.of(
+            0, Map.of(1, new LogEnd(3, 90), 2, new LogEnd(4, 80), 3, new LogEnd(-1, -1)),
+            2, Map.of(3, new LogEnd(0, 5)));
+    AdoptTopic adopt = new AdoptTopic(id, "orders", logs, false, null);
+
+    assertThat(run(adopt).incomplete()).containsExactly(1);
+
+    PartitionImage first = Objects.requireNonNull(image.topics().partition(id, 0));
+    assertThat(first.replicas()).containsExactly(1, 2, 3);
+    assertThat(first.isr()).containsExactly(2);
+    assertThat(first.leaderEpoch()).isGreaterThan(4);
+    assertThat(Objects.requireNonNull(image.topics().partition(id, 1)).lost()).isTrue();
+    assertThat(image.configs().get(ConfigResource.topic("orders"), "retention.ms")).isEqualTo("-1");
+    assertThat(run(adopt).result()).as("repeated").isEqualTo(Result.OK);
+    assertThat(run(new PurgeUnknownTopics(List.of(id))).isOk()).as("a late purge").isFalse();
+  }
+
+  @Test
+  void purgedLogs_cannotBeAdopted() {
+    Uuid id = new Uuid(4, 4);
+    run(new PurgeUnknownTopics(List.of(id)));
+
+    var logs = Map.of(0, Map.of(1, new LogEnd(0, 1)));
+    assertThat(run(new AdoptTopic(id, "orders", logs, false, null)).result().message())
+        .contains("was purged");
+  }
+
+  @Test
+  void deletedTopic_keepsItsConfigsUnderANewName() {
+    Uuid id = createAndDelete(Map.of("cleanup.policy", "compact"));
+
+    run(new AdoptTopic(id, "old", Map.of(), false, null));
+
+    assertThat(image.topics().idsByName().get("old")).isEqualTo(id);
+    assertThat(image.configs().get(ConfigResource.topic("old"), "cleanup.policy"))
+        .isEqualTo("compact");
+  }
+
+  @Test
+  void recordsOfPurges_areBounded_butWaitForABrokerThatIsDown() {
+    Uuid missed = createAndDelete(Map.of("file.delete.delay.ms", "0"));
+    image = Images.fenced(image, 3);
+    Runnable manyPurges =
+        () -> {
+          for (int i = 0; i < Purges.ALWAYS_KEPT + 2 * Purges.BATCH; i++) {
+            var topic = new CreateTopics.NewTopic("t", -1, -1, Map.of(0, List.of(1)), Map.of());
+            run(new CreateTopics(List.of(topic), false));
+            run(new DeleteTopics(List.of(TopicRef.of("t"))));
+          }
+        };
+
+    manyPurges.run();
+    assertThat(image.topics().purged().size()).isLessThanOrEqualTo(Purges.ALWAYS_KEPT + Purges.BATCH);
+    assertThat(image.topics().isPurged(missed)).isTrue();
+
+    replaceDisk(3);
+    manyPurges.run();
+    assertThat(image.topics().isPurged(missed)).isFalse();
   }
 
   @Test

@@ -1,0 +1,17 @@
+package io.millrace.metadata.image;
+
+import io.millrace.api.Internal;
+import java.util.List;
+
+/**
+ * The record that a topic is gone for good. Only with it may the topic's logs and objects be
+ * erased.
+ *
+ * @param brokers those that may have logs of the topic
+ */
+@Internal
+public record Purge(long revision, List<Integer> brokers) {
+  public Purge {
+    brokers = List.copyOf(brokers);
+  }
+}

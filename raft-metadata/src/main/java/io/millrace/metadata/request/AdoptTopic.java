@@ -1,0 +1,95 @@
+package io.millrace.metadata.request;
+
+import io.millrace.api.Internal;
+import io.millrace.metadata.image.DeletedTopicImage;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.record.LogEnd;
+import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.Uuid;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a topic with any name from logs that the brokers have set aside. The sender has heard from
+ * every broker, and none has such a log open. Can be repeated.
+ *
+ * <p>A deleted topic keeps its replicas and configs. For any other, each partition continues with
+ * its newest log, and nothing expires.
+ *
+ * @param logs by partition and broker; an epoch below 0 stands for an empty or unreadable log
+ * @param hasNewId whether the logs were superseded. No client knows the offsets of this id, so a
+ *     partition without a log can start empty; otherwise it is lost
+ * @param replace as in {@link UndeleteTopic}
+ */
+@Internal
+public record AdoptTopic(
+    Uuid id, String name, Map<Integer, Map<Integer, LogEnd>> logs, boolean hasNewId, @Nullable GracePeriod replace)
+    implements ControllerRequest<UndeleteTopic.Response> {
+  private static final Map<String, String> NO_RETENTION =
+      Map.of("retention.ms", "-1", "retention.bytes", "-1");
+
+  @Override
+  public boolean waitsForBrokers() {
+    return true;
+  }
+
+  @Override
+  public ControlDecision<UndeleteTopic.Response> decide(
+      MetadataImage image, DecisionContext context) {
+    if (image.topics().topic(id) != null) {
+      return id.equals(image.topics().idsByName().get(name))
+          ? UndeleteTopic.answer(Result.OK)
+          : refuse("has just been brought back under another name");
+    }
+    if (image.links().mirrors().containsKey(id)) {
+      return refuse("belongs to a link, so it cannot get another name");
+    }
+    UndeleteTopic undelete = new UndeleteTopic(id, replace);
+    DeletedTopicImage deleted = image.topics().deleted().get(id);
+    if (deleted != null) {
+      return undelete.bringBack(deleted, name, image, context);
+    }
+    if (image.topics().isPurged(id) || logs.isEmpty()) {
+      return refuse("was purged");
+    }
+    int count = Collections.max(logs.keySet()) + 1;
+    if (count > context.topics().maxPartitionsPerTopic()) {
+      return refuse(
+          "has " + count + " partitions; the limit is " + context.topics().maxPartitionsPerTopic());
+    }
+    return undelete.bringBack(asDeleted(count, image), name, image, context);
+  }
+
+  private DeletedTopicImage asDeleted(int count, MetadataImage image) {
+    Map<Integer, LogEnd> empty = new TreeMap<>();
+    logs.get(count - 1).keySet().forEach(broker -> empty.put(broker, LogEnd.EMPTY));
+    List<PartitionImage> partitions = new ArrayList<>();
+    for (int index = 0; index < count; index++) {
+      Map<Integer, LogEnd> ends = new TreeMap<>(logs.getOrDefault(index, empty));
+      LogEnd newest = Collections.max(ends.values());
+      List<Integer> replicas = new ArrayList<>(ends.keySet());
+      Collections.rotate(replicas, -index); // spreads the preferred leaders
+      List<Integer> isr = replicas.stream().filter(each -> newest.equals(ends.get(each))).toList();
+      var state =
+          new PartitionImage(
+              index, replicas, isr, PartitionImage.NO_LEADER, Math.max(0, newest.epoch()), 0);
+      partitions.add(hasNewId || logs.containsKey(index) ? state : state.asLost(isr));
+    }
+    Map<Integer, Uuid> directories = new HashMap<>();
+    image.cluster().brokers().values().forEach(one -> directories.put(one.id(), one.directory()));
+    return new DeletedTopicImage(
+        new TopicImage(id, name, partitions), NO_RETENTION, directories, 0, 0);
+  }
+
+  private ControlDecision<UndeleteTopic.Response> refuse(String why) {
+    return UndeleteTopic.answer(Result.of(ErrorCode.INVALID_REQUEST, "topic " + id + " " + why));
+  }
+}
