@@ -109,6 +109,12 @@ public enum Check {
       "Node {node} runs without their contents.",
       "Check the disk. The node's log names each file and its remedy.",
       ""),
+  STRAY_LOGS(
+      Severity.WARNING,
+      "logs that belong to no partition",
+      "Nobody can read their records, and they take up space on broker {node}.",
+      "Bring them back with 'millrace topics undelete', or erase them with 'millrace topics purge'.",
+      "millrace topics list --deleted"),
   COMPACTION(
       Severity.WARNING,
       "logs that cannot be compacted",
@@ -173,6 +179,12 @@ public enum Check {
       "The backup of {topic} falls behind, or reads of old records fail.",
       "Look at the uploads of each partition.",
       "millrace topics describe {topic}"),
+  STRAY_OBJECTS(
+      Severity.WARNING,
+      "unknown topics in the object store",
+      "Nobody can read their records, and they take up space in the store.",
+      "If 'millrace topics list --deleted' shows such a topic, you can bring it back. Otherwise copy what you need from under topics/, and discard the rest.",
+      "millrace storage release --discard TOPIC_ID"),
   STORAGE_HELD(
       Severity.WARNING,
       "holds on the object store",
@@ -350,12 +362,6 @@ public enum Check {
       "A replica that lacks acknowledged records can become the leader.",
       "Turn this off unless availability matters more.",
       "millrace configs alter --topic {topic} unclean.leader.election.enable=false"),
-  STRAY_LOGS(
-      Severity.NOTICE,
-      "logs that belong to no partition",
-      "They take up space on broker {node}.",
-      "The node's log names them, and says whether it will delete them.",
-      ""),
   PLAIN_CONNECTIONS(
       Severity.NOTICE,
       "connections without TLS during a transition",

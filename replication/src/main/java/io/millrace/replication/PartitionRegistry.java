@@ -1,5 +1,10 @@
 package io.millrace.replication;
 
+import io.millrace.api.Internal;
+import io.millrace.log.SetAsideLog;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Function;
 import io.millrace.concurrent.ConfinedTo;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.LogConfig;
@@ -51,8 +56,6 @@ public final class PartitionRegistry implements ImageListener {
 
   private static final Logger LOG = LoggerFactory.getLogger(PartitionRegistry.class);
 
-  private static final int STRAY_LOG_DAYS = 7;
-
   private record Key(Uuid topicId, int partition) {}
 
   /**
@@ -60,7 +63,11 @@ public final class PartitionRegistry implements ImageListener {
    *
    * @param stopped completes when nothing uses the log any more
    */
-  private record MovedLog(TopicPartitionId id, CompletableFuture<Void> stopped) {}
+  private record MovedLog(TopicPartitionId id, CompletableFuture<Void> stopped) {
+    static MovedLog unused(TopicPartitionId id) {
+      return new MovedLog(id, CompletableFuture.completedFuture(null));
+    }
+  }
 
   private record Successor(TopicPartitionId id, boolean isNew) {}
 
@@ -107,12 +114,6 @@ public final class PartitionRegistry implements ImageListener {
 
   /** Other brokers' leaderships of partitions that are damaged here, or were moved away. */
   private final Map<Key, Leading> leading = new HashMap<>();
-
-  /** The logs of topics that recovered metadata do not know, by directory name. Never deleted. */
-  private final Map<String, TopicPartitionId> unknown = new HashMap<>();
-
-  /** Deleted topics that recovered metadata do not know, so that each is logged once. */
-  private final Set<Uuid> unknownDeleted = new HashSet<>();
 
   private final DirectoryMoves directoryMoves;
   private volatile LeadershipListener leadership = LeadershipListener.NONE;
@@ -218,7 +219,7 @@ public final class PartitionRegistry implements ImageListener {
     loop.execute(
         () -> {
           if (!closed && started) {
-            eraseKeptLogs(applied);
+            putUnusedLogsAway();
             for (TopicImage topic : applied.topics().byName()) {
               for (PartitionImage state : topic.partitions()) {
                 if (state.replicas().contains(context.nodeId())) {
@@ -284,6 +285,15 @@ public final class PartitionRegistry implements ImageListener {
       answer.complete(ErrorCode.REQUEST_TIMED_OUT);
     }
     return answer;
+  }
+
+  /**
+   * Looks at the logs on the registry's loop, which may wait for the disk, after the images
+   * received so far. Any thread.
+   */
+  @Internal
+  public <T> CompletableFuture<T> inspectLogs(Function<LogManager, T> inspection) {
+    return CompletableFuture.supplyAsync(() -> inspection.apply(logs), loop);
   }
 
   /** All replicas of this broker; a view that changes. */
@@ -352,8 +362,13 @@ public final class PartitionRegistry implements ImageListener {
     applied = image;
     change(delta);
     reconfigure(delta);
-    if (!delta.before().topics().deleted().equals(image.topics().deleted())) {
-      isolated(() -> eraseKeptLogs(delta.before()));
+    if (!delta.before().topics().purged().equals(image.topics().purged())) {
+      isolated(() -> new ErasureGate(image).eraseClosedLogs(logs));
+    }
+    if (!delta.createdTopics().isEmpty()) {
+      Set<Uuid> created = new HashSet<>();
+      delta.createdTopics().forEach(topic -> created.add(topic.id()));
+      isolated(() -> sortOutKeptLogs(created::contains));
     }
     if (delta.brokers().stream().anyMatch(image::isSlow)) {
       partitions.values().forEach(replica -> isolated(replica::dropSlowFollowers));
@@ -412,16 +427,8 @@ public final class PartitionRegistry implements ImageListener {
   }
 
   private void applyAll(MetadataImage image) {
-    boolean wasRecovered = Feature.QUORUM_RECOVERY.level(image) > 0;
-    for (PartitionLog log : logs.logs()) {
-      log.followLogStart(true); // before it gets its retention
-      if (image.topics().deleted().containsKey(log.id().topicId())) {
-        isolated(() -> keep(log.id()));
-      } else if (wasRecovered && !image.topics().isKept(log.id().topicId())) {
-        unknown.put(log.id().directoryName(), log.id());
-      }
-    }
-    isolated(() -> eraseKeptLogs(image));
+    logs.logs().forEach(log -> log.followLogStart(true)); // before it gets its retention
+    putUnusedLogsAway();
 
     Set<TopicPartitionId> expected = new HashSet<>();
     for (TopicImage topic : image.topics().byName()) {
@@ -435,35 +442,70 @@ public final class PartitionRegistry implements ImageListener {
       }
     }
     logs.forgetMissingLogs(expected);
-    for (PartitionLog log : logs.logs()) {
-      TopicPartitionId id = log.id();
-      if (!expected.contains(id)
-          && image.topics().partition(id.topicId(), id.partition()) != null) {
-        LOG.info("replica was moved to other brokers while this one was down, partition={}", id);
-        moved.put(keyOf(id), new MovedLog(id, CompletableFuture.completedFuture(null)));
-      } else if (!expected.contains(id) && wasRecovered) {
-        LOG.warn(
-            "keeping a log that the recovered metadata do not know; remove its directory while the"
-                + " node is stopped when you no longer need it log={}",
-            id);
-      } else if (!expected.contains(id)) {
-        // Not deleted yet: the metadata may be wrong, and these may be the only bytes left.
-        LOG.warn(
-            "a log belongs to no partition, its topic was probably deleted; the log will be deleted"
-                + " if this node runs for {} days log={}",
-            STRAY_LOG_DAYS,
-            id);
-        loop.schedule(() -> deleteStrayLog(id), TimeUnit.DAYS.toNanos(STRAY_LOG_DAYS));
+  }
+
+  /** Deals with each log on the disks that is no replica of this broker. */
+  private void putUnusedLogsAway() {
+    Set<TopicPartitionId> found = new LinkedHashSet<>();
+    logs.logs().forEach(log -> found.add(log.id()));
+    found.addAll(logs.unopenedLogs());
+    for (TopicPartitionId id : found) {
+      if (!partitions.containsKey(keyOf(id)) && !namesInUse.contains(id.directoryName())) {
+        isolated(() -> putAwayIfUnused(id));
       }
+    }
+    isolated(() -> new ErasureGate(applied).eraseClosedLogs(logs));
+    isolated(() -> sortOutKeptLogs(topicId -> applied.topics().topic(topicId) != null));
+  }
+
+  private void putAwayIfUnused(TopicPartitionId id) {
+    TopicImage topic = applied.topics().topic(id.topicId());
+    if (topic == null || !topic.name().equals(id.topic())) {
+      putAway(id);
+      return;
+    }
+    PartitionImage state = topic.partition(id.partition());
+    if (state != null && state.replicas().contains(context.nodeId())) {
+      return;
+    }
+    PartitionLog log = logs.log(id);
+    if (state == null || (log != null && log.latestEpoch() > state.leaderEpoch())) {
+      setAside(id, logs::setAside); // it is newer than the metadata
+    } else if (moved.putIfAbsent(keyOf(id), MovedLog.unused(id)) == null) {
+      LOG.info("replica was moved to other brokers while this one was down, partition={}", id);
     }
   }
 
-  private void deleteStrayLog(TopicPartitionId id) {
-    if (!closed
-        && logs.log(id) != null
-        && applied.topics().partition(id.topicId(), id.partition()) == null) {
-      LOG.info("deleting a log that belongs to no partition log={}", id);
-      delete(id);
+  /** Frees the name of a log whose topic is gone, or was gone for a while. */
+  private void putAway(TopicPartitionId id) {
+    if (applied.topics().isPurged(id.topicId())) {
+      new ErasureGate(applied).erasePurgedLog(logs, id);
+    } else {
+      setAside(id, applied.topics().isKept(id.topicId()) ? logs::keep : logs::keepUnknown);
+    }
+  }
+
+  private static void setAside(TopicPartitionId id, Consumer<TopicPartitionId> how) {
+    try {
+      how.accept(id);
+    } catch (LogStorageException e) {
+      LOG.error("cannot set a log aside partition={}", id, e);
+    }
+  }
+
+  /** Deals with the closed logs of existing topics that this broker is not going to open. */
+  private void sortOutKeptLogs(Predicate<Uuid> topics) {
+    for (SetAsideLog kept : logs.setAsideLogs(topics)) {
+      TopicPartitionId id = kept.id();
+      PartitionImage state = applied.topics().partition(id.topicId(), id.partition());
+      if (state != null && state.replicas().contains(context.nodeId())) {
+        continue;
+      }
+      if (state != null && kept.reason() == SetAsideLog.Reason.DELETED) {
+        moved.putIfAbsent(keyOf(id), MovedLog.unused(id));
+      } else {
+        setAside(id, logs::setAside); // the topic came back without this log
+      }
     }
   }
 
@@ -481,7 +523,7 @@ public final class PartitionRegistry implements ImageListener {
       return;
     }
     if (known == null && mustStartEmpty(id, state)) {
-      moved.putIfAbsent(key, new MovedLog(id, CompletableFuture.completedFuture(null)));
+      moved.putIfAbsent(key, MovedLog.unused(id));
       return; // created again when the former log is deleted
     }
     moved.remove(key); // if it is back before its log was deleted, it continues with the log
@@ -644,7 +686,6 @@ public final class PartitionRegistry implements ImageListener {
       TopicPartitionId id, Key key, boolean isNew, int endedEpoch) {
     try {
       LogConfig config = context.topicConfigs().logConfig(id.topic());
-      setUnknownLogAside(id);
       PartitionLog log =
           logs.getOrCreate(id, config, isNew || lackDescriptors.getOrDefault(id, false));
       lackDescriptors.remove(id);
@@ -662,14 +703,6 @@ public final class PartitionRegistry implements ImageListener {
       }
       return null;
     }
-  }
-
-  private void setUnknownLogAside(TopicPartitionId inTheWayOf) {
-    TopicPartitionId id = unknown.get(inTheWayOf.directoryName());
-    if (id != null && !id.equals(inTheWayOf)) {
-      logs.setAside(id);
-    }
-    unknown.remove(inTheWayOf.directoryName());
   }
 
   private ReplicatedPartition attached(Key key, PartitionLog log, int endedEpoch) {
@@ -712,47 +745,12 @@ public final class PartitionRegistry implements ImageListener {
   /** A log that is kept may be opened again, so this instance must not write to its files later. */
   private CompletableFuture<Void> endWrites(MovedLog removed) {
     PartitionLog log = logs.log(removed.id);
-    if (log == null || !applied.topics().isKept(removed.id.topicId())) {
+    if (log == null || applied.topics().isPurged(removed.id.topicId())) {
       return removed.stopped;
     }
     return removed.stopped.thenRunAsync(
         () -> log.takeOutOfService("its topic was deleted"),
         task -> log.appendLoop().schedule(task, 0)); // is never rejected
-  }
-
-  private void keep(TopicPartitionId id) {
-    try {
-      logs.keep(id);
-    } catch (LogStorageException e) {
-      LOG.error("cannot put the log of a deleted topic aside partition={}", id, e);
-    }
-  }
-
-  /**
-   * Erases the logs of purged topics, and those that an undeleted topic does not need here.
-   * Recovered metadata may be older than a topic, so there it counts as purged only if {@code
-   * before} has it.
-   */
-  private void eraseKeptLogs(MetadataImage before) {
-    boolean wasRecovered = Feature.QUORUM_RECOVERY.level(applied) > 0;
-    logs.eraseKept(
-        (topicId, partition) -> {
-          if (wasRecovered
-              && !before.topics().isKept(topicId)
-              && !applied.topics().isKept(topicId)) {
-            if (unknownDeleted.add(topicId)) {
-              LOG.warn(
-                  "keeping the logs of a deleted topic that the recovered metadata do not know; remove"
-                      + " them while the node is stopped when you no longer need them directories=deleted.{}.*",
-                  topicId);
-            }
-            return false;
-          }
-          PartitionImage state = applied.topics().partition(topicId, partition);
-          return state == null
-              ? !applied.topics().isKept(topicId)
-              : !state.replicas().contains(context.nodeId());
-        });
   }
 
   /**
@@ -762,11 +760,7 @@ public final class PartitionRegistry implements ImageListener {
    */
   private void deleteAndOpenSuccessor(TopicPartitionId deleted) {
     try {
-      if (applied.topics().isKept(deleted.topicId())) {
-        keep(deleted);
-      } else {
-        delete(deleted);
-      }
+      putAway(deleted);
     } finally {
       openSuccessor(deleted.directoryName());
     }
@@ -790,32 +784,23 @@ public final class PartitionRegistry implements ImageListener {
    * the leader. A replica that came back in the meantime then starts with an empty log.
    */
   private void deleteMovedLogs() {
+    ErasureGate gate = new ErasureGate(applied);
     for (Map.Entry<Key, MovedLog> entry : List.copyOf(moved.entrySet())) {
       Key key = entry.getKey();
       PartitionImage state = applied.topics().partition(key.topicId, key.partition);
       if (state != null
-          && state.hasLeader()
+          && gate.hasMoved(entry.getValue().id, context.nodeId())
           && isLedForLong(key, state)
           && entry.getValue().stopped.isDone()) {
         moved.remove(key);
         leading.remove(key);
         TopicPartitionId id = entry.getValue().id;
-        delete(id);
+        gate.eraseMovedLog(logs, id, context.nodeId());
         if (state.replicas().contains(context.nodeId())) {
           applyState(id, state, true);
         }
       }
     }
-  }
-
-  private void delete(TopicPartitionId id) {
-    logs.delete(id)
-        .whenComplete(
-            (ok, failure) -> {
-              if (failure != null) {
-                LOG.error("cannot delete the log partition={}", id, failure);
-              }
-            });
   }
 
   /** Called on the append loop; hands over, so that roles of a partition arrive in their order. */

@@ -3,6 +3,14 @@ package io.millrace.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.log.SetAsideLog;
+import io.millrace.log.SetAsideLog.Reason;
+import io.millrace.metadata.image.Purge;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.ManualClock;
 import io.millrace.concurrent.ManualLoop;
@@ -64,7 +72,8 @@ class PartitionRegistryTest {
             new Class<?>[] {LogManager.class},
             (proxy, method, arguments) ->
                 switch (method.getName()) {
-                  case "logs" -> List.of();
+                  case "logs", "setAsideLogs" -> List.of();
+ case "unopenedLogs" -> Set.of(ID);
                   case "damagedLogs" -> Map.of(ID, "its end is missing");
                   case "resume" -> {
                     resumed++;
@@ -174,46 +183,98 @@ class PartitionRegistryTest {
     assertThat(endAfterRepair(registry)).isEqualTo(1);
   }
 
-  @Test
-  void logOfATopicThatWasDeletedDuringARestart_isKeptForAWeek() {
-    LogManager logs = logs();
-    startWithFormerLog(
-        new MetadataImage(1, 1, image().cluster(), TopicsImage.EMPTY, ConfigsImage.EMPTY, 0), logs);
-
-    clock.advanceMillis(Duration.ofDays(6).toMillis());
-    ManualLoop.runAll(loop, append, flush);
-    assertThat(logs.log(ID)).isNotNull();
-
-    clock.advanceMillis(Duration.ofDays(1).toMillis());
-    ManualLoop.runAll(loop, append, flush);
-    assertThat(logs.log(ID)).isNull();
+  private static MetadataImage withTopics(TopicsImage topics) {
+    return new MetadataImage(1, 1, image().cluster(), topics, ConfigsImage.EMPTY, 0);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void logThatRecoveredMetadataDoNotKnow_isNeverDeleted(boolean nameIsTaken) throws IOException {
-    SimulatedStorage disk = new SimulatedStorage("disk");
-    LogManager logs =
-        DirectoryLogManager.open(
-            LogManagerConfig.DEFAULT, List.of(new LogDirectory(disk, append, flush)), clock);
-    var other =
+  private static TopicsImage purged(Uuid topicId) {
+    return TopicsImage.EMPTY.withPurged(
+        PersistentMap.<Uuid, Purge>empty().with(topicId, new Purge(1, List.of(1))));
+  }
+
+  private static TopicsImage topic(Uuid id, String name, int leader, int leaderEpoch) {
+    List<Integer> replicas = List.of(leader);
+    return TopicsImage.EMPTY.with(
         new TopicImage(
-            new Uuid(1, 3),
-            nameIsTaken ? ID.topic() : "other",
-            List.of(new PartitionImage(0, List.of(1), List.of(1), 1, 0, 0)));
-    var recovered =
-        ConfigsImage.EMPTY.with(ConfigResource.BROKER_DEFAULT, Feature.QUORUM_RECOVERY.key(), "1");
-    PartitionRegistry registry =
-        startWithFormerLog(
-            new MetadataImage(1, 1, image().cluster(), TopicsImage.EMPTY.with(other), recovered, 0),
-            logs);
+            id, name, List.of(new PartitionImage(0, replicas, replicas, leader, leaderEpoch, 0))));
+  }
 
-    clock.advanceMillis(Duration.ofDays(30).toMillis());
+  private void passAMonth(PartitionRegistry registry) {
+    for (int i = 0; i < 3; i++) {
+      registry.repair();
+      ManualLoop.runAll(loop, append, flush);
+      clock.advanceMillis(Duration.ofDays(10).toMillis());
+    }
     ManualLoop.runAll(loop, append, flush);
+  }
 
-    assertThat(registry.partition(other.id(), 0)).isNotNull();
-    assertThat(disk.list(""))
-        .contains(nameIsTaken ? "stray." + ID.topicId() + ".0-stray" : ID.directoryName());
+  static Stream<Arguments> metadataAndWhatBecomesOfTheLog() {
+    Uuid other = new Uuid(1, 3);
+    TopicsImage withoutThePartition =
+        TopicsImage.EMPTY.with(new TopicImage(ID.topicId(), ID.topic(), List.of()));
+    return Stream.of(
+        arguments("unknown topic", TopicsImage.EMPTY, Reason.UNKNOWN),
+        arguments("name is taken", topic(other, ID.topic(), 1, 0), Reason.UNKNOWN),
+        arguments("another topic is purged", purged(other), Reason.UNKNOWN),
+        arguments("unknown partition", withoutThePartition, Reason.SUPERSEDED),
+        arguments("moved here later", topic(ID.topicId(), ID.topic(), 2, 0), Reason.SUPERSEDED),
+        arguments("moved away", topic(ID.topicId(), ID.topic(), 2, 2), null),
+        arguments("renamed and moved away", topic(ID.topicId(), "old", 2, 2), null),
+        arguments("purged", purged(ID.topicId()), null));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("metadataAndWhatBecomesOfTheLog")
+  void logThatAStartFinds_isErasedOnlyAfterAPurgeOrAMove(
+      String situation, TopicsImage topics, @Nullable Reason setAside) {
+    LogManager logs = logs();
+
+    passAMonth(startWithFormerLog(withTopics(topics), logs));
+
+    assertThat(logs.log(ID)).isNull();
+    assertThat(logs.setAsideLogs())
+        .extracting(log -> log.reason() + " " + log.id().topic() + " " + log.records())
+        .isEqualTo(setAside == null ? List.of() : List.of(setAside + " orders 1"));
+  }
+
+  @Test
+  void topicThatWasUndeletedUnderAnotherName_continuesWithItsLog() {
+    PartitionRegistry registry =
+        startWithFormerLog(withTopics(topic(ID.topicId(), "old", 1, 2)), logs());
+
+    assertThat(endAfterRepair(registry)).isEqualTo(1);
+  }
+
+  @Test
+  void topicThatVanishesWithoutAPurge_isSetAside_untilItsPurge() {
+    LogManager logs = logs();
+    MetadataImage before = withTopics(topic(ID.topicId(), ID.topic(), 1, 2));
+    PartitionRegistry registry = startWithFormerLog(before, logs);
+    PartitionImage state = before.topics().partition(ID.topicId(), 0);
+
+    registry.onImage(
+        delta(List.of(new PartitionChange(ID.topicId(), ID.topic(), 0, state, null))),
+        withTopics(TopicsImage.EMPTY));
+    passAMonth(registry);
+    assertThat(logs.setAsideLogs()).extracting(SetAsideLog::id).containsExactly(ID);
+
+    registry.onImage(delta(List.of()), withTopics(purged(ID.topicId())));
+    passAMonth(registry);
+    assertThat(logs.setAsideLogs()).isEmpty();
+  }
+
+  @Test
+  void gate_refusesWithoutEvidence() {
+    LogManager logs = logs();
+    logs.getOrCreate(ID, LogConfig.DEFAULT);
+    var unknown = new ErasureGate(withTopics(TopicsImage.EMPTY));
+    var inSyncHere = new ErasureGate(withTopics(topic(ID.topicId(), ID.topic(), 1, 0)));
+
+    for (ErasureGate gate : List.of(unknown, inSyncHere)) {
+      assertThatIllegalStateException().isThrownBy(() -> gate.erasePurgedLog(logs, ID));
+      assertThatIllegalStateException().isThrownBy(() -> gate.eraseMovedLog(logs, ID, 1));
+    }
+    assertThat(logs.log(ID)).isNotNull();
   }
 
   /** Leaders that are never asked, because the fetcher does not run. */

@@ -57,6 +57,7 @@ final class BackupService implements NodeService {
           broker.registry());
 
       context.health().add("its uploads", new StorageFindings(led, upkeep::failures));
+      context.health().add("the topics in the store", upkeep::reportUnknownTopics);
       upkeep.start(context.config(), groups, led, context.metrics());
       var schemas = new SchemaBackup(store, context.schemaLog());
       context.schemaBackup(schemas);

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.server.handler.topic.DeletedTopicHandlers;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.metadata.publish.MetadataClient;
@@ -44,6 +45,9 @@ final class ExpiryService implements NodeService {
     CheckedClock clock = context.checkedClock();
     watch.recall();
     broker.dispatcher().add(ClockRoutes.of(clock));
+    broker
+        .dispatcher()
+        .add(new DeletedTopicHandlers(context.config(), metadata, broker.registry(), broker.brokers(), context.clock()).routes());
     context
         .metrics()
         .add(Metric.CLOCK_EXPIRY_HELD, "clock-expiry-held", () -> clock.doubt() == null ? 0 : 1);

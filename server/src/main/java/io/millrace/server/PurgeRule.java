@@ -54,7 +54,11 @@ final class PurgeRule {
   List<DeletedTopicImage> due(TopicsImage topics) {
     List<DeletedTopicImage> newestFirst = new ArrayList<>();
     topics.deleted().values().forEach(newestFirst::add);
-    newestFirst.sort(Comparator.comparingLong(DeletedTopicImage::deletedMs).reversed());
+    // A topic that is kept until someone purges it is the last to make room.
+    newestFirst.sort(
+        Comparator.comparing((DeletedTopicImage topic) -> topic.purgeMs() == Long.MAX_VALUE)
+            .thenComparingLong(DeletedTopicImage::deletedMs)
+            .reversed());
     long nowNanos = clock.monotonicNanos();
     long nowMs = clock.earliestMillis();
     Map<Deletion, Seen> seen = new HashMap<>();

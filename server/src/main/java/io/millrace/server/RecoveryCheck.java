@@ -61,7 +61,6 @@ final class RecoveryCheck implements NodeService {
                 ReportLogs.Response::compared,
                 "the other brokers to start, so that each partition continues with its newest log");
         setAside(kept.keySet(), answer.setAside());
-        erase(Set.copyOf(answer.purged()));
       }
     } finally {
       waiting = false;
@@ -96,18 +95,6 @@ final class RecoveryCheck implements NodeService {
             log.id(),
             log.logEndOffset());
         logs.setAside(log.id());
-      }
-    }
-  }
-
-  private void erase(Set<Uuid> purged) {
-    logs.eraseKept((topicId, partition) -> purged.contains(topicId));
-    for (PartitionLog log : List.copyOf(logs.logs())) {
-      if (purged.contains(log.id().topicId())) {
-        LOG.info(
-            "erasing the log of a topic that was purged while this broker was down, partition={}",
-            log.id());
-        logs.delete(log.id());
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.millrace.server.handler;
 
+import io.millrace.metadata.request.AdoptTopic;
 import io.millrace.concurrent.BudgetUser;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.ConfigResource;
@@ -109,6 +110,13 @@ final class MetadataSize {
 
   /** What a request would add. Internal topics and the defaults of brokers are always allowed. */
   static long growth(ControllerRequest<?> request, MetadataImage image) {
+    if (request instanceof AdoptTopic adopt && !image.topics().isKept(adopt.id())) {
+      int replicas = adopt.logs().values().stream().mapToInt(Map::size).max().orElse(0);
+      return partitions(adopt.logs().size(), replicas, image);
+    }
+    if (request instanceof AdoptTopic adopt) {
+      return growth(new UndeleteTopic(adopt.id(), null), image);
+    }
     if (request instanceof UndeleteTopic undelete) {
       DeletedTopicImage deleted = image.topics().deleted().get(undelete.id());
       List<PartitionImage> states = deleted == null ? List.of() : deleted.topic().partitions();

@@ -1,5 +1,11 @@
 package io.millrace.server.health;
 
+import io.millrace.log.SetAsideLog;
+import io.millrace.metadata.image.TopicsImage;
+import java.util.Map;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import io.millrace.health.Check;
 import io.millrace.health.DiskRules;
 import io.millrace.health.Finding;
@@ -48,14 +54,24 @@ public record LogFindings(int nodeId, LogManager logs, Supplier<MetadataImage> i
               id.topic() + "-" + id.partition() + " is damaged on broker " + nodeId));
     }
 
-    int stray = (int) logs.logs().stream().filter(log -> isStray(log.id())).count();
-    if (stray > 0) {
-      out.accept(
-          Check.STRAY_LOGS.found(
-              Subject.ofNode(nodeId),
-              stray,
-              "Broker " + nodeId + " keeps " + Phrases.count(stray, "unknown log")));
-    }
+    TopicsImage topics = image.get().topics();
+    Map<String, List<SetAsideLog>> setAside =
+        logs.setAsideLogs(id -> !topics.isKept(id) && !topics.isPurged(id)).stream()
+            .collect(Collectors.groupingBy(log -> log.id().topic(), TreeMap::new, Collectors.toList()));
+    setAside.forEach((topic, ofTopic) -> out.accept(setAside(topic, ofTopic)));
+  }
+
+  private Finding setAside(String topic, List<SetAsideLog> ofTopic) {
+    long bytes = ofTopic.stream().mapToLong(SetAsideLog::bytes).sum();
+    return Check.STRAY_LOGS.found(
+        Subject.ofReplica(nodeId, topic),
+        ofTopic.size(),
+        "Broker %s has set aside %s of %s with %s"
+            .formatted(
+                nodeId,
+                Phrases.count(ofTopic.size(), "log"),
+                topic,
+                ofTopic.stream().anyMatch(log -> log.bytes() < 0) ? "an unknown size" : Phrases.bytes(bytes)));
   }
 
   private boolean isStray(TopicPartitionId id) {

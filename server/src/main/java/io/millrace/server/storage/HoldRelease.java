@@ -1,5 +1,10 @@
 package io.millrace.server.storage;
 
+import java.util.Set;
+import io.millrace.metadata.image.TopicsImage;
+import io.millrace.metadata.request.Result;
+import io.millrace.metadata.request.PurgeUnknownTopics;
+import io.millrace.metadata.request.ClaimStorage;
 import io.millrace.concurrent.Clock;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.StorageHold;
@@ -15,40 +20,64 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
-/** Tells what the end of a hold would delete, or ends it. Blocks. */
+/** Tells what the end of a hold would delete, or ends it. Also discards unknown topics. Blocks. */
 record HoldRelease(ClusterStore store, LedPartitions led, Clock clock) {
   ReleaseStorageResponse run(ReleaseStorageRequest request) throws IOException {
     StorageHold hold = StorageHold.of(store.metadata().image());
-    if (!hold.isActive()) {
+    if (!hold.isActive() && ClaimStorage.idIn(store.metadata().image()) == null) {
       return ReleaseStorageResponse.builder().build();
     }
     store.ownership().check(); // fails until a restore has finished
-    List<String> notes = request.dryRun() ? expiring() : new ArrayList<>();
+    List<String> notes = hold.isActive() && request.dryRun() ? expiring() : new ArrayList<>();
     if (hold == StorageHold.RECOVERY) {
       notes.addAll(noLongerTiered());
     }
+    Set<Uuid> gone = new Sweep(store, clock).goneTopics();
+    TopicsImage topics = store.metadata().image().topics();
+    // A restore has asked about each unknown topic already.
+    List<Uuid> discarded =
+        gone.stream()
+            .filter(id -> !topics.isPurged(id))
+            .filter(id -> hold == StorageHold.RESTORE || request.discard().contains(id.toString()))
+            .toList();
     List<String> unknown =
-        new Sweep(store, clock).unknownTopics().stream().map(Uuid::toString).toList();
-    // A restore has asked about each unknown topic already. Recovered metadata may just be too old
-    // to know one.
-    if (hold == StorageHold.RECOVERY && !request.discard().containsAll(unknown)) {
+        gone.stream()
+            .filter(id -> !topics.isPurged(id) && !discarded.contains(id))
+            .map(Uuid::toString)
+            .toList();
+    if (!unknown.isEmpty()) {
       String problem =
-          "The store has topics that the recovered metadata do not know. They were deleted, or created later."
-              + " To bring back those whose logs the brokers still have, stop all nodes and run 'millrace quorum recover FILE --adopt-topics --yes' on one voter."
+          "The store has topics that the metadata do not know. They were deleted, or are newer than the metadata."
+              + " To bring back those whose logs the brokers still have, see 'millrace topics list --deleted'."
               + " Otherwise, copy what you need from under topics/, and confirm their deletion with "
               + ReportText.discardOptions(unknown);
-      return ReleaseStorageResponse.builder().notes(notes).problems(List.of(problem)).build();
+      if (hold == StorageHold.RECOVERY) {
+        return ReleaseStorageResponse.builder().notes(notes).problems(List.of(problem)).build();
+      }
+      notes.add(problem);
     }
-    if (!unknown.isEmpty()) {
+    gone.removeIf(id -> unknown.contains(id.toString()));
+    if (!gone.isEmpty()) {
       notes.add(
           "The release deletes the objects of the deleted or discarded topics "
-              + ReportText.some(unknown)
-              + ".");
+              + ReportText.some(gone.stream().map(Uuid::toString).toList())
+              + ", and their logs that brokers have set aside.");
     }
     if (!request.dryRun()) {
-      store.hold(StorageHold.NONE);
+      purge(discarded);
+      if (hold.isActive()) {
+        store.hold(StorageHold.NONE);
+      }
     }
     return ReleaseStorageResponse.builder().notes(notes).build();
+  }
+
+  private void purge(List<Uuid> topics) throws IOException {
+    Result result =
+        topics.isEmpty() ? Result.OK : store.metadata().send(new PurgeUnknownTopics(topics));
+    if (!result.isOk()) {
+      throw new IOException(result.message());
+    }
   }
 
   private List<String> noLongerTiered() throws IOException {

@@ -1,5 +1,12 @@
 package io.millrace.server.storage;
 
+import io.millrace.api.Internal;
+import java.util.List;
+import java.util.function.Consumer;
+import io.millrace.health.Check;
+import io.millrace.health.Finding;
+import io.millrace.health.Subject;
+import io.millrace.health.Phrases;
 import io.millrace.concurrent.Clock;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.Feature;
@@ -47,6 +54,9 @@ public final class StorageUpkeep implements AutoCloseable {
   private final Clock clock;
   private final ScheduledExecutorService threads;
   private final Map<String, String> failing = new ConcurrentHashMap<>();
+
+  /** What the last sweep of this broker has left alone. */
+  private volatile Set<Uuid> unknownTopics = Set.of();
 
   // Only the sweep uses these.
   private final Set<Uuid> seenTopics = new HashSet<>();
@@ -112,6 +122,21 @@ public final class StorageUpkeep implements AutoCloseable {
     return new TreeMap<>(failing);
   }
 
+  /** Reports the topics in the store that the metadata do not know. */
+  @Internal
+  public void reportUnknownTopics(Consumer<Finding> out) {
+    TopicsImage topics = store.metadata().image().topics();
+    List<Uuid> unknown =
+        unknownTopics.stream().filter(id -> !topics.isKept(id) && !topics.isPurged(id)).toList();
+    if (!unknown.isEmpty()) {
+      out.accept(
+          Check.STRAY_OBJECTS.found(
+              Subject.ofNode(nodeId),
+              unknown.size(),
+              "The store has objects of the topic ids " + Phrases.some(unknown)));
+    }
+  }
+
   private void schedule(String name, long intervalMs, Job job, ServerMetrics metrics) {
     metrics.add(
         Metric.REMOTE_JOB_FAILING.with(name),
@@ -158,9 +183,11 @@ public final class StorageUpkeep implements AutoCloseable {
       return;
     }
     TopicsImage topics = store.metadata().image().topics();
-    boolean oneWasDeleted = !seenTopics.stream().allMatch(topics::isKept);
+    boolean oneWasDeleted =
+        !seenTopics.stream().allMatch(topics::isKept)
+            || unknownTopics.stream().anyMatch(topics::isPurged);
     if (oneWasDeleted || clock.monotonicNanos() - nextSweepNanos >= 0) {
-      new Sweep(store, clock).run();
+      unknownTopics = new Sweep(store, clock).run();
       nextSweepNanos =
           clock.monotonicNanos()
               + TimeUnit.MILLISECONDS.toNanos(BACKUPS_PER_SWEEP * backupIntervalMs);

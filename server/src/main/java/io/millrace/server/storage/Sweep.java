@@ -1,5 +1,7 @@
 package io.millrace.server.storage;
 
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.replication.ErasureGate;
 import io.millrace.concurrent.Clock;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.request.ClaimStorage;
@@ -27,15 +29,25 @@ record Sweep(ClusterStore store, Clock clock) {
   private static final String TOPIC_ID = "[\\w-]{21}[AQgw]";
   private static final long ABANDONED_AFTER_MS = TimeUnit.HOURS.toMillis(6);
 
-  void run() throws IOException {
+  /** Returns the topics that it leaves alone, because the metadata record no purge of them. */
+  Set<Uuid> run() throws IOException {
     int generation = store.ownership().generation();
-    removeDeletedTopics();
+    Set<Uuid> gone = goneTopics();
+    MetadataImage image = store.metadata().image();
+    for (Uuid id : gone) {
+      if (image.topics().isPurged(id)) {
+        long count = Blocking.await(new ErasureGate(image).eraseObjects(store.objects(), id));
+        LOG.info("removed a deleted topic from the object store, id={} objects={}", id, count);
+      }
+    }
+    gone.removeIf(image.topics()::isPurged);
     removeReplacedOffsets(generation);
     int aborted =
         Blocking.await(store.objects().abortUploads(clock.earliestMillis() - ABANDONED_AFTER_MS));
     if (aborted > 0) {
       LOG.info("aborted abandoned uploads, count={}", aborted);
     }
+    return gone;
   }
 
   /** The ids of all topics with objects. */
@@ -45,17 +57,8 @@ record Sweep(ClusterStore store, Clock clock) {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private void removeDeletedTopics() throws IOException {
-    for (Uuid id : unknownTopics()) {
-      LOG.info(
-          "removed a deleted topic from the object store, id={} objects={}",
-          id,
-          removeAll(TOPICS + id + "/"));
-    }
-  }
-
   /** The topics that have objects, but neither exist nor can be undeleted. */
-  Set<Uuid> unknownTopics() throws IOException {
+  Set<Uuid> goneTopics() throws IOException {
     Set<Uuid> unknown = storedTopics(store.objects());
     unknown.removeIf(store.metadata().image().topics()::isKept);
     if (!unknown.isEmpty()) {
@@ -65,17 +68,6 @@ record Sweep(ClusterStore store, Clock clock) {
       unknown.removeIf(store.metadata().image().topics()::isKept);
     }
     return unknown;
-  }
-
-  private long removeAll(String prefix) throws IOException {
-    long removed = 0;
-    List<ListedObject> page = Blocking.await(store.objects().list(prefix, ""));
-    while (!page.isEmpty()) {
-      Blocking.await(store.objects().delete(page.stream().map(ListedObject::key).toList()));
-      removed += page.size();
-      page = Blocking.await(store.objects().list(prefix, page.get(page.size() - 1).key()));
-    }
-    return removed;
   }
 
   /**

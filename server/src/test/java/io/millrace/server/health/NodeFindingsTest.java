@@ -124,7 +124,7 @@ class NodeFindingsTest {
   }
 
   @Test
-  void logOfAnUnknownTopic_isStray_untilItIsDeleted() {
+  void logThatWasSetAside_isReported_untilItIsErased() {
     var time = new ManualClock(0);
     var loop = new ManualLoop("disk", time);
     var disk =
@@ -133,13 +133,13 @@ class NodeFindingsTest {
     LogManager logs = DirectoryLogManager.open(LogManagerConfig.DEFAULT, List.of(disk), time);
     var id = new TopicPartitionId(new Uuid(1, 2), "orders", 0);
     logs.getOrCreate(id, LogConfig.DEFAULT);
+    logs.keepUnknown(id);
     findings.add("its replicas", new LogFindings(1, logs, () -> MetadataImage.EMPTY)::replicas);
     assertThat(checks()).isEqualTo("stray-logs");
 
-    var deleted = logs.delete(id);
+    logs.eraseTopics(id.topicId()::equals);
     ManualLoop.runAll(loop);
     clock.skip(Duration.ofSeconds(1));
-    assertThat(deleted).isCompleted();
     assertThat(checks()).isEmpty();
   }
 

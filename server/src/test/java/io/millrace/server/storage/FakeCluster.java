@@ -3,6 +3,7 @@ package io.millrace.server.storage;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.millrace.metadata.image.Purge;
 import io.millrace.concurrent.Clock;
 import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.MetadataImage;
@@ -67,6 +68,10 @@ final class FakeCluster implements ClusterMetadata {
     topics =
         new TopicsImage(
             PersistentMap.empty(), PersistentMap.empty(), topics.deleted().with(id, deleted));
+  }
+
+  void purgeTopic(Uuid id) {
+    topics = topics.withPurged(topics.purged().with(id, new Purge(1, List.of())));
   }
 
   @Override

@@ -50,18 +50,22 @@ class UpkeepTest {
   }
 
   @Test
-  void sweep_removesDeletedTopics_butNeitherNewOnesNorForeignObjects() throws IOException {
+  void sweep_removesOnlyPurgedTopics_andNamesUnknownOnes() throws IOException {
+    Uuid unknown = new Uuid(5, 6);
+    cluster.purgeTopic(new Uuid(3, 4));
+    cluster.purgeTopic(new Uuid(0, 4));
     cluster.createTopic(TOPIC);
     put(
         SEGMENT,
         "topics/" + new Uuid(3, 4) + "/0/a.log",
         "topics/" + new Uuid(0, 4) + "/7/committed/a",
+        "topics/" + unknown + "/0/a.log",
         "topics/notes/a");
     assertThat(cluster.image().topics().topic(TOPIC)).isNull();
 
-    new Sweep(store, clock).run();
+    assertThat(new Sweep(store, clock).run()).containsExactly(unknown);
 
-    assertThat(keys("topics/")).containsExactly(SEGMENT, "topics/notes/a");
+    assertThat(keys("topics/")).containsExactly(SEGMENT, "topics/" + unknown + "/0/a.log", "topics/notes/a");
   }
 
   @Test
@@ -137,6 +141,7 @@ class UpkeepTest {
   @Test
   void hold_refusesEveryDeletion_untilItEnds() throws IOException {
     put(SEGMENT, BackupObjects.topicsKey(0, 0), BackupObjects.topicsKey(0, 1));
+    cluster.purgeTopic(TOPIC);
     store.hold(StorageHold.RESTORE);
 
     new TopicBackup(store, Map.of()).run();

@@ -1,123 +1,201 @@
 package io.millrace.server.handler.topic;
 
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Resource;
+import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
-import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.metadata.image.DeletedTopicImage;
-import io.millrace.metadata.image.TopicImage;
-import io.millrace.metadata.image.TopicsImage;
 import io.millrace.metadata.publish.MetadataClient;
+import io.millrace.metadata.request.AdoptTopic;
+import io.millrace.metadata.request.ControllerRequest;
 import io.millrace.metadata.request.GracePeriod;
 import io.millrace.metadata.request.PurgeTopics;
+import io.millrace.metadata.request.PurgeUnknownTopics;
 import io.millrace.metadata.request.Result;
 import io.millrace.metadata.request.UndeleteTopic;
+import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.TopicNames;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.DescribeKeptLogsRequest;
+import io.millrace.protocol.message.ListDeletedTopicsRequest;
 import io.millrace.protocol.message.ListDeletedTopicsResponse;
 import io.millrace.protocol.message.PurgeTopicRequest;
 import io.millrace.protocol.message.PurgeTopicResponse;
 import io.millrace.protocol.message.UndeleteTopicRequest;
 import io.millrace.protocol.message.UndeleteTopicResponse;
-import io.millrace.replication.BrokerSettings;
-import io.millrace.replication.TopicSettings;
+import io.millrace.replication.PartitionRegistry;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.handler.ControllerCalls;
+import io.millrace.server.handler.InternalTopics;
+import io.millrace.server.handler.Route;
 import io.millrace.server.network.Reply;
 import io.millrace.server.network.RequestContext;
-import java.util.ArrayList;
-import java.util.Comparator;
+import io.millrace.server.peer.BrokerDialer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Lists, undeletes and purges the topics in their grace period. Any thread. */
-final class DeletedTopicHandlers {
+/**
+ * Lists, undeletes and purges the topics in their grace period, and those whose logs the brokers
+ * have set aside. Any thread.
+ */
+@Internal
+public final class DeletedTopicHandlers {
+  private static final Duration LISTING_TIMEOUT = Duration.ofSeconds(5);
+
+  /** Longer, because the brokers read the logs. */
+  private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(20);
 
   private final MetadataClient metadata;
   private final ControllerCalls controller;
-  private final Supplier<CompletableFuture<Void>> settled;
+  private final PartitionRegistry registry;
+  private final BrokerDialer brokers;
+  private final KeptLogsHandler ownLogs;
   private final Clock clock;
-  private final BrokerSettings broker;
-  private final TopicSettings topics;
   private final boolean deleteEnabled;
 
-  DeletedTopicHandlers(
+  public DeletedTopicHandlers(
       NodeConfig config,
       MetadataClient metadata,
-      ControllerCalls controller,
-      Supplier<CompletableFuture<Void>> settled,
+      PartitionRegistry registry,
+      BrokerDialer brokers,
       Clock clock) {
     this.metadata = metadata;
-    this.controller = controller;
-    this.settled = settled;
+    this.controller = new ControllerCalls(metadata);
+    this.registry = registry;
+    this.brokers = brokers;
+    this.ownLogs = new KeptLogsHandler(registry, metadata::image);
     this.clock = clock;
-    int nodeId = config.quorum().nodeId();
-    this.broker = new BrokerSettings(nodeId, metadata::image, config.settings());
-    this.topics = new TopicSettings(nodeId, metadata::image, config.topicConfigDefaults());
     this.deleteEnabled = config.topics().deleteEnabled();
   }
 
-  /** The grace period of a topic that is deleted now. */
-  GracePeriod gracePeriod() {
-    long set = broker.get(DynamicBrokerConfigs.DELETE_GRACE);
-    long byDefault = topics.logConfig("").fileDeleteDelayMs(); // no topic has this name
-    return new GracePeriod(clock.graceStartMillis(), set < 0 ? byDefault : set, set < 0);
+  public List<Route<?>> routes() {
+    return List.of(
+        Route.of(
+            ApiKey.LIST_DELETED_TOPICS,
+            ListDeletedTopicsRequest.class,
+            (context, request) -> list(context)),
+        Route.of(ApiKey.UNDELETE_TOPIC, UndeleteTopicRequest.class, this::undelete),
+        Route.of(ApiKey.PURGE_TOPIC, PurgeTopicRequest.class, this::purge),
+        Route.of(
+            ApiKey.DESCRIBE_KEPT_LOGS,
+            DescribeKeptLogsRequest.class,
+            (context, request) -> ownLogs.describe(request.topicId()).thenApply(Reply::of)));
   }
 
-  CompletableFuture<Reply> list(RequestContext context) {
-    List<ListDeletedTopicsResponse.KeptTopic> found = new ArrayList<>();
-    for (DeletedTopicImage deleted : metadata.image().topics().deleted().values()) {
-      TopicImage topic = deleted.topic();
-      if (context.permissions().sees(topic.name())) {
-        found.add(
-            new ListDeletedTopicsResponse.KeptTopic(
-                topic.name(),
-                topic.id(),
-                topic.partitions().size(),
-                deleted.deletedMs(),
-                deleted.purgeMs()));
-      }
-    }
-    found.sort(Comparator.comparingLong(ListDeletedTopicsResponse.KeptTopic::deletedMs));
-    return CompletableFuture.completedFuture(
-        Reply.of(ListDeletedTopicsResponse.builder().topics(found).build()));
+  private CompletableFuture<Reply> list(RequestContext context) {
+    return KeptLogSurvey.take(brokers, ownLogs, Uuid.ZERO, LISTING_TIMEOUT)
+        .thenApply(
+            survey ->
+                Reply.of(
+                    ListDeletedTopicsResponse.builder()
+                        .topics(
+                            survey.topics(metadata.image().topics()).stream()
+                                .filter(topic -> context.permissions().sees(topic.topic()))
+                                .toList())
+                        .silentBrokers(List.copyOf(survey.silent()))
+                        .build()));
   }
 
-  CompletableFuture<Reply> undelete(RequestContext context, UndeleteTopicRequest request) {
-    Result refusal = refusal(context, request);
+  private CompletableFuture<Reply> undelete(RequestContext context, UndeleteTopicRequest request) {
+    Uuid id = request.topicId();
+    String name = request.newName().isEmpty() ? request.topic() : request.newName();
+    Result refusal = refusal(context, request, name);
     if (refusal != null) {
-      return CompletableFuture.completedFuture(undeleted(refusal, List.of()));
+      return refused(refusal);
     }
-    return controller
-        .send(
-            context,
-            new UndeleteTopic(request.topicId(), request.replace() ? gracePeriod() : null),
-            request.timeoutMs(),
-            response -> undeleted(response.result(), response.incomplete()),
-            failure -> undeleted(failure, List.of()))
-        .thenCompose(reply -> settled.get().thenApply(done -> reply));
+    // Nobody has asked to erase the records of the replaced topic, so they do not expire.
+    GracePeriod replace =
+        request.replace() ? new GracePeriod(clock.graceStartMillis(), Long.MAX_VALUE, false) : null;
+    boolean isRepeated = id.equals(metadata.image().topics().idsByName().get(name));
+    if (isRepeated || (name.equals(request.topic()) && findDeleted(name, id) != null)) {
+      return send(context, new UndeleteTopic(id, replace), request);
+    }
+    return KeptLogSurvey.take(brokers, ownLogs, id, SURVEY_TIMEOUT)
+        .thenCompose(
+            survey -> {
+              Result problem = problem(survey, request, name);
+              return problem != null
+                  ? refused(problem)
+                  : send(context, new AdoptTopic(id, name, survey.ends(), survey.isSuperseded(), replace), request);
+            });
   }
 
-  private @Nullable Result refusal(RequestContext context, UndeleteTopicRequest request) {
-    Result forbidden = context.permissions().checkCreation(request.topic());
+  private @Nullable Result refusal(
+      RequestContext context, UndeleteTopicRequest request, String name) {
+    Result forbidden = context.permissions().checkCreation(name);
     if (forbidden != null) {
       return forbidden;
     }
     if (request.replace() && !deleteEnabled) {
       return Result.of(ErrorCode.TOPIC_DELETION_DISABLED, "delete.topic.enable=false");
     }
-    TopicsImage image = metadata.image().topics();
-    boolean isRepeated = request.topicId().equals(image.idsByName().get(request.topic()));
-    return isRepeated || find(image, request.topic(), request.topicId()) != null
+    if (name.equals(request.topic())) {
+      return null;
+    }
+    // The guard has checked the permission to delete only for the former name.
+    if (request.replace()) {
+      return invalid("a topic with a new name cannot replace another; choose a free name");
+    }
+    if (!context.permissions().allows(AclOperation.READ, Resource.topic(request.topic()))) {
+      return Result.of(
+          ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+          "a new name needs the permission Read on the topic " + request.topic());
+    }
+    String illegal = TopicNames.problem(name);
+    return illegal == null ? null : Result.of(ErrorCode.INVALID_TOPIC_EXCEPTION, illegal);
+  }
+
+  /** A log that is left out could be the newest, and would then be erased as a moved one. */
+  private @Nullable Result problem(KeptLogSurvey survey, UndeleteTopicRequest request, String name) {
+    if (!isListed(survey, request.topic(), request.topicId())) {
+      return invalid(
+          "no deleted topic "
+              + request.topic()
+              + " with the id "
+              + request.topicId()
+              + " is in its grace period");
+    }
+    if (InternalTopics.isInternal(name)) {
+      return invalid(
+          name
+              + " is an internal topic. Bring it back with 'millrace quorum recover', or under another name");
+    }
+    if (!survey.silent().isEmpty()) {
+      return invalid(
+          "the brokers "
+              + survey.silent()
+              + " may have logs of this topic, but are down, lack a disk or run an earlier release."
+              + " Bring them back, or remove them from the cluster");
+    }
+    List<Integer> open = survey.stillOpen(request.topicId());
+    return open.isEmpty()
         ? null
-        : Result.of(
-            ErrorCode.INVALID_REQUEST,
-            "no deleted topic "
-                + request.topic()
-                + " with the id "
-                + request.topicId()
-                + " is in its grace period");
+        : invalid(
+            "the brokers "
+                + open
+                + " have not closed their logs of this topic. Try again; if this lasts, see their logs");
+  }
+
+  private CompletableFuture<Reply> send(
+      RequestContext context,
+      ControllerRequest<UndeleteTopic.Response> change,
+      UndeleteTopicRequest request) {
+    return controller
+        .send(
+            context,
+            change,
+            request.timeoutMs(),
+            response -> undeleted(response.result(), response.incomplete()),
+            failure -> undeleted(failure, List.of()))
+        .thenCompose(reply -> registry.settled().thenApply(done -> reply));
+  }
+
+  private static CompletableFuture<Reply> refused(Result refusal) {
+    return CompletableFuture.completedFuture(undeleted(refusal, List.of()));
   }
 
   private static Reply undeleted(Result result, List<Integer> incomplete) {
@@ -129,14 +207,33 @@ final class DeletedTopicHandlers {
             .build());
   }
 
-  CompletableFuture<Reply> purge(RequestContext context, PurgeTopicRequest request) {
-    DeletedTopicImage deleted = find(metadata.image().topics(), request.topic(), request.topicId());
-    if (deleted == null) {
-      return CompletableFuture.completedFuture(purged(Result.OK));
+  private CompletableFuture<Reply> purge(RequestContext context, PurgeTopicRequest request) {
+    Uuid id = request.topicId();
+    DeletedTopicImage deleted = findDeleted(request.topic(), id);
+    if (deleted != null) {
+      return send(context, new PurgeTopics(Map.of(id, deleted.deletedMs())), request);
     }
+    return KeptLogSurvey.take(brokers, ownLogs, Uuid.ZERO, LISTING_TIMEOUT)
+        .thenCompose(
+            survey -> {
+              if (isListed(survey, request.topic(), id)) {
+                return send(context, new PurgeUnknownTopics(List.of(id)), request);
+              }
+              var topics = metadata.image().topics();
+              boolean isUnknown = !topics.isKept(id) && !topics.isPurged(id);
+              return CompletableFuture.completedFuture(
+                  purged(
+                      isUnknown && !survey.silent().isEmpty()
+                          ? invalid("the brokers " + survey.silent() + " do not answer; try again")
+                          : Result.OK));
+            });
+  }
+
+  private CompletableFuture<Reply> send(
+      RequestContext context, ControllerRequest<Result> change, PurgeTopicRequest request) {
     return controller.send(
         context,
-        new PurgeTopics(Map.of(request.topicId(), deleted.deletedMs())),
+        change,
         request.timeoutMs(),
         DeletedTopicHandlers::purged,
         DeletedTopicHandlers::purged);
@@ -151,8 +248,18 @@ final class DeletedTopicHandlers {
   }
 
   /** The id must belong to the name, because permissions were checked for the name. */
-  private static @Nullable DeletedTopicImage find(TopicsImage image, String name, Uuid id) {
-    DeletedTopicImage deleted = image.deleted().get(id);
+  private @Nullable DeletedTopicImage findDeleted(String name, Uuid id) {
+    DeletedTopicImage deleted = metadata.image().topics().deleted().get(id);
     return deleted != null && deleted.topic().name().equals(name) ? deleted : null;
+  }
+
+  /** As {@link #findDeleted}, but also among the topics that only the brokers know. */
+  private boolean isListed(KeptLogSurvey survey, String name, Uuid id) {
+    return survey.topics(metadata.image().topics()).stream()
+        .anyMatch(topic -> topic.topicId().equals(id) && topic.topic().equals(name));
+  }
+
+  private static Result invalid(String why) {
+    return Result.of(ErrorCode.INVALID_REQUEST, why);
   }
 }

@@ -45,7 +45,7 @@ public final class TopicRoutes {
     BrokerLoggers loggers = new BrokerLoggers(config.quorum().nodeId(), LogLevels.ofProcess());
     ConfigChanges changes =
         new ConfigChanges(controller, metadata::image, config.groups().rules(), loggers);
-    var deleted = new DeletedTopicHandlers(config, metadata, controller, settled, clock);
+    var grace = new GracePeriods(config, metadata, clock);
     return List.of(
         Route.of(ApiKey.METADATA, MetadataRequest.class, new MetadataHandler(metadata, creator)),
         Route.of(
@@ -63,13 +63,7 @@ public final class TopicRoutes {
         Route.of(
             ApiKey.DELETE_TOPICS,
             DeleteTopicsRequest.class,
-            new DeleteTopicsHandler(metadata, controller, config.topics(), deleted::gracePeriod)),
-        Route.of(
-            ApiKey.LIST_DELETED_TOPICS,
-            ListDeletedTopicsRequest.class,
-            (context, request) -> deleted.list(context)),
-        Route.of(ApiKey.UNDELETE_TOPIC, UndeleteTopicRequest.class, deleted::undelete),
-        Route.of(ApiKey.PURGE_TOPIC, PurgeTopicRequest.class, deleted::purge),
+            new DeleteTopicsHandler(metadata, controller, config.topics(), grace::startingNow)),
         Route.of(
             ApiKey.CREATE_PARTITIONS,
             CreatePartitionsRequest.class,

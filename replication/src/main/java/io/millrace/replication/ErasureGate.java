@@ -1,0 +1,113 @@
+package io.millrace.replication;
+
+import io.millrace.api.Internal;
+import io.millrace.log.LogManager;
+import io.millrace.log.TopicPartitionId;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.PartitionImage;
+import io.millrace.protocol.Uuid;
+import io.millrace.store.ListedObject;
+import io.millrace.store.ObjectStore;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The only way to erase a whole log, or all objects of a topic. It demands a recorded purge of the
+ * topic id, or a completed move. That the metadata do not know a topic proves nothing, because they
+ * may have gone back in time. {@code ErasureRulesTest} keeps all other code from erasing.
+ */
+@Internal
+public final class ErasureGate {
+  private static final Logger LOG = LoggerFactory.getLogger(ErasureGate.class);
+
+  private final MetadataImage image;
+
+  /**
+   * @param image the evidence
+   */
+  public ErasureGate(MetadataImage image) {
+    this.image = image;
+  }
+
+  /** Erases the logs of purged topics that are out of service already. */
+  void eraseClosedLogs(LogManager logs) {
+    logs.eraseTopics(image.topics()::isPurged);
+  }
+
+  /** Erases the log of a purged topic, which no replica uses any more. */
+  void erasePurgedLog(LogManager logs, TopicPartitionId id) {
+    requirePurge(id.topicId());
+    erase(logs, id);
+  }
+
+  /** Whether other brokers have a partition's committed records, and one of them leads it. */
+  boolean hasMoved(TopicPartitionId id, int broker) {
+    PartitionImage state = image.topics().partition(id.topicId(), id.partition());
+    return state != null
+        && state.hasLeader()
+        && !state.isr().contains(broker)
+        && !state.eligible().contains(broker);
+  }
+
+  /** Erases this broker's log of a partition that {@link #hasMoved}. */
+  void eraseMovedLog(LogManager logs, TopicPartitionId id, int broker) {
+    if (!hasMoved(id, broker)) {
+      throw new IllegalStateException(id + " has not moved away from broker " + broker);
+    }
+    logs.eraseKept(
+        (topicId, partition) -> topicId.equals(id.topicId()) && partition == id.partition());
+    erase(logs, id);
+  }
+
+  /**
+   * Erases the objects of a purged topic.
+   *
+   * @return their number
+   */
+  public CompletableFuture<Long> eraseObjects(ObjectStore store, Uuid topicId) {
+    requirePurge(topicId);
+    CompletableFuture<Long> done = new CompletableFuture<>();
+    erasePages(store, "topics/" + topicId + "/", "", 0, done);
+    return done;
+  }
+
+  private static void erasePages(
+      ObjectStore store, String prefix, String after, long erased, CompletableFuture<Long> done) {
+    store
+        .list(prefix, after)
+        .thenApply(page -> page.stream().map(ListedObject::key).toList())
+        .thenCompose(
+            keys ->
+                keys.isEmpty()
+                    ? CompletableFuture.completedFuture(keys)
+                    : store.delete(keys).thenApply(deleted -> keys))
+        .whenComplete(
+            (keys, failure) -> {
+              if (failure != null) {
+                done.completeExceptionally(failure);
+              } else if (keys.isEmpty()) {
+                done.complete(erased);
+              } else {
+                erasePages(store, prefix, keys.get(keys.size() - 1), erased + keys.size(), done);
+              }
+            });
+  }
+
+  private void requirePurge(Uuid topicId) {
+    if (!image.topics().isPurged(topicId)) {
+      throw new IllegalStateException(
+          "revision " + image.revision() + " records no purge of topic " + topicId);
+    }
+  }
+
+  private static void erase(LogManager logs, TopicPartitionId id) {
+    logs.delete(id)
+        .whenComplete(
+            (ok, failure) -> {
+              if (failure != null) {
+                LOG.error("cannot delete the log partition={}", id, failure);
+              }
+            });
+  }
+}

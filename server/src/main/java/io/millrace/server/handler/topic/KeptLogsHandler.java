@@ -1,0 +1,64 @@
+package io.millrace.server.handler.topic;
+
+import io.millrace.log.EpochEnd;
+import io.millrace.log.LogManager;
+import io.millrace.log.SetAsideLog;
+import io.millrace.log.TopicPartitionId;
+import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.TopicsImage;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.DescribeKeptLogsResponse;
+import io.millrace.protocol.message.DescribeKeptLogsResponse.KeptLog;
+import io.millrace.replication.PartitionRegistry;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Tells which logs this broker has set aside. Any thread; reads the disks on another. */
+record KeptLogsHandler(PartitionRegistry registry, Supplier<MetadataImage> image) {
+
+  /**
+   * @param topicId one topic, with the ends of its logs; or zero for all topics without them
+   */
+  CompletableFuture<DescribeKeptLogsResponse> describe(Uuid topicId) {
+    return registry.inspectLogs(logs -> describe(logs, topicId));
+  }
+
+  private DescribeKeptLogsResponse describe(LogManager logs, Uuid topicId) {
+    TopicsImage topics = image.get().topics();
+    boolean all = topicId.equals(Uuid.ZERO);
+    Predicate<Uuid> wanted = all ? id -> topics.topic(id) == null : topicId::equals;
+    Map<TopicPartitionId, EpochEnd> ends = all ? Map.of() : logs.keptEnds(wanted);
+    List<Uuid> open =
+        Stream.concat(logs.logs().stream().map(log -> log.id()), logs.unopenedLogs().stream())
+            .map(TopicPartitionId::topicId)
+            .filter(wanted)
+            .distinct()
+            .toList();
+    return DescribeKeptLogsResponse.builder()
+        .allDisksOnline(logs.offlineDirectories().isEmpty())
+        .openTopics(open)
+        .logs(
+            logs.setAsideLogs(wanted).stream()
+                .map(log -> describe(log, ends.getOrDefault(log.id(), EpochEnd.UNKNOWN)))
+                .toList())
+        .build();
+  }
+
+  private static KeptLog describe(SetAsideLog log, EpochEnd end) {
+    return KeptLog.builder()
+        .topic(log.hasName() ? log.id().topic() : null)
+        .topicId(log.id().topicId())
+        .partition(log.id().partition())
+        .superseded(log.reason() == SetAsideLog.Reason.SUPERSEDED)
+        .bytes(Math.max(0, log.bytes()))
+        .records(log.records())
+        .sinceMs(log.sinceMs())
+        .epoch(end.epoch())
+        .endOffset(end.endOffset())
+        .build();
+  }
+}

@@ -1,0 +1,100 @@
+package io.millrace.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import io.millrace.log.LogManager;
+import io.millrace.log.storage.LogStorage;
+import io.millrace.store.ObjectStore;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Keeps {@code ErasureGate} the only way to erase a log or the objects of a topic. Before you add a
+ * name to a list here, make sure that the code cannot erase either, and add its evidence to
+ * docs/design/deletion.md.
+ */
+@AnalyzeClasses(packages = "io.millrace", importOptions = ImportOption.DoNotIncludeTests.class)
+class ErasureRulesTest {
+
+  @ArchTest
+  void onlyTheGateAsksTheLogManagerToErase(JavaClasses classes) {
+    assertThat(callers(classes, LogManager.class, List.of("delete", "erase")))
+        .containsExactlyInAnyOrder(
+            "ErasureGate",
+            "DirectoryMoves", // an unfinished copy
+            "DirectoryLogManager", // the manager calls itself
+            "LogManager");
+  }
+
+  @ArchTest
+  void theLogManagerErasesOnlyWhenItIsAsked(JavaClasses classes) {
+    assertThat(
+            accesses(classes, Object.class, List.of("delete", "erase"))
+                .filter(access -> type(access).equals("DirectoryLogManager"))
+                .map(access -> access.getOrigin().getName())
+                .collect(Collectors.toSet()))
+        .containsExactlyInAnyOrder(
+            "delete",
+            "deleteFrom",
+            "eraseKept",
+            "eraseTopics",
+            "deleteCopy", // an unfinished copy
+            "replaceByCopy", // a completed move to another directory
+            "keep"); // a log that never had a record
+  }
+
+  @ArchTest
+  void onlyTheEraserRemovesTheDirectoryOfALog(JavaClasses classes) {
+    assertThat(
+            accesses(classes, LogStorage.class, List.of("delete"))
+                .filter(access -> access.getOriginOwner().getPackageName().endsWith(".log.directory"))
+                .filter(access -> !type(access).equals("LogEraser"))
+                .map(access -> type(access) + "." + access.getOrigin().getName())
+                .collect(Collectors.toSet()))
+        .containsExactlyInAnyOrder(
+            "DirectoryOpener.open", // an interrupted erasure or copy, or a log without records
+            "KeptLogs.moveBack", // the rest remove single files
+            "LogCatalog.completeCopy",
+            "LogCatalog.moveAway",
+            "LogCatalog.takeOutFrom",
+            "LogCatalog.unmark");
+  }
+
+  @ArchTest
+  void onlyTheGateErasesAllObjectsOfATopic(JavaClasses classes) {
+    assertThat(callers(classes, ObjectStore.class, List.of("delete")))
+        .containsExactlyInAnyOrder(
+            "ErasureGate",
+            "RemoteObjects", // what the committed manifest of a partition no longer lists
+            "SchemaBackup", // the rest remove backups that newer ones have replaced
+            "Sweep",
+            "TopicBackup");
+  }
+
+  private static Set<String> callers(
+      JavaClasses classes, Class<?> target, List<String> verbs) {
+    return accesses(classes, target, verbs).map(ErasureRulesTest::type).collect(Collectors.toSet());
+  }
+
+  /** The calls of methods whose names begin with one of the verbs, and references to them. */
+  private static Stream<JavaAccess<?>> accesses(
+      JavaClasses classes, Class<?> target, List<String> verbs) {
+    return classes.stream()
+        .flatMap(type -> type.getAccessesFromSelf().stream())
+        .filter(access -> verbs.stream().anyMatch(access.getName()::startsWith))
+        .filter(access -> access.getTargetOwner().isAssignableTo(target));
+  }
+
+  private static String type(JavaAccess<?> access) {
+    return access.getOriginOwner().getSimpleName();
+  }
+}
