@@ -58,11 +58,16 @@ public interface Admin extends AutoCloseable {
   Map<String, CompletableFuture<Void>> deleteTopics(Collection<String> topics);
 
   /**
-   * Lists the deleted topics that can still be undeleted, in the order of their deletion. Only
-   * Millrace keeps any.
+   * Lists the deleted topics that can still be undeleted, and the topics whose logs the brokers
+   * have set aside, in the order of their deletion. Only Millrace keeps any.
    */
   default CompletableFuture<List<DeletedTopic>> listDeletedTopics() {
     throw new UnsupportedOperationException("listDeletedTopics");
+  }
+
+  /** As {@link #listDeletedTopics}, and tells whether the list may be incomplete. */
+  default CompletableFuture<DeletedTopics> describeDeletedTopics() {
+    return listDeletedTopics().thenApply(topics -> new DeletedTopics(topics, List.of()));
   }
 
   /**
@@ -78,10 +83,19 @@ public interface Admin extends AutoCloseable {
   /**
    * As {@link #undeleteTopic(String)}, for one of {@link #listDeletedTopics}.
    *
-   * @param replace whether to delete a topic that has taken the name
+   * @param replace whether to delete a topic that has taken the name. That topic is kept until it
+   *     is purged, and its producers and consumers must be restarted
    */
   default CompletableFuture<List<Integer>> undeleteTopic(DeletedTopic topic, boolean replace) {
     throw new UnsupportedOperationException("undeleteTopic");
+  }
+
+  /**
+   * Brings back one of {@link #listDeletedTopics} under another name, without the offsets of its
+   * groups. All brokers must run.
+   */
+  default CompletableFuture<List<Integer>> undeleteTopicAs(DeletedTopic topic, String newName) {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException("undeleteTopicAs"));
   }
 
   /** Ends the grace period of a deleted topic, so that its records are erased. */

@@ -1,7 +1,6 @@
 package io.millrace.log;
 
 import io.millrace.api.Internal;
-import java.util.function.Predicate;
 import io.millrace.protocol.Uuid;
 import java.util.Collection;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +31,8 @@ public interface LogManager {
   /**
    * The log of a partition, created, if it is missing, in the online directory with the fewest
    * logs. A log that belongs to an earlier incarnation of the topic (another topic id) is set aside
-   * first, and a log of this topic id that was set aside is opened again. Touches the disk briefly; any thread.
+   * first, and a log of this topic id that was set aside is opened again. Touches the disk briefly;
+   * any thread.
    *
    * @param isNew whether the replica cannot have been here before. Otherwise no log is created
    *     while a directory is missing, because the records may be there
@@ -157,7 +158,8 @@ public interface LogManager {
 
   /**
    * Closes a log that is unused or kept since the start, and keeps it under a new topic id, so that
-   * its partition can go on without it. Does nothing if there is no such log. Blocks on the disk; any thread.
+   * its partition can go on without it. Does nothing if there is no such log. Blocks on the disk;
+   * any thread.
    *
    * @throws LogStorageException if the disk fails
    */

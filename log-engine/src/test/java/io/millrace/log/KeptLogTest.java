@@ -3,10 +3,10 @@ package io.millrace.log;
 import static io.millrace.log.LogFixture.ID;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import io.millrace.log.SetAsideLog.Reason;
 import static org.assertj.core.api.Assertions.entry;
 import static org.assertj.core.api.Assertions.tuple;
+
+import io.millrace.log.SetAsideLog.Reason;
 import io.millrace.protocol.Uuid;
 import io.millrace.testing.Seeds;
 import java.io.IOException;

@@ -1,16 +1,10 @@
 package io.millrace.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import io.millrace.log.SetAsideLog;
-import io.millrace.log.SetAsideLog.Reason;
-import io.millrace.metadata.image.Purge;
-import java.util.stream.Stream;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
-import static org.junit.jupiter.params.provider.Arguments.arguments;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
 import io.millrace.concurrent.EventLoop;
 import io.millrace.concurrent.ManualClock;
 import io.millrace.concurrent.ManualLoop;
@@ -20,6 +14,8 @@ import io.millrace.log.LogManager;
 import io.millrace.log.LogManagerConfig;
 import io.millrace.log.LogStorageException;
 import io.millrace.log.PartitionLog;
+import io.millrace.log.SetAsideLog;
+import io.millrace.log.SetAsideLog.Reason;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.directory.DirectoryLogManager;
 import io.millrace.log.simulated.Batches;
@@ -29,18 +25,17 @@ import io.millrace.metadata.image.BrokerStorage;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.ConfigsImage;
-import io.millrace.metadata.image.Feature;
 import io.millrace.metadata.image.MetadataDelta;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionChange;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.PersistentMap;
+import io.millrace.metadata.image.Purge;
 import io.millrace.metadata.image.Reassignment;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
 import io.millrace.protocol.Uuid;
 import io.millrace.replication.follower.LeaderEndpoint;
-import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
@@ -48,9 +43,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PartitionRegistryTest {
@@ -73,7 +71,7 @@ class PartitionRegistryTest {
             (proxy, method, arguments) ->
                 switch (method.getName()) {
                   case "logs", "setAsideLogs" -> List.of();
- case "unopenedLogs" -> Set.of(ID);
+                  case "unopenedLogs" -> Set.of(ID);
                   case "damagedLogs" -> Map.of(ID, "its end is missing");
                   case "resume" -> {
                     resumed++;

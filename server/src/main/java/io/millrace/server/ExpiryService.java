@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.server.handler.topic.DeletedTopicHandlers;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.config.DynamicBrokerConfigs;
 import io.millrace.metadata.publish.MetadataClient;
@@ -8,6 +7,7 @@ import io.millrace.replication.BrokerSettings;
 import io.millrace.server.clock.CheckedClock;
 import io.millrace.server.clock.ClockRoutes;
 import io.millrace.server.clock.ClockWatch;
+import io.millrace.server.handler.topic.DeletedTopicHandlers;
 import io.millrace.server.metrics.Metric;
 
 /**
@@ -47,7 +47,14 @@ final class ExpiryService implements NodeService {
     broker.dispatcher().add(ClockRoutes.of(clock));
     broker
         .dispatcher()
-        .add(new DeletedTopicHandlers(context.config(), metadata, broker.registry(), broker.brokers(), context.clock()).routes());
+        .add(
+            new DeletedTopicHandlers(
+                    context.config(),
+                    metadata,
+                    broker.registry(),
+                    broker.brokers(),
+                    context.clock())
+                .routes());
     context
         .metrics()
         .add(Metric.CLOCK_EXPIRY_HELD, "clock-expiry-held", () -> clock.doubt() == null ? 0 : 1);

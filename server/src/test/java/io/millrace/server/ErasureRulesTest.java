@@ -12,8 +12,6 @@ import io.millrace.log.storage.LogStorage;
 import io.millrace.store.ObjectStore;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -56,7 +54,8 @@ class ErasureRulesTest {
   void onlyTheEraserRemovesTheDirectoryOfALog(JavaClasses classes) {
     assertThat(
             accesses(classes, LogStorage.class, List.of("delete"))
-                .filter(access -> access.getOriginOwner().getPackageName().endsWith(".log.directory"))
+                .filter(
+                    access -> access.getOriginOwner().getPackageName().endsWith(".log.directory"))
                 .filter(access -> !type(access).equals("LogEraser"))
                 .map(access -> type(access) + "." + access.getOrigin().getName())
                 .collect(Collectors.toSet()))
@@ -80,8 +79,7 @@ class ErasureRulesTest {
             "TopicBackup");
   }
 
-  private static Set<String> callers(
-      JavaClasses classes, Class<?> target, List<String> verbs) {
+  private static Set<String> callers(JavaClasses classes, Class<?> target, List<String> verbs) {
     return accesses(classes, target, verbs).map(ErasureRulesTest::type).collect(Collectors.toSet());
   }
 

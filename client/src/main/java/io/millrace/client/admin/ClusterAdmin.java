@@ -11,6 +11,7 @@ import io.millrace.client.ConfigResource;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.CreatedTopic;
 import io.millrace.client.DeletedTopic;
+import io.millrace.client.DeletedTopics;
 import io.millrace.client.GroupDescription;
 import io.millrace.client.GroupListings;
 import io.millrace.client.GroupState;
@@ -61,6 +62,7 @@ import io.millrace.concurrent.Timeouts;
 import io.millrace.health.HealthMessages;
 import io.millrace.health.HealthReport;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.TopicNames;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.acl.Acl;
 import io.millrace.protocol.acl.AclFilter;
@@ -175,7 +177,21 @@ public final class ClusterAdmin implements Admin {
 
   @Override
   public CompletableFuture<List<Integer>> undeleteTopic(DeletedTopic topic, boolean replace) {
-    return counted(deletedTopics.undelete(topic, replace));
+    return counted(deletedTopics.undelete(topic, replace, ""));
+  }
+
+  @Override
+  public CompletableFuture<List<Integer>> undeleteTopicAs(DeletedTopic topic, String newName) {
+    String problem = TopicNames.problem(newName);
+    return problem == null
+        ? counted(deletedTopics.undelete(topic, false, newName))
+        : CompletableFuture.failedFuture(
+            new MillraceException(ErrorCode.INVALID_TOPIC_EXCEPTION, problem));
+  }
+
+  @Override
+  public CompletableFuture<DeletedTopics> describeDeletedTopics() {
+    return counted(deletedTopics.describe());
   }
 
   @Override

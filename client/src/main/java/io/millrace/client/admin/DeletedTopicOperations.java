@@ -1,6 +1,7 @@
 package io.millrace.client.admin;
 
 import io.millrace.client.DeletedTopic;
+import io.millrace.client.DeletedTopics;
 import io.millrace.client.MillraceException;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.message.ListDeletedTopicsRequest;
@@ -16,9 +17,17 @@ import java.util.concurrent.CompletableFuture;
 /** Lists, undeletes and purges deleted topics. Any thread; continues on the loop. */
 record DeletedTopicOperations(PrivateCalls calls) {
   CompletableFuture<List<DeletedTopic>> list() {
+    return describe().thenApply(DeletedTopics::topics);
+  }
+
+  CompletableFuture<DeletedTopics> describe() {
     return calls
         .askAny(ListDeletedTopicsRequest.builder().build(), ListDeletedTopicsResponse.class)
-        .thenApply(answer -> answer.topics().stream().map(DeletedTopicOperations::read).toList());
+        .thenApply(
+            answer ->
+                new DeletedTopics(
+                    answer.topics().stream().map(DeletedTopicOperations::read).toList(),
+                    answer.silentBrokers()));
   }
 
   private static DeletedTopic read(ListDeletedTopicsResponse.KeptTopic topic) {
@@ -27,19 +36,30 @@ record DeletedTopicOperations(PrivateCalls calls) {
         topic.topicId(),
         topic.partitions(),
         Instant.ofEpochMilli(topic.deletedMs()),
-        Instant.ofEpochMilli(topic.purgeMs()));
+        Instant.ofEpochMilli(topic.purgeMs()),
+        reasonOf(topic),
+        topic.bytes(),
+        topic.records());
+  }
+
+  private static DeletedTopic.Reason reasonOf(ListDeletedTopicsResponse.KeptTopic topic) {
+    if (topic.superseded()) {
+      return DeletedTopic.Reason.SUPERSEDED;
+    }
+    return topic.setAside() ? DeletedTopic.Reason.UNKNOWN : DeletedTopic.Reason.DELETED;
   }
 
   CompletableFuture<List<Integer>> undelete(String name) {
-    return list().thenCompose(all -> undelete(only(name, all), false));
+    return list().thenCompose(all -> undelete(only(name, all), false, ""));
   }
 
-  CompletableFuture<List<Integer>> undelete(DeletedTopic topic, boolean replace) {
+  CompletableFuture<List<Integer>> undelete(DeletedTopic topic, boolean replace, String newName) {
     var request =
         UndeleteTopicRequest.builder()
             .topic(topic.name())
             .topicId(topic.topicId())
             .replace(replace)
+            .newName(newName)
             .timeoutMs(timeoutMs())
             .build();
     return calls
@@ -48,7 +68,11 @@ record DeletedTopicOperations(PrivateCalls calls) {
   }
 
   private static DeletedTopic only(String name, List<DeletedTopic> all) {
-    List<DeletedTopic> named = all.stream().filter(topic -> topic.name().equals(name)).toList();
+    List<DeletedTopic> named =
+        all.stream()
+            .filter(topic -> topic.name().equals(name))
+            .filter(topic -> topic.reason() != DeletedTopic.Reason.SUPERSEDED)
+            .toList();
     if (named.isEmpty()) {
       throw new MillraceException(
           ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,

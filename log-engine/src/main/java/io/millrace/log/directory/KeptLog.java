@@ -98,7 +98,8 @@ record KeptLog(String directory, SetAsideNote note) {
     // The id in the name may be that of a log which needed the place, so it must not be used.
     long sinceMs = storage.modifiedMs(directory + "/" + storage.list(directory).get(0));
     Uuid listedAs = derivedId(directory + " " + sinceMs);
-    var known = OffsetsCheckpoint.Entry.unknown(unnamed(listedAs, Integer.parseInt(stray.group(2))));
+    var known =
+        OffsetsCheckpoint.Entry.unknown(unnamed(listedAs, Integer.parseInt(stray.group(2))));
     return new KeptLog(directory, new SetAsideNote(listedAs, known, 0, sinceMs));
   }
 

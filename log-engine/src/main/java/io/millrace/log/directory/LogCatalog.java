@@ -7,8 +7,6 @@ import io.millrace.log.EpochEnd;
 import io.millrace.log.LogConfig;
 import io.millrace.log.LogStorageException;
 import io.millrace.log.SetAsideLog.Reason;
-import io.millrace.protocol.Uuid;
-import java.util.function.Predicate;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.partition.LogDamage;
 import io.millrace.log.partition.LogHost;
@@ -28,12 +26,14 @@ import io.millrace.log.storage.LogStorage;
 import io.millrace.log.storage.TooManyOpenFilesException;
 import io.millrace.log.tail.LogTail;
 import io.millrace.log.tail.TailCache;
+import io.millrace.protocol.Uuid;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -143,8 +143,8 @@ final class LogCatalog {
   }
 
   /**
-   * Creates an empty log, and sets aside what is left of a log with that name. Its directory and files
-   * become durable with its first records.
+   * Creates an empty log, and sets aside what is left of a log with that name. Its directory and
+   * files become durable with its first records.
    *
    * @throws LogStorageException when the disk fails, or the name is taken: by files that are not a
    *     log, which are kept, or by this log, which could not be read at start

@@ -151,7 +151,7 @@ public record TopicsImage(
         replicas.replace(
             topic.id(), old == null ? List.of() : old.partitions(), topic.partitions()),
         isUnsettled(topic) ? unsettled.with(topic.id(), topic) : unsettled.without(topic.id()),
- purged);
+        purged);
   }
 
   public TopicsImage without(Uuid id) {
@@ -166,7 +166,8 @@ public record TopicsImage(
         ownsName ? idsByName.without(topic.name()) : idsByName,
         deleted,
         replicas.replace(id, topic.partitions(), List.of()),
-        unsettled.without(id), purged);
+        unsettled.without(id),
+        purged);
   }
 
   public TopicsImage withDeleted(DeletedTopicImage topic) {

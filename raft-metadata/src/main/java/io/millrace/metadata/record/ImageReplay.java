@@ -1,6 +1,5 @@
 package io.millrace.metadata.record;
 
-import io.millrace.metadata.image.Purge;
 import io.millrace.metadata.image.AclsImage;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.BrokerStorage;
@@ -16,6 +15,7 @@ import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.Mirror;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.PersistentMap;
+import io.millrace.metadata.image.Purge;
 import io.millrace.metadata.image.SlowMark;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
@@ -133,7 +133,9 @@ public final class ImageReplay {
     } else if (record instanceof MetadataRecord.DeletedTopicRecord topic) {
       topics = topics.withDeleted(topic.deleted());
     } else if (record instanceof MetadataRecord.PurgeRecord purge) {
-      topics = topics.withPurged(topics.purged().with(purge.topicId(), new Purge(revision, purge.brokers())));
+      topics =
+          topics.withPurged(
+              topics.purged().with(purge.topicId(), new Purge(revision, purge.brokers())));
     } else if (record instanceof MetadataRecord.CredentialRecord credential) {
       credentials = credential.addTo(credentials);
     } else if (record instanceof MetadataRecord.AclRecord rule) {

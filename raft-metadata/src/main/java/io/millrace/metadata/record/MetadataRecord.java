@@ -1,8 +1,7 @@
 package io.millrace.metadata.record;
 
-import io.millrace.api.Internal;
-import io.millrace.metadata.record.proto.PurgeValue;
 import com.google.protobuf.ByteString;
+import io.millrace.api.Internal;
 import io.millrace.metadata.image.BrokerStorage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.CredentialsImage;
@@ -14,6 +13,7 @@ import io.millrace.metadata.image.Membership;
 import io.millrace.metadata.image.Mirror;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.SlowMark;
+import io.millrace.metadata.record.proto.PurgeValue;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.acl.Acl;
 import io.millrace.protocol.sasl.ScramCredential;

@@ -1,6 +1,5 @@
 package io.millrace.metadata.record;
 
-import io.millrace.metadata.record.proto.PurgeValue;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.millrace.metadata.image.BrokerStorage;
@@ -32,6 +31,7 @@ import io.millrace.metadata.record.proto.EndpointValue;
 import io.millrace.metadata.record.proto.OfflineReplicasValue;
 import io.millrace.metadata.record.proto.PartitionValue;
 import io.millrace.metadata.record.proto.ProducerIdsValue;
+import io.millrace.metadata.record.proto.PurgeValue;
 import io.millrace.metadata.record.proto.RemoteLogValue;
 import io.millrace.metadata.record.proto.TopicValue;
 import io.millrace.metadata.record.proto.UuidValue;
@@ -78,7 +78,8 @@ public final class RecordValues {
       return new MetadataRecord.DeletedTopicRecord(DeletedTopicValues.decode(topic.id(), value));
     }
     if (key instanceof RecordKey.PurgedTopic topic) {
-      return new MetadataRecord.PurgeRecord(topic.id(), PurgeValue.parseFrom(value).getBrokersList());
+      return new MetadataRecord.PurgeRecord(
+          topic.id(), PurgeValue.parseFrom(value).getBrokersList());
     }
     if (key instanceof RecordKey.LinkKey link) {
       return new MetadataRecord.LinkRecord(LinkValues.link(link.name(), value));

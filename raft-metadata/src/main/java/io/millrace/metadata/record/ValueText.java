@@ -1,6 +1,5 @@
 package io.millrace.metadata.record;
 
-import io.millrace.metadata.record.proto.PurgeValue;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -16,6 +15,7 @@ import io.millrace.metadata.record.proto.LinkValue;
 import io.millrace.metadata.record.proto.MirrorValue;
 import io.millrace.metadata.record.proto.PartitionValue;
 import io.millrace.metadata.record.proto.ProducerIdsValue;
+import io.millrace.metadata.record.proto.PurgeValue;
 import io.millrace.metadata.record.proto.TopicValue;
 import io.millrace.metadata.record.proto.UuidValue;
 import java.util.List;

@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +30,11 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public record AdoptTopic(
-    Uuid id, String name, Map<Integer, Map<Integer, LogEnd>> logs, boolean hasNewId, @Nullable GracePeriod replace)
+    Uuid id,
+    String name,
+    Map<Integer, Map<Integer, LogEnd>> logs,
+    boolean hasNewId,
+    @Nullable GracePeriod replace)
     implements ControllerRequest<UndeleteTopic.Response> {
   private static final Map<String, String> NO_RETENTION =
       Map.of("retention.ms", "-1", "retention.bytes", "-1");

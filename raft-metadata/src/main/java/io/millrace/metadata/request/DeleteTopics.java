@@ -6,7 +6,6 @@ import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.RecordKey;
-import io.millrace.metadata.record.RecoveryNotes;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
@@ -79,8 +78,8 @@ public record DeleteTopics(List<TopicRef> topics, @Nullable GracePeriod grace)
       answers.add(new DeletedTopic(topic.id(), topic.name(), Result.OK));
     }
     if (purges) {
- changes.addAll(0, Purges.trim(image));
- }
+      changes.addAll(0, Purges.trim(image));
+    }
     return new ControlDecision<>(changes, new Response(answers));
   }
 

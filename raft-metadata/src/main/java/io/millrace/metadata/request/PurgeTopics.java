@@ -4,7 +4,6 @@ import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.record.MetadataChange;
 import io.millrace.metadata.record.RecordKey;
-import io.millrace.metadata.record.RecoveryNotes;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.List;

@@ -119,10 +119,7 @@ public record ReportLogs(
                 }
               });
         });
-    List<Uuid> purged =
-        logs.keySet().stream()
-            .filter(image.topics()::isPurged)
-            .toList();
+    List<Uuid> purged = logs.keySet().stream().filter(image.topics()::isPurged).toList();
     return new ControlDecision<>(late.changes(), new Response(true, setAside, purged));
   }
 

@@ -80,7 +80,8 @@ public record UndeleteTopic(Uuid id, @Nullable GracePeriod replace)
       IntPredicate active = Partitions.serving(image, deleted.topic(), state);
       PartitionImage next = resume(state, intact, active);
       if (state.lost()
-          || Stream.concat(state.isr().stream(), state.eligible().stream()).noneMatch(intact::test)) {
+          || Stream.concat(state.isr().stream(), state.eligible().stream())
+              .noneMatch(intact::test)) {
         incomplete.add(state.partition());
         next = allowsUncleanElection(deleted, image) ? next : next.asLost(next.isr());
       }

@@ -141,7 +141,12 @@ class OperationsTest {
             new UndeleteTopic.Response(ERROR, List.of(3))),
         new Example<>(new PurgeTopics(Map.of(ID, 1L)), ERROR),
         new Example<>(
-            new AdoptTopic(ID, "t", Map.of(0, Map.of(1, new LogEnd(-1, 2))), true, new GracePeriod(1, 2, true)),
+            new AdoptTopic(
+                ID,
+                "t",
+                Map.of(0, Map.of(1, new LogEnd(-1, 2))),
+                true,
+                new GracePeriod(1, 2, true)),
             new UndeleteTopic.Response(ERROR, List.of(3))),
         new Example<>(new PurgeUnknownTopics(List.of(ID)), ERROR),
         new Example<>(

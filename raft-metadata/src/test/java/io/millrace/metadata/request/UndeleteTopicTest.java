@@ -2,12 +2,12 @@ package io.millrace.metadata.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.metadata.record.LogEnd;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.Feature;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
+import io.millrace.metadata.record.LogEnd;
 import io.millrace.protocol.Uuid;
 import java.util.List;
 import java.util.Map;
@@ -152,7 +152,8 @@ class UndeleteTopicTest {
         };
 
     manyPurges.run();
-    assertThat(image.topics().purged().size()).isLessThanOrEqualTo(Purges.ALWAYS_KEPT + Purges.BATCH);
+    assertThat(image.topics().purged().size())
+        .isLessThanOrEqualTo(Purges.ALWAYS_KEPT + Purges.BATCH);
     assertThat(image.topics().isPurged(missed)).isTrue();
 
     replaceDisk(3);

@@ -1,6 +1,5 @@
 package io.millrace.server.handler;
 
-import io.millrace.metadata.request.AdoptTopic;
 import io.millrace.concurrent.BudgetUser;
 import io.millrace.metadata.image.BrokerImage;
 import io.millrace.metadata.image.ConfigResource;
@@ -9,6 +8,7 @@ import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.TopicImage;
+import io.millrace.metadata.request.AdoptTopic;
 import io.millrace.metadata.request.AlterConfigs;
 import io.millrace.metadata.request.AlterUsers;
 import io.millrace.metadata.request.ControllerRequest;

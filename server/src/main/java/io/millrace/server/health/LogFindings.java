@@ -1,11 +1,5 @@
 package io.millrace.server.health;
 
-import io.millrace.log.SetAsideLog;
-import io.millrace.metadata.image.TopicsImage;
-import java.util.Map;
-import java.util.List;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import io.millrace.health.Check;
 import io.millrace.health.DiskRules;
 import io.millrace.health.Finding;
@@ -13,12 +7,18 @@ import io.millrace.health.Phrases;
 import io.millrace.health.Subject;
 import io.millrace.log.DirectoryStatus;
 import io.millrace.log.LogManager;
+import io.millrace.log.SetAsideLog;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.metadata.image.MetadataImage;
+import io.millrace.metadata.image.TopicsImage;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Looks at the disks and logs of a broker. */
 public record LogFindings(int nodeId, LogManager logs, Supplier<MetadataImage> image) {
@@ -57,7 +57,8 @@ public record LogFindings(int nodeId, LogManager logs, Supplier<MetadataImage> i
     TopicsImage topics = image.get().topics();
     Map<String, List<SetAsideLog>> setAside =
         logs.setAsideLogs(id -> !topics.isKept(id) && !topics.isPurged(id)).stream()
-            .collect(Collectors.groupingBy(log -> log.id().topic(), TreeMap::new, Collectors.toList()));
+            .collect(
+                Collectors.groupingBy(log -> log.id().topic(), TreeMap::new, Collectors.toList()));
     setAside.forEach((topic, ofTopic) -> out.accept(setAside(topic, ofTopic)));
   }
 
@@ -71,7 +72,9 @@ public record LogFindings(int nodeId, LogManager logs, Supplier<MetadataImage> i
                 nodeId,
                 Phrases.count(ofTopic.size(), "log"),
                 topic,
-                ofTopic.stream().anyMatch(log -> log.bytes() < 0) ? "an unknown size" : Phrases.bytes(bytes)));
+                ofTopic.stream().anyMatch(log -> log.bytes() < 0)
+                    ? "an unknown size"
+                    : Phrases.bytes(bytes)));
   }
 
   private boolean isStray(TopicPartitionId id) {

@@ -1,13 +1,12 @@
 package io.millrace.server.storage;
 
-import java.util.Set;
-import io.millrace.metadata.image.TopicsImage;
-import io.millrace.metadata.request.Result;
-import io.millrace.metadata.request.PurgeUnknownTopics;
-import io.millrace.metadata.request.ClaimStorage;
 import io.millrace.concurrent.Clock;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.StorageHold;
+import io.millrace.metadata.image.TopicsImage;
+import io.millrace.metadata.request.ClaimStorage;
+import io.millrace.metadata.request.PurgeUnknownTopics;
+import io.millrace.metadata.request.Result;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ReleaseStorageRequest;
 import io.millrace.protocol.message.ReleaseStorageResponse;
@@ -17,6 +16,7 @@ import io.millrace.store.StoreException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 

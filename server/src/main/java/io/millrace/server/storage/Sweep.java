@@ -1,13 +1,12 @@
 package io.millrace.server.storage;
 
-import io.millrace.metadata.image.MetadataImage;
-import io.millrace.replication.ErasureGate;
 import io.millrace.concurrent.Clock;
+import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.request.ClaimStorage;
 import io.millrace.protocol.Uuid;
+import io.millrace.replication.ErasureGate;
 import io.millrace.server.coordinator.group.GroupCoordinator;
-import io.millrace.store.ListedObject;
 import io.millrace.store.ObjectStore;
 import java.io.IOException;
 import java.util.HashSet;

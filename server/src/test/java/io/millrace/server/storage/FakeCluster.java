@@ -3,12 +3,12 @@ package io.millrace.server.storage;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.millrace.metadata.image.Purge;
 import io.millrace.concurrent.Clock;
 import io.millrace.metadata.image.DeletedTopicImage;
 import io.millrace.metadata.image.MetadataImage;
 import io.millrace.metadata.image.PartitionImage;
 import io.millrace.metadata.image.PersistentMap;
+import io.millrace.metadata.image.Purge;
 import io.millrace.metadata.image.TopicImage;
 import io.millrace.metadata.image.TopicsImage;
 import io.millrace.metadata.kv.QuorumStatus;

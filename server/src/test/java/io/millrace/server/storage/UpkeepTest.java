@@ -65,7 +65,8 @@ class UpkeepTest {
 
     assertThat(new Sweep(store, clock).run()).containsExactly(unknown);
 
-    assertThat(keys("topics/")).containsExactly(SEGMENT, "topics/" + unknown + "/0/a.log", "topics/notes/a");
+    assertThat(keys("topics/"))
+        .containsExactly(SEGMENT, "topics/" + unknown + "/0/a.log", "topics/notes/a");
   }
 
   @Test

@@ -73,7 +73,9 @@ class UndeleteIT {
       cluster.start(1, 2, 3);
 
       assertThat(cluster.run("topics undelete orders jobs").err()).contains("add --replace");
-      cluster.ok("topics undelete orders --replace");
+      assertThat(cluster.ok("topics undelete orders --replace"))
+          .contains("Restart the producers", "has 1 record,", "--as orders-replaced");
+      assertThat(cluster.ok("topics list --deleted")).contains("purged by hand");
       cluster.produce("orders", "e");
       assertThat(cluster.consume("orders")).containsExactly("b", "c", "d", "e");
       assertThat(cluster.ok("topics describe orders"))
@@ -86,6 +88,12 @@ class UndeleteIT {
       cluster.ok("topics undelete orders --replace");
       assertThat(cluster.consume("orders")).containsExactly("new");
       assertThat(offsets(cluster)).isEqualTo("orders,0,1");
+      cluster.ok("topics undelete orders --as former");
+      assertThat(cluster.consume("former")).containsExactly("b", "c", "d", "e");
+      assertThat(cluster.ok("topics describe former")).contains("777777777");
+      cluster.ok("topics delete former");
+      cluster.ok("topics delete orders");
+      cluster.ok("topics undelete former --as orders");
       cluster.ok("topics delete orders");
       assertThat(cluster.run("topics undelete orders").err()).contains("2 deleted topics", "--id");
       cluster.ok("topics purge orders");
@@ -240,10 +248,49 @@ class UndeleteIT {
       cluster.start(3);
 
       await("both are erased", () -> !hasFile(third, "late-0") && !hasFile(third, "-delete"));
-      assertThat(hasFile(third, "unknown-0")).isTrue();
+      assertThat(cluster.ok("topics list --deleted")).containsPattern("unknown .* unknown +\\d");
       assertThat(cluster.run("storage release").toString())
           .contains("--discard")
           .doesNotContain("add --yes");
+    }
+  }
+
+  @Test
+  void logsThatTheMetadataDoNotKnow_areReported_andStayUntilTheyAreUndeletedOrPurged()
+      throws IOException {
+    var settings = Map.of("log.segment.delete.delay.ms", "0");
+    try (var cluster = new CommandCluster(directory, 3, settings)) {
+      cluster.start(1, 2, 3);
+      Path backup = directory.resolve("backup");
+      cluster.ok("metadata backup " + backup);
+      for (String topic : List.of("orders", "scratch")) {
+        cluster.ok("topics create " + topic + " --replica-assignment 2:3");
+        cluster.produce(topic, "a", "b");
+      }
+      cluster.kill(1, 2, 3);
+      Path file = directory.resolve("node.properties");
+      cluster.writeConfig(1, file);
+      String recover = "quorum recover " + file + " --yes --wait-s 60 --from " + backup;
+      assertThat(CommandNode.execute(List.of(recover.split(" "))).code()).isZero();
+      cluster.start(1, 2, 3);
+      cluster.ok("topics create orders --replica-assignment 2:3");
+      cluster.produce("orders", "new");
+
+      assertThat(cluster.ok("topics list --deleted --json"))
+          .contains("\"topic\":\"orders\"", "\"reason\":\"unknown\"", "\"records\":2");
+      assertThat(cluster.run("cluster status").out())
+          .containsPattern("Broker 3 has set aside 1 log of scratch with \\d");
+
+      cluster.kill(3);
+      assertThat(cluster.run("topics undelete orders --replace").err()).contains("brokers [3]");
+      cluster.ok("topics purge scratch");
+      cluster.start(3);
+      cluster.ok("topics undelete orders --replace");
+      cluster.produce("orders", "c");
+
+      assertThat(cluster.consume("orders")).containsExactly("a", "b", "c");
+      await("no log is set aside", () -> !hasFile(directory.toFile(), "-stray"));
+      assertThat(cluster.ok("cluster status --wait-s 90")).doesNotContain("set aside");
     }
   }
 }

@@ -41,7 +41,7 @@ final class StorageReleaseCommand implements Callable<Integer> {
       names = "--discard",
       paramLabel = "TOPIC_ID",
       description =
-          "Delete the objects of this topic, which the recovered metadata do not know. Can be repeated.")
+          "Erase this topic, which the metadata do not know: its objects, and logs that brokers have set aside. Can be repeated.")
   private List<String> discard = new ArrayList<>();
 
   @Override
@@ -49,7 +49,7 @@ final class StorageReleaseCommand implements Callable<Integer> {
     try (Admin admin = cluster.admin()) {
       String hold = cluster.await(admin.describeStorage()).hold();
       StorageReport report =
-          hold == null
+          hold == null && discard.isEmpty()
               ? new StorageReport(List.of(), List.of())
               : cluster.await(admin.releaseStorage(!yes, discard));
       boolean released = hold != null && yes && report.problems().isEmpty();
@@ -60,6 +60,9 @@ final class StorageReleaseCommand implements Callable<Integer> {
         json.put("notes", report.notes());
         json.put("problems", report.problems());
         console.printJson(json);
+      } else if (hold == null && !report.notes().isEmpty()) {
+        report.notes().forEach(console::say);
+        console.say(yes ? "Done." : "Nothing has changed. To go ahead, add --yes.");
       } else if (hold == null) {
         console.say("The store is not held, so there is nothing to release.");
       } else {

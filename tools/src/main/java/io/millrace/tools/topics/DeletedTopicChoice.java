@@ -4,6 +4,7 @@ import io.millrace.client.DeletedTopic;
 import io.millrace.client.MillraceException;
 import io.millrace.protocol.ErrorCode;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -15,10 +16,57 @@ final class DeletedTopicChoice {
       description = "Choose among deleted topics with the same name.")
   private @Nullable String id;
 
+  /** The topic to undelete. Superseded logs count only if nothing else has the name. */
+  DeletedTopic one(List<DeletedTopic> all, String name) {
+    List<DeletedTopic> named = among(all, name);
+    List<DeletedTopic> whole =
+        named.stream().filter(topic -> topic.reason() != DeletedTopic.Reason.SUPERSEDED).toList();
+    return only(whole.isEmpty() ? named : whole);
+  }
+
+  /**
+   * The topics to purge. Logs that were set aside must be the only choice, so that a script which
+   * deletes and purges a topic does not erase them too.
+   */
+  List<DeletedTopic> toPurge(List<DeletedTopic> all, String name) {
+    List<DeletedTopic> named = among(all, name);
+    List<DeletedTopic> deleted =
+        named.stream().filter(topic -> topic.reason() == DeletedTopic.Reason.DELETED).toList();
+    return deleted.isEmpty() ? List.of(only(named)) : deleted;
+  }
+
+  private static DeletedTopic only(List<DeletedTopic> named) {
+    if (named.size() > 1) {
+      throw new MillraceException(
+          ErrorCode.INVALID_REQUEST,
+          named.size()
+              + " deleted topics are named '"
+              + named.get(0).name()
+              + "'. "
+              + named.stream()
+                  .map(
+                      topic ->
+                          "--id %s (%s at %s)"
+                              .formatted(
+                                  topic.topicId(),
+                                  topic.reason() == DeletedTopic.Reason.DELETED
+                                      ? "deleted"
+                                      : "set aside",
+                                  topic.deletedAt()))
+                  .collect(Collectors.joining(" or ", "Add ", ".")));
+    }
+    return named.get(0);
+  }
+
+  /** Whether the command line has chosen by id. */
+  boolean hasId() {
+    return id != null;
+  }
+
   /**
    * @throws MillraceException if there is none
    */
-  List<DeletedTopic> among(List<DeletedTopic> all, String name) {
+  private List<DeletedTopic> among(List<DeletedTopic> all, String name) {
     List<DeletedTopic> chosen =
         all.stream()
             .filter(topic -> topic.name().equals(name))

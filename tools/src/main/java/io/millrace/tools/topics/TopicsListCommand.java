@@ -1,7 +1,6 @@
 package io.millrace.tools.topics;
 
 import io.millrace.client.Admin;
-import io.millrace.client.DeletedTopic;
 import io.millrace.client.TopicDescription;
 import io.millrace.client.TopicListing;
 import io.millrace.client.report.Moves;
@@ -11,7 +10,6 @@ import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.ListedTopics;
 import io.millrace.tools.doctor.HealthLookup;
 import io.millrace.tools.output.Table;
-import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,14 +42,17 @@ final class TopicsListCommand implements Callable<Integer> {
   @Option(names = "--names", description = "Print only the names, one per line.")
   private boolean namesOnly;
 
-  @Option(names = "--deleted", description = "List the deleted topics that can still be undeleted.")
+  @Option(
+      names = "--deleted",
+      description =
+          "List the topics that can be undeleted: deleted ones, and logs that brokers have set aside.")
   private boolean deleted;
 
   @Override
   public Integer call() {
     try (Admin admin = cluster.admin()) {
       if (deleted) {
-        printDeleted(cluster.await(admin.listDeletedTopics()));
+        DeletedTopicTable.print(cluster.await(admin.describeDeletedTopics()), console, namesOnly);
         return ExitCode.OK;
       }
       List<String> names =
@@ -100,36 +101,5 @@ final class TopicsListCommand implements Callable<Integer> {
     } else {
       console.print(table);
     }
-  }
-
-  private void printDeleted(List<DeletedTopic> topics) {
-    if (console.json()) {
-      topics.forEach(topic -> console.printJson(json(topic)));
-    } else if (namesOnly) {
-      topics.forEach(topic -> console.say(topic.name()));
-    } else if (topics.isEmpty()) {
-      console.say("No deleted topic is in its grace period.");
-    } else {
-      Table table = new Table("TOPIC", "ID", ">PARTITIONS", "DELETED", "KEPT UNTIL");
-      for (DeletedTopic topic : topics) {
-        table.row(
-            topic.name(),
-            topic.topicId(),
-            topic.partitions(),
-            topic.deletedAt().truncatedTo(ChronoUnit.SECONDS),
-            topic.purgeAt().truncatedTo(ChronoUnit.SECONDS));
-      }
-      console.print(table);
-    }
-  }
-
-  private static Map<String, Object> json(DeletedTopic topic) {
-    Map<String, Object> entry = new LinkedHashMap<>();
-    entry.put("topic", topic.name());
-    entry.put("topicId", topic.topicId());
-    entry.put("partitions", topic.partitions());
-    entry.put("deletedAt", topic.deletedAt().toString());
-    entry.put("purgeAt", topic.purgeAt().toString());
-    return entry;
   }
 }

@@ -17,7 +17,8 @@ import picocli.CommandLine.Mixin;
 /** {@code millrace topics purge}. */
 @Command(
     name = "purge",
-    description = "Erases deleted topics before their grace period ends. This cannot be undone.",
+    description =
+        "Erases deleted topics now, or logs that brokers have set aside. This cannot be undone.",
     mixinStandardHelpOptions = true,
     footerHeading = "%nExamples:%n",
     footer = {
@@ -36,9 +37,21 @@ final class TopicsPurgeCommand implements Callable<Integer> {
     List<String> names = topicArguments.required();
     try (Admin admin = cluster.admin()) {
       List<DeletedTopic> all = cluster.await(admin.listDeletedTopics());
-      EachResult.report(
-          console, names, name -> choice.among(all, name).forEach(topic -> purge(admin, topic)));
+      EachResult.report(console, names, name -> purge(admin, all, name));
       return ExitCode.OK;
+    }
+  }
+
+  private void purge(Admin admin, List<DeletedTopic> all, String name) {
+    List<DeletedTopic> chosen = choice.toPurge(all, name);
+    chosen.forEach(topic -> purge(admin, topic));
+    for (DeletedTopic other : all) {
+      if (other.name().equals(name) && !chosen.contains(other) && !choice.hasId()) {
+        console.hint(
+            "Another topic with this name is still kept. To erase it too, add --id "
+                + other.topicId()
+                + ".");
+      }
     }
   }
 

@@ -3,20 +3,27 @@ package io.millrace.tools.topics;
 import io.millrace.client.Admin;
 import io.millrace.client.DeletedTopic;
 import io.millrace.client.MillraceException;
+import io.millrace.health.Phrases;
 import io.millrace.protocol.ErrorCode;
+import io.millrace.protocol.Uuid;
 import io.millrace.tools.cli.ClusterOptions;
 import io.millrace.tools.cli.Console;
 import io.millrace.tools.cli.EachResult;
 import io.millrace.tools.cli.ExitCode;
 import io.millrace.tools.cli.TopicArguments;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /** {@code millrace topics undelete}. */
 @Command(
@@ -28,10 +35,16 @@ import picocli.CommandLine.Option;
       "  millrace topics list --deleted",
       "  millrace topics undelete orders",
       "  millrace topics undelete orders --replace    if a client has created it again",
+      "  millrace topics undelete orders --as orders-old",
       "",
-      "This works for a minute after the deletion, or for the brokers' delete.topic.grace.ms."
+      "This works for a minute after the deletion, or for the brokers' delete.topic.grace.ms.",
+      "Logs that brokers have set aside stay until they are purged."
     })
 final class TopicsUndeleteCommand implements Callable<Integer> {
+  private static final int COUNT_ATTEMPTS = 25;
+  private static final Duration COUNT_PAUSE = Duration.ofMillis(200);
+
+  @Spec private CommandSpec spec;
   @Mixin private ClusterOptions cluster;
   @Mixin private Console console;
   @Mixin private TopicArguments topicArguments;
@@ -39,71 +52,102 @@ final class TopicsUndeleteCommand implements Callable<Integer> {
 
   @Option(
       names = "--replace",
-      description = "Delete a new topic that has taken the name. It gets a grace period too.")
+      description = "Delete a new topic that has taken the name. It is kept until you purge it.")
   private boolean replace;
+
+  @Option(
+      names = "--as",
+      paramLabel = "NAME",
+      description = "Give the topic another name. Its groups then start without offsets.")
+  private @Nullable String newName;
 
   @Override
   public Integer call() {
     List<String> names = topicArguments.required();
+    if (newName != null && (replace || names.size() > 1)) {
+      throw new ParameterException(
+          spec.commandLine(), "--as takes one topic, and cannot be combined with --replace");
+    }
     try (Admin admin = cluster.admin()) {
       List<DeletedTopic> all = cluster.await(admin.listDeletedTopics());
       EachResult.report(
           console,
           names,
           name -> {
-            DeletedTopic topic = only(all, name);
-            report(topic, undelete(admin, topic));
+            DeletedTopic topic = choice.one(all, name);
+            List<Integer> incomplete = undelete(admin, topic);
+            report(topic, incomplete, replace ? replaced(admin, name, all) : null);
           });
       return ExitCode.OK;
     }
   }
 
-  private DeletedTopic only(List<DeletedTopic> all, String name) {
-    List<DeletedTopic> named = choice.among(all, name);
-    if (named.size() > 1) {
+  private List<Integer> undelete(Admin admin, DeletedTopic topic) {
+    if (replace && topic.reason() == DeletedTopic.Reason.SUPERSEDED && !choice.hasId()) {
       throw new MillraceException(
           ErrorCode.INVALID_REQUEST,
-          named.size()
-              + " deleted topics are named '"
-              + name
-              + "'. "
-              + named.stream()
-                  .map(
-                      topic ->
-                          "--id " + topic.topicId() + " (deleted at " + topic.deletedAt() + ")")
-                  .collect(Collectors.joining(" or ", "Add ", ".")));
+          "these are only former logs of some partitions of '%s'. To read them, use --as. To let them replace the whole topic, add --id %s."
+              .formatted(topic.name(), topic.topicId()));
     }
-    return named.get(0);
-  }
-
-  private List<Integer> undelete(Admin admin, DeletedTopic topic) {
     try {
-      return cluster.await(admin.undeleteTopic(topic, replace));
+      return cluster.await(
+          newName == null
+              ? admin.undeleteTopic(topic, replace)
+              : admin.undeleteTopicAs(topic, newName));
     } catch (MillraceException e) {
       if (e.error() != ErrorCode.TOPIC_ALREADY_EXISTS) {
         throw e;
       }
       throw new MillraceException(
           ErrorCode.INVALID_REQUEST,
-          "a new topic has taken the name '"
-              + topic.name()
-              + "'. To delete the new topic and bring back the old one, add --replace.");
+          newName != null
+              ? "a topic named '" + newName + "' exists. Choose another name."
+              : "a new topic has taken the name '"
+                  + topic.name()
+                  + "'. To delete the new topic and bring back the old one, add --replace. To have both, add --as NAME.");
     }
   }
 
-  private void report(DeletedTopic topic, List<Integer> incomplete) {
+  /**
+   * The topic that has just lost its name, or null. The brokers count it once they have closed it.
+   */
+  private @Nullable DeletedTopic replaced(Admin admin, String name, List<DeletedTopic> before) {
+    List<Uuid> earlier = before.stream().map(DeletedTopic::topicId).toList();
+    for (int attempt = 1; ; attempt++) {
+      DeletedTopic found =
+          cluster.await(admin.listDeletedTopics()).stream()
+              .filter(topic -> topic.name().equals(name) && !earlier.contains(topic.topicId()))
+              .filter(topic -> topic.reason() == DeletedTopic.Reason.DELETED)
+              .findFirst()
+              .orElse(null);
+      if (found == null || found.records() >= 0 || attempt == COUNT_ATTEMPTS) {
+        return found;
+      }
+      LockSupport.parkNanos(COUNT_PAUSE.toNanos());
+    }
+  }
+
+  private void report(
+      DeletedTopic topic, List<Integer> incomplete, @Nullable DeletedTopic replaced) {
+    String name = newName == null ? topic.name() : newName;
     if (console.json()) {
       Map<String, Object> answer = new LinkedHashMap<>();
-      answer.put("topic", topic.name());
+      answer.put("topic", name);
       answer.put("topicId", topic.topicId());
       answer.put("incompletePartitions", incomplete);
+      if (replaced != null) {
+        answer.put("replacedTopicId", replaced.topicId());
+        answer.put("replacedRecords", replaced.records() < 0 ? null : replaced.records());
+      }
       console.printJson(answer);
       return;
     }
-    console.say("Undeleted topic " + topic.name() + ".");
-    if (replace) {
+    console.say("Undeleted topic " + topic.name() + (newName == null ? "." : " as " + name + "."));
+    if (topic.reason() != DeletedTopic.Reason.DELETED) {
       console.say(
-          "Restart the consumers that have read the replaced topic, and check their offsets.");
+          "Its configs were not known, so it keeps all records and is not compacted. Set them again with 'millrace configs alter --topic "
+              + name
+              + "'.");
     }
     if (!incomplete.isEmpty()) {
       console.say(
@@ -111,5 +155,27 @@ final class TopicsUndeleteCommand implements Callable<Integer> {
               + incomplete
               + " may lack records, because their in-sync replicas were lost in the meantime.");
     }
+    if (replaced != null) {
+      explain(replaced);
+    }
+  }
+
+  private void explain(DeletedTopic replaced) {
+    String name = replaced.name();
+    console.say(
+        "Restart the producers that have written to the replaced topic, because idempotent ones fail from now on."
+            + " Restart its consumers too, and check their offsets.");
+    console.say(
+        "The replaced topic has %s, which %s lacks. It is kept until %s:"
+            .formatted(
+                replaced.records() < 0
+                    ? "an unknown number of records"
+                    : Phrases.count(replaced.records(), "record"),
+                name,
+                replaced.expires() ? replaced.purgeAt() : "you bring it back or purge it"));
+    console.say(
+        "  millrace topics undelete %s --id %s --as %s-replaced"
+            .formatted(name, replaced.topicId(), name));
+    console.say("  millrace topics purge %s --id %s".formatted(name, replaced.topicId()));
   }
 }

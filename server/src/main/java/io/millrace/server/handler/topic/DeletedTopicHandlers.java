@@ -1,7 +1,5 @@
 package io.millrace.server.handler.topic;
 
-import io.millrace.protocol.acl.AclOperation;
-import io.millrace.protocol.acl.Resource;
 import io.millrace.api.Internal;
 import io.millrace.concurrent.Clock;
 import io.millrace.metadata.image.DeletedTopicImage;
@@ -17,6 +15,8 @@ import io.millrace.protocol.ApiKey;
 import io.millrace.protocol.ErrorCode;
 import io.millrace.protocol.TopicNames;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.acl.AclOperation;
+import io.millrace.protocol.acl.Resource;
 import io.millrace.protocol.message.DescribeKeptLogsRequest;
 import io.millrace.protocol.message.ListDeletedTopicsRequest;
 import io.millrace.protocol.message.ListDeletedTopicsResponse;
@@ -120,7 +120,10 @@ public final class DeletedTopicHandlers {
               Result problem = problem(survey, request, name);
               return problem != null
                   ? refused(problem)
-                  : send(context, new AdoptTopic(id, name, survey.ends(), survey.isSuperseded(), replace), request);
+                  : send(
+                      context,
+                      new AdoptTopic(id, name, survey.ends(), survey.isSuperseded(), replace),
+                      request);
             });
   }
 
@@ -150,7 +153,8 @@ public final class DeletedTopicHandlers {
   }
 
   /** A log that is left out could be the newest, and would then be erased as a moved one. */
-  private @Nullable Result problem(KeptLogSurvey survey, UndeleteTopicRequest request, String name) {
+  private @Nullable Result problem(
+      KeptLogSurvey survey, UndeleteTopicRequest request, String name) {
     if (!isListed(survey, request.topic(), request.topicId())) {
       return invalid(
           "no deleted topic "
