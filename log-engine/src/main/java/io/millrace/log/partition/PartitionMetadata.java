@@ -1,9 +1,6 @@
 package io.millrace.log.partition;
 
 import io.millrace.api.Internal;
-import java.util.HexFormat;
-import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogFile;
@@ -12,14 +9,17 @@ import io.millrace.protocol.Uuid;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The file {@code partition.metadata} of a partition's directory: which topic it belongs to, in
- * Kafka's form. A third line has a checksum, because a flipped bit would name another topic. Earlier
- * releases neither write nor read that line.
+ * Kafka's form. A third line has a checksum, because a flipped bit would name another topic.
+ * Earlier releases neither write nor read that line.
  */
 public final class PartitionMetadata {
 
@@ -104,8 +104,7 @@ public final class PartitionMetadata {
   /**
    * Reads which partition a directory belongs to.
    *
-   * @return null when the name is not a partition's, or the file is missing, incomplete or
-   *     damaged
+   * @return null when the name is not a partition's, or the file is missing, incomplete or damaged
    */
   public static @Nullable TopicPartitionId read(LogStorage storage, String directory)
       throws IOException {

@@ -97,7 +97,9 @@ final class RecoveredTopics {
     }
     found.forEach(
         (id, topic) -> {
-          if (!image.topics().isKept(id) && !topic.name().isEmpty() && !notes.wasPurged(id)) {
+          if (!image.topics().isKept(id)
+              && !topic.name().isEmpty()
+              && !image.topics().isPurged(id)) {
             byName
                 .computeIfAbsent(topic.name(), name -> new ArrayList<>())
                 .add(new Candidate(id, Known.NOT, topic.evidence(), topic.newestMs()));

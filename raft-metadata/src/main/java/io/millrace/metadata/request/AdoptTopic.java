@@ -73,7 +73,11 @@ public record AdoptTopic(
 
   private DeletedTopicImage asDeleted(int count, MetadataImage image) {
     Map<Integer, LogEnd> empty = new TreeMap<>();
-    new TreeMap<>(logs).lastEntry().getValue().keySet().forEach(broker -> empty.put(broker, LogEnd.EMPTY));
+    new TreeMap<>(logs)
+        .lastEntry()
+        .getValue()
+        .keySet()
+        .forEach(broker -> empty.put(broker, LogEnd.EMPTY));
     List<PartitionImage> partitions = new ArrayList<>();
     for (int index = 0; index < count; index++) {
       Map<Integer, LogEnd> ends = new TreeMap<>(logs.getOrDefault(index, empty));
