@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.EventLoop;
 import io.millrace.log.storage.LogStorage;
 import java.util.List;
@@ -43,6 +44,9 @@ public record LogDirectory(
 
   /** Exists from a clean stop until the logs are opened again. Its content is up to the node. */
   public static final String CLEAN_STOP_FILE = ".clean-shutdown";
+
+  /** A note that records were lost with the journal. It stays until the operator deletes it. */
+  @Internal public static final String JOURNAL_DAMAGE_FILE = "journal.damage";
 
   public LogDirectory {
     flushLoops = List.copyOf(flushLoops);

@@ -1,5 +1,7 @@
 package io.millrace.log.directory;
 
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 import io.millrace.concurrent.Clock;
 import io.millrace.log.LogDirectory;
 import io.millrace.log.LogManagerConfig;
@@ -40,6 +42,11 @@ final class DirectoryOpener {
   private static final String CLEAN_FILE = LogDirectory.CLEAN_STOP_FILE;
   private static final String DELETED_PREFIX = "deleted.";
   private static final String DELETED_SUFFIX = "-delete";
+
+  /** Exactly {@link #deletedName}, because a similar name may be a damaged one of a kept log. */
+  private static final Pattern DELETED_NAME =
+      Pattern.compile("deleted\\.[\\w-]{22}\\.\\d+-delete");
+
   private static final long UNREADABLE = -1;
 
   /**
@@ -116,7 +123,7 @@ final class DirectoryOpener {
 
   void open(DirectoryRuntime runtime) throws IOException {
     long startNanos = clock.monotonicNanos();
-    boolean clean = storage.exists(CLEAN_FILE);
+    boolean isMarked = storage.exists(CLEAN_FILE);
     boolean isNew = !storage.exists(OffsetsCheckpoint.FILE);
     Map<String, OffsetsCheckpoint.Entry> stored = new OffsetsCheckpoint(storage).read();
     Map<String, OffsetsCheckpoint.Entry> checkpoint = stored == null ? new HashMap<>() : stored;
@@ -124,14 +131,21 @@ final class DirectoryOpener {
     if (checkpointLost) {
       checkpointCopy = new OffsetsCheckpoint(storage).readCopy();
     }
-    journal = runtime.journal().open(clean, this::createAgain, runtime.parallel());
-    if (!clean && !isNew && runtime.journal().wasDamaged()) {
+    boolean agrees = checkpointLost || new OffsetsCheckpoint(storage).reconcile(checkpoint);
+    journal = runtime.journal().open(isMarked, this::createAgain, runtime.parallel());
+    boolean clean = isMarked && agrees && !runtime.journal().wasRunning();
+    if (isMarked && !clean) {
       LOG.warn(
-          "the journal is missing or damaged after an unclean stop. The"
-              + " newest records may be missing here; other replicas still have them. path={}",
+          "checking the logs as after a crash, because {} path={}",
+          agrees
+              ? CLEAN_FILE + " is older than the journal"
+              : OffsetsCheckpoint.FILE + " differs from its copy",
           storage.describe());
     }
-    if (clean) {
+    if (!isMarked && !isNew && runtime.journal().wasDamaged()) {
+      reportLostJournal(runtime.journal().damagedFiles());
+    }
+    if (isMarked) {
       // Delete it before the first append, so that a later crash does not look like a clean stop.
       storage.delete(CLEAN_FILE);
       storage.syncDirectory("");
@@ -160,7 +174,7 @@ final class DirectoryOpener {
         .forEach(unreadable::add);
     findMissing(runtime, names, checkpoint.values());
     storage.syncDirectory("");
-    if (!clean || isNew) {
+    if (!clean || checkpointLost) {
       // After an interrupted truncation, a log may end below its checkpointed recovery point. New
       // appends must not count as flushed.
       runtime.checkpointNow();
@@ -172,6 +186,25 @@ final class DirectoryOpener {
         unopened.size(),
         clean ? "clean" : isNew ? "none" : "unclean",
         (clock.monotonicNanos() - startNanos) / 1_000_000);
+  }
+
+  /** Nothing tells which logs lack records, so all open, and a note stays for the operator. */
+  private void reportLostJournal(List<String> files) {
+    String text =
+        "the journal is missing or damaged after an unclean stop: "
+            + String.join(", ", files)
+            + ". Records of the last seconds before the stop may be missing here. Other replicas"
+            + " still have them; for topics without any, send them again. Then delete "
+            + storage.describe()
+            + "/"
+            + LogDirectory.JOURNAL_DAMAGE_FILE;
+    LOG.warn("{}", text);
+    try {
+      byte[] note = (text + "\n").getBytes(StandardCharsets.UTF_8);
+      AtomicFile.write(storage, "", LogDirectory.JOURNAL_DAMAGE_FILE, note);
+    } catch (IOException e) { // the logs can still be used
+      LOG.warn("cannot store a note of the damage path={}", storage.describe(), e);
+    }
   }
 
   private void createAgain(TopicPartitionId id) throws IOException {
@@ -217,9 +250,7 @@ final class DirectoryOpener {
   }
 
   private static boolean isLeftover(String name) {
-    return (name.startsWith(DELETED_PREFIX)
-            && name.endsWith(DELETED_SUFFIX)
-            && KeptLog.parse(name) == null)
+    return DELETED_NAME.matcher(name).matches()
         || name.equals(OffsetsCheckpoint.FILE + AtomicFile.TEMPORARY_SUFFIX)
         || name.equals(CLEAN_FILE + AtomicFile.TEMPORARY_SUFFIX);
   }
@@ -260,7 +291,17 @@ final class DirectoryOpener {
       return false;
     }
     if (id == null && flushed != null) {
-      refuse(runtime, flushed.id(), flushed, PartitionMetadata.FILE + " is missing or damaged", 0);
+      String why = PartitionMetadata.FILE + " is missing or damaged. ";
+      refuse(runtime, flushed.id(), flushed, why + PartitionMetadata.remedy(flushed.id()), 0);
+      return false;
+    }
+    // After a crash, the topic may have been created again since the checkpoint.
+    if (id != null && flushed != null && !id.equals(flushed.id()) && (clean || hasNote(name))) {
+      String why = PartitionMetadata.FILE + " names another topic than the checkpoint. ";
+      leaveNote(name, occupant);
+      // Never rebuilt, because the records may be those of the other topic.
+      refuse(
+          runtime, flushed.id(), flushed, why + PartitionMetadata.remedy(flushed.id()), UNREADABLE);
       return false;
     }
     if (id == null && mayHaveAcknowledgedRecords(name, occupant)) {
@@ -268,7 +309,7 @@ final class DirectoryOpener {
       return false;
     }
     if (id == null) {
-      if (occupant == Occupant.LOG) {
+      if (occupant == Occupant.LOG && !LogRecovery.hasRecords(storage, name)) {
         LOG.warn("removing a log that was never durable path={}/{}", storage.describe(), name);
         storage.delete(name);
       } else {
@@ -298,6 +339,7 @@ final class DirectoryOpener {
               durableEnd,
               clock.wallMillis());
       runtime.catalog().adopt(id, config.defaults(), recovery.recover(config.producers().budget()));
+      PartitionMetadata.addChecksum(storage, id);
       return true;
     } catch (DiskFullException e) {
       throw e; // nothing is wrong with the log
@@ -323,7 +365,10 @@ final class DirectoryOpener {
   /** For a directory without a readable {@link PartitionMetadata#FILE}. */
   private boolean mayHaveAcknowledgedRecords(String name, Occupant occupant) throws IOException {
     return journal.durableEnds().containsKey(name)
-        || (occupant.hasOnlyLogFiles() && storage.exists(AtomicFile.join(name, LogDamage.FILE)))
+        || (occupant.hasOnlyLogFiles() && hasNote(name))
+        || (occupant.hasOnlyLogFiles()
+            && LogRecovery.hasEpochs(storage, name)
+            && LogRecovery.hasRecords(storage, name))
         || (occupant == Occupant.LOG && checkpointLost && LogRecovery.hasRecords(storage, name));
   }
 
@@ -331,14 +376,22 @@ final class DirectoryOpener {
   private void keepUnnamed(String name, Occupant occupant) {
     LOG.error(
         "ignoring a log that may have acknowledged records, because its {} is missing or damaged."
-            + " Copy that file from another replica, or move the directory away. Then restart the"
-            + " node. path={}/{}",
+            + " Copy that file from another replica of the topic, write the two lines 'version: 0' and"
+            + " 'topic_id: ID' into it, or move the directory away. Then restart the node. path={}/{}",
         PartitionMetadata.FILE,
         storage.describe(),
         name);
     unreadable.add(name);
+    leaveNote(name, occupant);
+  }
+
+  private boolean hasNote(String name) throws IOException {
+    return storage.exists(AtomicFile.join(name, LogDamage.FILE));
+  }
+
+  private void leaveNote(String name, Occupant occupant) {
     try {
-      if (occupant.hasOnlyLogFiles() && !storage.exists(AtomicFile.join(name, LogDamage.FILE))) {
+      if (occupant.hasOnlyLogFiles() && !hasNote(name)) {
         // The offset is beyond the log's end, so recovery removes the note when it opens the log.
         new LogDamage(Long.MAX_VALUE, PartitionMetadata.FILE + " is missing or damaged")
             .remember(storage, name);

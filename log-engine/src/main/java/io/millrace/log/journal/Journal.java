@@ -1,5 +1,6 @@
 package io.millrace.log.journal;
 
+import io.millrace.api.Internal;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.storage.DiskWork;
 import io.millrace.log.storage.LogStorage;
@@ -103,6 +104,7 @@ public final class Journal implements Closeable {
   private final ByteBuffer frame = JournalFile.newFrame();
   private boolean emptying;
   private int filesToErase;
+  private boolean wasRunning;
   private @Nullable IOException failure;
 
   /**
@@ -124,7 +126,8 @@ public final class Journal implements Closeable {
    * Restores what the last run has left. Call it before a log is opened. If a log cannot be
    * restored, the journal keeps its entries for the next start and accepts no new ones.
    *
-   * @param clean whether the last stop was clean, so that no entry counts
+   * @param clean whether the last stop seems to have been clean. No entry counts then, unless both
+   *     files contradict it
    */
   public Replayed open(boolean clean, Creator creator, ParallelWork parallel) throws IOException {
     try (JournalReplay replay = new JournalReplay(storage, creator, parallel)) {
@@ -134,11 +137,18 @@ public final class Journal implements Closeable {
               halves.add(new Half(new JournalFile(storage, name), new HashMap<>()));
               halves.getLast().file.open();
             }
-            if (!clean) {
-              replay.run(oldestFirst().stream().map(Half::file).toList());
+            List<JournalFile> files = oldestFirst().stream().map(Half::file).toList();
+            // The files take turns. Entries from an earlier turn may have lost their releases.
+            if (files.get(0).generation() < files.get(1).generation() - 1) {
+              files.get(0).discard();
+            }
+            wasRunning = files.stream().allMatch(file -> file.isRunning() && !file.wasDamaged());
+            if (!clean || wasRunning) {
+              replay.run(files);
+              files.stream().filter(JournalFile::endsBadly).forEach(Journal::warnOfBadEnd);
             }
             if (replay.failures().isEmpty()) {
-              resetFiles();
+              resetFiles(true);
             } else {
               keepEntries(replay);
             }
@@ -154,6 +164,32 @@ public final class Journal implements Closeable {
   /** Whether {@link #open} found that a file, or a part of one, was missing. */
   public boolean wasDamaged() {
     return locked(() -> halves.stream().anyMatch(half -> half.file.wasDamaged()));
+  }
+
+  /** The paths of the files for which {@link #wasDamaged} holds. */
+  @Internal
+  public List<String> damagedFiles() {
+    return locked(
+        () ->
+            halves.stream()
+                .map(Half::file)
+                .filter(JournalFile::wasDamaged)
+                .map(JournalFile::path)
+                .sorted()
+                .toList());
+  }
+
+  /** Whether {@link #open} found proof that the last run had no clean stop. */
+  @Internal
+  public boolean wasRunning() {
+    return locked(() -> wasRunning);
+  }
+
+  private static void warnOfBadEnd(JournalFile file) {
+    LOG.warn(
+        "ignoring the last write to the journal, which is incomplete or damaged. After a loss of"
+            + " power this is normal, and its records were not acknowledged path={}",
+        file.path());
   }
 
   private void keepEntries(JournalReplay replay) throws IOException {
@@ -290,7 +326,7 @@ public final class Journal implements Closeable {
     }
     change(
         () -> {
-          resetFiles();
+          resetFiles(false);
           stop();
         });
     return true;
@@ -350,7 +386,7 @@ public final class Journal implements Closeable {
       return;
     }
     flush(locked(() -> writesIn(full)));
-    change(() -> reset(full));
+    change(() -> reset(full, true));
     boolean erases = locked(() -> filesToErase > 0);
     // In steps, because commits to the other file wait for the lock.
     while (erases && locked(full.file::hasDroppedFrames)) {
@@ -366,9 +402,9 @@ public final class Journal implements Closeable {
   }
 
   /** The older file first, because the newer one has releases for its entries. */
-  private void resetFiles() throws IOException {
+  private void resetFiles(boolean keepsRunning) throws IOException {
     for (Half half : oldestFirst()) {
-      reset(half);
+      reset(half, keepsRunning);
       half.file.shrink();
     }
     use(oldestFirst().get(0));
@@ -379,8 +415,8 @@ public final class Journal implements Closeable {
     halves.addFirst(half);
   }
 
-  private void reset(Half half) throws IOException {
-    half.file.reset(oldestFirst().get(1).file.generation() + 1);
+  private void reset(Half half, boolean keepsRunning) throws IOException {
+    half.file.reset(oldestFirst().get(1).file.generation() + 1, keepsRunning);
     half.writes.clear();
   }
 

@@ -18,8 +18,10 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   frame:        crc32c:4 | length:4 | stamp:8 | content | padding to the end of a block
- *   header:       two equal frames with the content version:4 | generation:8
+ *   header:       two equal frames with the content version:4 | generation:8 | running:1
  * </pre>
+ *
+ * <p>Only a header that a running node writes has the last byte; earlier releases ignore it.
  *
  * <p>No two frames share a block, so a torn write cannot damage an earlier frame. Only frames with
  * the stamp of the header count. The stamp is random, so a producer cannot put bytes into a record
@@ -68,6 +70,8 @@ final class JournalFile implements Closeable {
   private long writtenEnd;
 
   private boolean damaged;
+  private boolean running;
+  private boolean endsBadly;
 
   JournalFile(LogStorage storage, String name) throws IOException {
     this.file = storage.open(name, true);
@@ -103,12 +107,32 @@ final class JournalFile implements Closeable {
     return damaged;
   }
 
+  /** Whether no clean stop has emptied the file. False if that is not known. */
+  boolean isRunning() {
+    return running;
+  }
+
+  /** Treats the file as one without a header. */
+  void discard() {
+    generation = -1;
+    damaged = true;
+  }
+
+  String path() {
+    return path;
+  }
+
   long usedBytes() {
     return end;
   }
 
   /** Drops all frames, durably. */
   void reset(long nextGeneration) throws IOException {
+    reset(nextGeneration, true);
+  }
+
+  void reset(long nextGeneration, boolean keepsRunning) throws IOException {
+    running = keepsRunning;
     generation = nextGeneration;
     stamp = STAMPS.nextLong();
     writeHeader();
@@ -117,7 +141,8 @@ final class JournalFile implements Closeable {
   private void writeHeader() throws IOException {
     end = 0;
     while (end < HEADER_BYTES) {
-      append(begin(header).putInt(VERSION).putLong(generation));
+      begin(header).putInt(VERSION).putLong(generation);
+      append(running ? header.put((byte) 1) : header);
     }
   }
 
@@ -197,6 +222,7 @@ final class JournalFile implements Closeable {
                   + VERSION);
         }
         generation = frame.getLong();
+        running = frame.hasRemaining();
         writeHeader(); // after a kill or a failed flush, it may be in memory only
         return;
       }
@@ -207,6 +233,7 @@ final class JournalFile implements Closeable {
   /** Visits the other frames in order, and skips damaged ones. New frames follow the last. */
   void forEachFrame(FrameVisitor visitor) throws IOException {
     long size = file.size();
+    damaged |= size % BLOCK_BYTES != 0; // cut short, because all writes are whole blocks
     if (generation < 0 || size <= HEADER_BYTES) {
       return;
     }
@@ -220,9 +247,20 @@ final class JournalFile implements Closeable {
         end = position;
         visitor.visit(frame);
       } else {
+        endsBadly = position == end ? hasStamp(position) : endsBadly;
         position += BLOCK_BYTES;
       }
     }
+  }
+
+  /** Whether the last frame that was visited is followed by one that is incomplete or damaged. */
+  boolean endsBadly() {
+    return endsBadly;
+  }
+
+  private boolean hasStamp(long position) throws IOException {
+    ByteBuffer start = ByteBuffer.allocate(CONTENT_AT);
+    return file.read(start, position) == CONTENT_AT && start.getLong(STAMP_AT) == stamp;
   }
 
   /**

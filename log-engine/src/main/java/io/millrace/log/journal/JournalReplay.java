@@ -185,7 +185,11 @@ final class JournalReplay implements Closeable {
     LogFile segment = segments.get(path);
     if (segment == null) {
       if (!storage.exists(path)) {
-        return; // deleted by retention, or with its log
+        // Deleted by retention, or with its log. If it was lost instead, the log ends too early.
+        if (storage.exists(entry.directory())) {
+          noteEnd(entry, bytes);
+        }
+        return;
       }
       segment = storage.openCached(path, false);
       segments.put(path, segment);
@@ -195,11 +199,15 @@ final class JournalReplay implements Closeable {
           entry.segment(),
           path + " ends at byte " + segment.size() + ", but " + entry.position() + " were durable");
     }
+    noteEnd(entry, bytes);
+    segment.write(bytes, entry.position());
+    restoredBytes += entry.size();
+  }
+
+  private void noteEnd(JournalEntry entry, ByteBuffer bytes) {
     for (RecordBatch batch : MemoryRecords.wrap(bytes).batches()) {
       durableEnds.put(entry.directory(), batch.lastOffset() + 1);
     }
-    segment.write(bytes, entry.position());
-    restoredBytes += entry.size();
   }
 
   @Override

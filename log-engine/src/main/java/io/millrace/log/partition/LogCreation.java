@@ -69,8 +69,10 @@ public final class LogCreation implements Journal.Write {
     try {
       if (!state.deleted) {
         String path = AtomicFile.join(state.directory(), FlushUnit.EPOCHS_FILE);
+        // First, because a start takes a log with epochs but no topic id for damaged.
+        PartitionMetadata.force(state.storage, state.directory());
         AtomicFile.writeUnsynced(state.storage, path, epochs);
-        forceFiles(state.storage, state.directory());
+        state.storage.syncDirectory(state.directory());
       }
     } catch (IOException e) {
       if (!state.deleted) { // otherwise the directory has another name
@@ -90,10 +92,6 @@ public final class LogCreation implements Journal.Write {
     PartitionMetadata.write(storage, id);
     String first = AtomicFile.join(directory, SegmentFiles.name(0, SegmentFiles.LOG));
     storage.open(first, true).close();
-    forceFiles(storage, directory);
-  }
-
-  private static void forceFiles(LogStorage storage, String directory) throws IOException {
     PartitionMetadata.force(storage, directory);
     storage.syncDirectory(directory);
   }

@@ -17,6 +17,14 @@ public record LogDamage(long offset, String what) {
 
   public static final String FILE = "damage";
 
+  /** For a log that stays in service. */
+  static final String REMEDY =
+      "If another replica is in sync, this one is copied from it. Otherwise stop the node, put the"
+          + " file back from a backup and delete the file '"
+          + FILE
+          + "' beside it; or give up the records up to the end of the damaged segment with"
+          + " 'millrace topics truncate'";
+
   /** Writes the file and returns once it is durable. */
   public void remember(LogStorage storage, String directory) throws IOException {
     AtomicFile.write(

@@ -1,5 +1,6 @@
 package io.millrace.log.partition;
 
+import io.millrace.api.Internal;
 import io.millrace.concurrent.HeapBudget;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.LogConfig;
@@ -192,6 +193,7 @@ public final class LogRecovery {
       names = storage.list(directory);
     }
     List<Long> bases = bases(names, SegmentFiles.LOG);
+    dropReplacementOfRestoredStart(bases);
     removeOrphans(names, bases);
     indexed = new HashSet<>(bases(names, SegmentFiles.INDEX));
     indexed.retainAll(Set.copyOf(bases));
@@ -200,6 +202,7 @@ public final class LogRecovery {
     }
     withAborted = new HashSet<>(bases(names, SegmentFiles.ABORTED));
     withAborted.retainAll(indexed);
+    compareWithChecksums(names);
     boolean epochsKnown = readEpochs();
     for (int i = 0; i < bases.size(); i++) {
       long next = i + 1 < bases.size() ? bases.get(i + 1) : Long.MAX_VALUE;
@@ -214,7 +217,7 @@ public final class LogRecovery {
     long logEnd = segments.get(segments.size() - 1).nextOffset();
     checkSizes(logEnd);
     long logStart = Math.min(Math.max(checkpoint.logStart(), segments.get(0).baseOffset()), logEnd);
-    if (!epochsKnown) {
+    if (!epochsKnown || lacksNewerEpochs(logStart, logEnd)) {
       rebuildEpochs();
     }
     epochs = epochs.truncatedTo(logEnd).startingAt(logStart);
@@ -247,6 +250,62 @@ public final class LogRecovery {
         names.stream().anyMatch(FormerSegments::isName));
   }
 
+  /** Notices lost transaction indexes, and protects those of earlier releases from now on. */
+  private void compareWithChecksums(List<String> names) {
+    Set<Long> checked = new HashSet<>(bases(names, SegmentFiles.ABORTED_CHECKSUM));
+    checked.retainAll(indexed);
+    for (long base : checked) {
+      if (withAborted.add(base)) {
+        LOG.warn(
+            "index of aborted transactions is missing and will be rebuilt path={}/{}/{}",
+            storage.describe(),
+            directory,
+            SegmentFiles.name(base, SegmentFiles.ABORTED));
+      }
+    }
+    try {
+      for (long base : withAborted) {
+        if (!checked.contains(base)) {
+          String name = SegmentFiles.name(base, SegmentFiles.ABORTED_CHECKSUM);
+          storage.open(AtomicFile.join(directory, name), true).close();
+        }
+      }
+    } catch (IOException e) { // a full disk must not keep the log from opening
+      LOG.debug("cannot create a file path={}/{}", storage.describe(), directory, e);
+    }
+  }
+
+  /**
+   * Whether the file of the epochs is older than the flushed batches. It takes two batches to show
+   * that, because the epoch of one may be damaged.
+   */
+  private boolean lacksNewerEpochs(long logStart, long logEnd) {
+    long end = Math.min(logEnd, checkpoint.recoveryPoint());
+    int batches = 0;
+    try {
+      for (int i = segments.size() - 1; i >= 0 && batches < 2; i--) {
+        while (batches < 2 && end > Math.max(logStart, segments.get(i).baseOffset())) {
+          Segment.Place batch = segments.get(i).find(end - 1);
+          if (batch == null || batch.leaderEpoch() <= epochs.epochAt(end - 1)) {
+            return false;
+          }
+          batches++;
+          end = Math.min(batch.minOffset(), end - 1);
+        }
+      }
+    } catch (IOException damaged) {
+      return false; // a read of the batch reports it
+    }
+    if (batches == 2) {
+      LOG.warn(
+          "leader epochs are out of date and will be rebuilt path={}/{}/{}",
+          storage.describe(),
+          directory,
+          FlushUnit.EPOCHS_FILE);
+    }
+    return batches == 2;
+  }
+
   /**
    * Replaces lost leading segments with an empty one. They cannot have expired, because retention
    * stores the log start before it removes a segment. If the log began later instead, it would tell
@@ -256,6 +315,20 @@ public final class LogRecovery {
     note(missing(checkpoint.logStart(), bases.get(0)));
     Segment.create(storage, directory, checkpoint.logStart()).close();
     bases.add(0, checkpoint.logStart());
+  }
+
+  /** Undoes {@link #replaceLostStart} after the operator has put the lost segment back. */
+  private void dropReplacementOfRestoredStart(List<Long> bases) throws IOException {
+    if (bases.size() < 3 || !SegmentLoader.isEmpty(storage, directory, bases.get(1))) {
+      return;
+    }
+    try {
+      SegmentLoader.checkEnd(storage, directory, bases.get(0), bases.get(2));
+    } catch (DamagedSegmentException stillMissing) {
+      return;
+    }
+    drop(List.of(bases.remove(1)));
+    storage.syncDirectory(directory);
   }
 
   /**
@@ -297,7 +370,7 @@ public final class LogRecovery {
 
   /** Notes damage that leaves the log's end intact, so that the log can be opened. */
   private void note(DamagedSegmentException found) {
-    LOG.error("flushed data is damaged: {}", found.getMessage());
+    LOG.error("flushed data is damaged: {}. {}", found.getMessage(), LogDamage.REMEDY);
     if (damage == null) {
       damage = new LogDamage(found.offset(), String.valueOf(found.getMessage()));
     }
@@ -309,7 +382,7 @@ public final class LogRecovery {
     if (known != null && known.offset() >= logEnd) { // it was removed, or the log was rebuilt
       LogDamage.forget(storage, directory);
     } else if (known != null && (damage == null || known.offset() <= damage.offset())) {
-      LOG.warn("flushed data is still damaged: {}", known.what());
+      LOG.warn("flushed data is still damaged: {}. {}", known.what(), LogDamage.REMEDY);
       damage = known;
       return;
     }
@@ -389,9 +462,11 @@ public final class LogRecovery {
       }
     }
     // A transaction index may belong to a segment that was replaced before it got its index.
-    for (long base : bases(names, SegmentFiles.ABORTED)) {
-      if (!bases.contains(base) || !names.contains(SegmentFiles.name(base, SegmentFiles.INDEX))) {
-        storage.delete(AtomicFile.join(directory, SegmentFiles.name(base, SegmentFiles.ABORTED)));
+    for (String suffix : List.of(SegmentFiles.ABORTED, SegmentFiles.ABORTED_CHECKSUM)) {
+      for (long base : bases(names, suffix)) {
+        if (!bases.contains(base) || !names.contains(SegmentFiles.name(base, SegmentFiles.INDEX))) {
+          storage.delete(AtomicFile.join(directory, SegmentFiles.name(base, suffix)));
+        }
       }
     }
   }
@@ -403,6 +478,17 @@ public final class LogRecovery {
   public static long indexedEnd(LogStorage storage, String directory) throws IOException {
     List<Long> indexed = bases(storage.list(directory), SegmentFiles.INDEX);
     return indexed.isEmpty() ? 0 : indexed.get(indexed.size() - 1);
+  }
+
+  /** Whether a flush has written leader epochs to a directory, so that its records were durable. */
+  @Internal
+  public static boolean hasEpochs(LogStorage storage, String directory) throws IOException {
+    byte[] bytes = AtomicFile.read(storage, AtomicFile.join(directory, FlushUnit.EPOCHS_FILE));
+    try {
+      return bytes != null && LeaderEpochs.decode(bytes).latest() >= 0;
+    } catch (IllegalArgumentException notOurs) {
+      return false;
+    }
   }
 
   /** Whether any segment in a directory has bytes. */
@@ -456,9 +542,13 @@ public final class LogRecovery {
     if (clean) {
       Segment active =
           SegmentLoader.openActive(storage, directory, base, withAborted.contains(base), nowMs);
-      if (active != null) {
+      // With the index of an earlier stop, the log would assign its last offsets again.
+      if (active != null && active.nextOffset() >= checkpoint.recoveryPoint()) {
         keep(active);
         return true;
+      }
+      if (active != null) {
+        active.close();
       }
     }
     walkedTo = base;
@@ -541,7 +631,8 @@ public final class LogRecovery {
               SegmentFiles.LOG,
               SegmentFiles.INDEX,
               SegmentFiles.TIME_INDEX,
-              SegmentFiles.ABORTED)) {
+              SegmentFiles.ABORTED,
+              SegmentFiles.ABORTED_CHECKSUM)) {
         storage.delete(AtomicFile.join(directory, SegmentFiles.name(base, suffix)));
       }
     }

@@ -86,7 +86,7 @@ final class LogRepair {
   }
 
   void damageFound(LogDamage damage) {
-    LOG.error("flushed data is damaged partition={} reason={}", state.id, damage.what());
+    LOG.error("flushed data is damaged partition={} reason={}. {}", state.id, damage.what(), LogDamage.REMEDY);
     state.damage = damage;
     log.onFlushLoop(
         () -> {

@@ -1,5 +1,6 @@
 package io.millrace.log.partition;
 
+import io.millrace.api.Internal;
 import io.millrace.log.LogDirectory;
 import io.millrace.log.TopicPartitionId;
 import io.millrace.log.storage.AtomicFile;
@@ -128,6 +129,51 @@ public final class OffsetsCheckpoint {
     entries.replaceAll(
         (name, old) -> new Entry(old.id(), 0, old.highWatermark(), old.logStart(), 0, -1));
     return entries;
+  }
+
+  /**
+   * Compares the entries of the file with those of the copy. If they differ, either file may be
+   * the old one, so each entry is reduced to what is safe in both cases.
+   *
+   * @param entries from {@link #read}; changed in place
+   * @return false if they differ
+   */
+  @Internal
+  public boolean reconcile(Map<String, Entry> entries) throws IOException {
+    Map<String, Entry> copies = read(COPY);
+    if (copies == null || copies.equals(entries)) {
+      return true;
+    }
+    for (Entry copy : copies.values()) {
+      String name = copy.id().directoryName();
+      Entry own = entries.get(name);
+      if (own != null && own.id().equals(copy.id())) {
+        entries.put(name, safeForBoth(own, copy));
+      } else if (own == null || isInPlace(copy.id())) {
+        entries.put(name, new Entry(copy.id(), 0, 0, copy.logStart(), 0, -1));
+      }
+    }
+    return false;
+  }
+
+  private boolean isInPlace(TopicPartitionId id) {
+    try {
+      return id.equals(PartitionMetadata.read(storage, id.directoryName()));
+    } catch (IOException e) {
+      return false; // opening the log reports it
+    }
+  }
+
+  /** An old log start would bring deleted records back, or make retention look like damage. */
+  private static Entry safeForBoth(Entry own, Entry copy) {
+    boolean isCopyOlder = copy.recoveryPoint() < own.recoveryPoint();
+    return new Entry(
+        own.id(),
+        Math.min(own.recoveryPoint(), copy.recoveryPoint()),
+        own.highWatermark(),
+        isCopyOlder ? own.logStart() : Math.max(own.logStart(), copy.logStart()),
+        own.cleanedTo(),
+        -1);
   }
 
   private @Nullable Map<String, Entry> read(String name) throws IOException {

@@ -1,5 +1,6 @@
 package io.millrace.log.segment;
 
+import java.util.Arrays;
 import io.millrace.log.AbortedTransaction;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogStorage;
@@ -10,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The transactions that markers in one segment aborted: in memory while the segment is active, then
  * in its {@code .txnindex} file. They can also be unknown, and must be found in the batches then.
+ *
+ * <p>Most segments have no such file, so a lost one would bring aborted records back. A second file
+ * therefore repeats its checksum. Unless the two agree, the transactions are unknown. The second
+ * file is empty if an earlier release wrote the first.
  *
  * <p>Any thread reads. The append loop changes them, and the flush loop the file.
  */
@@ -34,11 +39,20 @@ public final class AbortedTransactions {
     return AtomicFile.join(directory, SegmentFiles.name(baseOffset, SegmentFiles.ABORTED));
   }
 
+  private String checksumPath() {
+    return AtomicFile.join(directory, SegmentFiles.name(baseOffset, SegmentFiles.ABORTED_CHECKSUM));
+  }
+
+  /** The last bytes of the file. */
+  static byte[] checksumIn(byte[] content) {
+    return Arrays.copyOfRange(content, Math.max(0, content.length - Integer.BYTES), content.length);
+  }
+
   /** All of them; null if they are not known: the file is missing or damaged. Any thread. */
   public @Nullable AbortedIndex read() throws IOException {
     AbortedIndex known = inMemory();
     if (known == null && hasFile) {
-      known = SegmentLoader.readAborted(storage, path());
+      known = SegmentLoader.readAborted(storage, path(), checksumPath());
       cached = new SoftReference<>(known);
     }
     return known;
@@ -107,6 +121,7 @@ public final class AbortedTransactions {
     }
     hasFile = true;
     AtomicFile.writeUnsynced(storage, path(), content);
+    AtomicFile.writeUnsynced(storage, checksumPath(), checksumIn(content));
     return true;
   }
 
@@ -120,7 +135,7 @@ public final class AbortedTransactions {
     if (!hasFile) {
       return false;
     }
-    storage.delete(path());
+    takeBack();
     hasFile = false;
     return true;
   }
@@ -128,6 +143,7 @@ public final class AbortedTransactions {
   /** Removes the file that a flush may have written after the segment had left the log. */
   public void takeBack() throws IOException {
     storage.delete(path());
+    storage.delete(checksumPath());
   }
 
   /** The segment is sealed and its files are written, so the index may be garbage collected. */

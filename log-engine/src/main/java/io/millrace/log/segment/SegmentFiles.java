@@ -1,5 +1,7 @@
 package io.millrace.log.segment;
 
+import io.millrace.api.Internal;
+
 /** The names of a partition's files: 20 digits of the first offset, and a suffix for the kind. */
 public final class SegmentFiles {
 
@@ -7,6 +9,10 @@ public final class SegmentFiles {
   public static final String INDEX = ".index";
   public static final String TIME_INDEX = ".timeindex";
   public static final String ABORTED = ".txnindex";
+
+  /** Shows that the segment has a transaction index, and which. See {@link AbortedTransactions}. */
+  @Internal public static final String ABORTED_CHECKSUM = ABORTED + ".crc";
+
   public static final String PRODUCERS = ".snapshot";
 
   /** Marks a file that waits for its deletion; a leftover is removed at the next start. */

@@ -1,5 +1,6 @@
 package io.millrace.log.segment;
 
+import java.util.Arrays;
 import io.millrace.log.storage.AtomicFile;
 import io.millrace.log.storage.LogFile;
 import io.millrace.log.storage.LogStorage;
@@ -217,6 +218,7 @@ public final class SegmentLoader {
     storage.delete(
         AtomicFile.join(directory, SegmentFiles.name(baseOffset, SegmentFiles.TIME_INDEX)));
     storage.delete(AtomicFile.join(directory, SegmentFiles.name(baseOffset, SegmentFiles.ABORTED)));
+    storage.delete(AtomicFile.join(directory, SegmentFiles.name(baseOffset, SegmentFiles.ABORTED_CHECKSUM)));
     try (LogFile file = storage.open(path, false)) {
       long size = file.size();
       Walk walk = new Walk(baseOffset, indexInterval);
@@ -278,10 +280,11 @@ public final class SegmentLoader {
    * A sealed segment's index from its files; when they are missing or damaged, from its batches.
    */
   static SparseIndex.Stored readOrRebuild(
-      LogStorage storage, String directory, long baseOffset, LogFile file, long end)
+      LogStorage storage, String directory, long baseOffset, long nextOffset, LogFile file, long end)
       throws IOException {
     SparseIndex.Stored stored = readIndex(storage, directory, baseOffset);
-    if (stored != null) {
+    // An index from a stop, when the segment was shorter, would make retention delete it early.
+    if (stored != null && baseOffset + stored.relativeEnd() == nextOffset) {
       return stored;
     }
     Walk walk = new Walk(baseOffset, REBUILD_INTERVAL);
@@ -317,13 +320,20 @@ public final class SegmentLoader {
     }
   }
 
-  /** The aborted transactions in a file, or null when it is missing or damaged. */
-  static @Nullable AbortedIndex readAborted(LogStorage storage, String path) throws IOException {
+  /** The aborted transactions in a file, or null when it is missing, damaged or out of date. */
+  static @Nullable AbortedIndex readAborted(LogStorage storage, String path, String checksumPath)
+      throws IOException {
     byte[] bytes = AtomicFile.read(storage, path);
     if (bytes == null) {
       return null;
     }
     try {
+      byte[] expected = AtomicFile.read(storage, checksumPath);
+      if (expected != null
+          && expected.length > 0
+          && !Arrays.equals(expected, AbortedTransactions.checksumIn(bytes))) {
+        throw new IllegalArgumentException("its checksum differs from that in " + checksumPath);
+      }
       return AbortedIndex.decode(bytes);
     } catch (IllegalArgumentException e) {
       LOG.warn(

@@ -220,8 +220,11 @@ final class SparseIndex {
     SparseIndex index = new SparseIndex();
     for (int i = 0; i < n; i++) {
       long timestamp = times.getLong();
-      times.getInt();
-      index.add(places.getInt(), places.getInt(), timestamp);
+      int offset = places.getInt();
+      if (times.getInt() != offset) {
+        throw new IllegalArgumentException("the index files have different offsets");
+      }
+      index.add(offset, places.getInt(), timestamp);
     }
     return new Stored(index, times.getLong(), times.getInt());
   }

@@ -1,0 +1,432 @@
+package io.millrace.log;
+
+import static io.millrace.log.LogFixture.ID;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
+import io.millrace.log.simulated.Batches;
+import io.millrace.log.simulated.SimulatedStorage;
+import io.millrace.log.storage.AtomicFile;
+import io.millrace.log.storage.LogFile;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.record.MemoryRecords;
+import io.millrace.protocol.record.RecordBatch;
+import io.millrace.protocol.record.RecordBatchBuilder;
+import io.millrace.testing.Harm;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Each file of a log directory with each {@link Harm}. The log is as it was, or it reports the
+ * damage, keeps its bytes, and can be repaired both by hand and from another replica.
+ */
+@NullUnmarked
+class DamagedFilesTest {
+  private static final String TOPIC_ID = "orders-3/partition.metadata";
+  private static final String MARKER = ".clean-shutdown";
+
+  private enum Ending {
+    STOP,
+    KILL,
+    POWER_CUT
+  }
+
+  /** What clients can find out about a log. */
+  private record Seen(
+      long start,
+      long end,
+      List<String> committed,
+      List<EpochEnd> epochs,
+      List<TimestampOffset> times,
+      List<String> producers) {}
+
+  /** Three runs with transactions, new epochs and deleted records. */
+  private static final class History {
+    final LogFixture fixture =
+        new LogFixture(new JournalConfig(1 << 20, 0), "segment.bytes", "1500", "index.interval.bytes", "300");
+
+    /** The oldest version of each file. */
+    final Map<String, byte[]> earlier = new TreeMap<>();
+
+    final Map<String, byte[]> intact = new TreeMap<>();
+    final List<byte[]> leadersBatches = new ArrayList<>();
+    final Seen expected;
+    private int epoch = LogFixture.EPOCH;
+    private int sequence;
+
+    History(Ending ending) throws IOException {
+      for (int run = 0; run < 2; run++) {
+        write(10);
+        stop();
+        files(fixture.disk).forEach(earlier::putIfAbsent);
+        fixture.reopen();
+      }
+      earlier.put(TOPIC_ID, topicIdFile(new Uuid(7, 7)));
+      write(8);
+      fixture.log.advanceLogStart(24);
+      fixture.manager.retain();
+      fixture.clock.advanceMillis(10_000); // a checkpoint
+      fixture.run();
+      for (int i = 0; i < 3; i++) {
+        fixture.log.appendAsLeader(Batches.of(fixture.clock.wallMillis(), "last" + i), epoch);
+        fixture.run();
+      }
+      expected = see();
+      fixture.read(expected.start(), this::copy);
+      switch (ending) {
+        case STOP -> stop();
+        case KILL -> fixture.disk.kill();
+        case POWER_CUT -> fixture.disk.crash();
+      }
+      intact.putAll(files(fixture.disk));
+    }
+
+    private void copy(MemoryRecords records) {
+      ByteBuffer bytes = ByteBuffer.allocate(records.sizeInBytes()).put(records.nioBuffer());
+      leadersBatches.add(bytes.array());
+      records.release();
+    }
+
+    private void write(int transactions) {
+      for (int i = 0; i < transactions; i++) {
+        epoch += i % 5 == 0 ? 1 : 0;
+        fixture.clock.advanceMillis(1);
+        boolean commits = i % 2 == 0;
+        byte[] value = ((commits ? "v" : "aborted") + sequence).getBytes(StandardCharsets.UTF_8);
+        fixture.log.appendAsLeader(
+            new RecordBatchBuilder(1000)
+                .producerState(9, (short) 0, sequence++)
+                .transactional(true)
+                .append(fixture.clock.wallMillis(), null, value)
+                .build(),
+            epoch);
+        fixture.log.appendMarker(new TransactionMarker(9, (short) 0, commits, 0, false), epoch);
+        fixture.log.appendAsLeader(Batches.of(fixture.clock.wallMillis(), "p" + sequence), epoch);
+        fixture.run();
+        fixture.log.setHighWatermark(fixture.log.logEndOffset());
+      }
+    }
+
+    void stop() {
+      fixture.manager.shutdown();
+      fixture.run();
+    }
+
+    /** Null if a read fails. */
+    Seen see() {
+      PartitionLog log = fixture.log;
+      log.setHighWatermark(log.logEndOffset());
+      List<String> committed = new ArrayList<>();
+      for (long next = log.logStartOffset(); next < log.logEndOffset(); ) {
+        if (!(log.readCommitted(next, 1, Long.MAX_VALUE, true) instanceof LogRead.Data data)) {
+          fixture.run();
+          return null;
+        }
+        assertThat(data.nextOffset()).isGreaterThan(next);
+        MemoryRecords records = Batches.joined(data.records());
+        RecordBatch batch = records.batches().iterator().next();
+        if (batch.isControl() || new AbortedRecords(data.aborted()).contains(batch)) {
+          records.release();
+        } else {
+          committed.add(batch.baseOffset() + "=" + Batches.values(records));
+        }
+        next = data.nextOffset();
+      }
+      assertThat(committed).noneMatch(value -> value.contains("aborted"));
+      List<EpochEnd> epochs = new ArrayList<>();
+      for (int one = LogFixture.EPOCH + 2; one <= epoch; one++) {
+        epochs.add(log.endOffsetForEpoch(one));
+      }
+      List<TimestampOffset> times = new ArrayList<>();
+      for (long time = 1_000_000; time < 1_000_030; time++) {
+        times.add(log.offsetForTimestamp(time));
+      }
+      return new Seen(
+          log.logStartOffset(),
+          log.logEndOffset(),
+          committed,
+          epochs,
+          times,
+          log.producers().stream().map(one -> one.producerId() + "/" + one.lastSequence()).toList());
+    }
+
+    /** Returns what the node says about damage, or null if the log is as it was. */
+    String start() {
+      try {
+        fixture.reopenDirectory();
+        fixture.log = fixture.manager.getOrCreate(ID, fixture.config, false);
+        fixture.run();
+      } catch (LogStorageException refused) {
+        fixture.log = null;
+        return refused.getMessage();
+      }
+      Seen seen = see();
+      if (fixture.log.damage() == null) {
+        assertThat(seen).isEqualTo(expected);
+      }
+      return fixture.log.damage();
+    }
+
+    void put(String file, byte[] content) throws IOException {
+      fixture.disk.delete(file);
+      if (content != null) {
+        try (LogFile created = fixture.disk.open(file, true)) {
+          created.write(ByteBuffer.wrap(content), 0);
+          created.force();
+        }
+      }
+      fixture.disk.syncDirectory(file.contains("/") ? file.substring(0, file.indexOf('/')) : "");
+    }
+  }
+
+  @TestFactory
+  Stream<DynamicTest> anyHarmToAnyFile() throws IOException {
+    List<DynamicTest> cells = new ArrayList<>();
+    for (Ending ending : Ending.values()) {
+      History sample = new History(ending);
+      assertThat(sample.start()).isNull();
+      sample.fixture.manager.abandon();
+      assertThat(sample.intact.keySet()).filteredOn(file -> file.endsWith(".log")).hasSizeGreaterThan(2);
+      Map<String, byte[]> all = new TreeMap<>(sample.earlier);
+      all.putAll(sample.intact);
+      for (String file : all.keySet()) {
+        for (Harm harm : Harm.values()) {
+          if (harm == Harm.STALE ? sample.earlier.containsKey(file) : sample.intact.containsKey(file)) {
+            String name = ending + " " + file + " " + harm;
+            cells.add(dynamicTest(name, () -> check(name, ending, file, harm)));
+          }
+        }
+      }
+    }
+    return cells.stream();
+  }
+
+  private static void check(String cell, Ending ending, String file, Harm harm) throws IOException {
+    try {
+      if (ending != Ending.STOP && file.startsWith("journal")) {
+        checkJournal(ending, file, harm);
+      } else if (ending != Ending.STOP && file.equals(TOPIC_ID) && harm == Harm.STALE) {
+        checkLogOfAnotherTopic(ending);
+      } else if (checkOnlyCopy(harmed(ending, file, harm), file)) {
+        checkOneOfSeveral(harmed(ending, file, harm), file);
+      }
+    } catch (AssertionError | RuntimeException e) {
+      throw new AssertionError(cell + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static History harmed(Ending ending, String file, Harm harm) throws IOException {
+    History history = new History(ending);
+    history.put(file, harm.of(history.intact.get(file), history.earlier.get(file)));
+    return history;
+  }
+
+  /** Returns whether the damage needed a remedy. */
+  private static boolean checkOnlyCopy(History history, String file) throws IOException {
+    Map<String, byte[]> before = files(history.fixture.disk);
+    String report = history.start();
+    if (report != null) {
+      assertThat(file).as(report).matches(".*\\.log|" + TOPIC_ID);
+      // No other file has the name of a missing segment.
+      boolean isNamed = before.containsKey(file) || file.equals(TOPIC_ID);
+      assertThat(report).contains(ID.directoryName(), isNamed ? file.split("/", -1)[1] : "offset");
+      history.stop();
+      assertThat(history.start()).as("the next start").isNotNull();
+      history.stop();
+      Map<String, byte[]> after = files(history.fixture.disk);
+      before.forEach(
+          (name, bytes) -> {
+            if (name.endsWith(".log")) {
+              assertThat(after.get(name).length).as(name).isGreaterThanOrEqualTo(bytes.length);
+            }
+          });
+      if (file.equals(TOPIC_ID)) {
+        assertThat(report).contains("'version: 0' and 'topic_id: " + ID.topicId() + "'");
+        history.put(file, topicIdFile(ID.topicId()));
+      } else {
+        history.put(file, wholeSegment(file));
+        history.put("orders-3/damage", null);
+      }
+      assertThat(history.start()).as("after the remedy").isNull();
+    }
+    history.stop();
+    assertThat(history.start()).as("after a restart").isNull();
+    history.fixture.manager.abandon();
+    return report != null;
+  }
+
+  private static byte[] wholeSegment(String file) throws IOException {
+    return new History(Ending.STOP).intact.get(file);
+  }
+
+  /** Does what a follower does when another replica leads. */
+  private static void checkOneOfSeveral(History history, String file) throws IOException {
+    LogFixture fixture = history.fixture;
+    if (history.start().contains("names another topic")) {
+      history.stop();
+      fixture.disk.rename(ID.directoryName(), "moved");
+      assertThat(history.start()).contains("the directory is missing");
+    }
+    if (fixture.log != null) {
+      fixture.log.takeOutOfService(file);
+      fixture.run();
+    }
+    PartitionLog log = fixture.manager.rebuild(ID, fixture.config);
+    fixture.log = log;
+    fixture.run();
+    if (log.logEndOffset() < history.expected.start()) {
+      log.truncateFullyAndStartAt(history.expected.start());
+    }
+    for (byte[] batch : history.leadersBatches) {
+      if (ByteBuffer.wrap(batch).getLong() >= log.logEndOffset()) {
+        log.appendAsFollower(MemoryRecords.wrap(ByteBuffer.wrap(batch)));
+        fixture.run();
+      }
+    }
+    assertThat(history.see()).isEqualTo(history.expected);
+    fixture.manager.abandon();
+  }
+
+  /** The journal has the only copy of the last writes, so those can be lost. */
+  private static void checkJournal(Ending ending, String file, Harm harm) throws IOException {
+    History history = harmed(ending, file, harm);
+    LogFixture fixture = history.fixture;
+    fixture.reopenDirectory();
+    byte[] note = AtomicFile.read(fixture.disk, LogDirectory.JOURNAL_DAMAGE_FILE);
+    if (fixture.manager.damagedLogs().isEmpty()) {
+      fixture.log = fixture.manager.getOrCreate(ID, fixture.config, false);
+      Seen seen = history.see();
+      List<String> all = history.expected.committed();
+      assertThat(all).startsWith(seen.committed().toArray(String[]::new));
+      assertThat(seen.committed()).hasSizeGreaterThanOrEqualTo(all.size() - 3);
+      assertThat(seen.equals(history.expected) || note != null).isTrue();
+    } else {
+      assertThat(note).isNotNull();
+    }
+    if (note != null) {
+      assertThat(new String(note, StandardCharsets.UTF_8)).contains(file);
+    }
+    fixture.manager.abandon();
+  }
+
+  /** This looks exactly like a topic that was created again just before the crash. */
+  private static void checkLogOfAnotherTopic(Ending ending) throws IOException {
+    History history = harmed(ending, TOPIC_ID, Harm.STALE);
+    history.fixture.reopenDirectory();
+    assertThat(history.fixture.manager.logs())
+        .singleElement()
+        .satisfies(log -> assertThat(log.logEndOffset()).isEqualTo(history.expected.end()));
+    history.fixture.manager.abandon();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"STOP", "KILL"})
+  void anyFlippedBitInTheTopicId_neverMakesTheLogAnotherTopics(Ending ending) throws IOException {
+    for (int bit = 8 * 21; bit < 8 * 43; bit += 5) {
+      History history = new History(ending);
+      history.put(TOPIC_ID, Harm.flip(history.intact.get(TOPIC_ID), bit));
+      history.fixture.reopenDirectory();
+      assertThat(history.fixture.manager.logs()).allMatch(log -> log.id().equals(ID));
+      history.fixture.manager.abandon();
+    }
+  }
+
+  @Test
+  void filesOfAnEarlierRelease_areProtectedAfterTheFirstStart() throws IOException {
+    History history = new History(Ending.STOP);
+    history.put(TOPIC_ID, topicIdFile(ID.topicId()));
+    for (String file : history.intact.keySet()) {
+      if (file.endsWith(".crc")) {
+        history.put(file, null);
+      }
+    }
+    assertThat(history.start()).isNull();
+    history.stop();
+
+    assertThat(AtomicFile.read(history.fixture.disk, TOPIC_ID)).isEqualTo(history.intact.get(TOPIC_ID));
+    for (String file : history.intact.keySet()) {
+      if (file.endsWith(".txnindex")) {
+        history.put(file, null);
+      }
+    }
+    assertThat(history.start()).isNull();
+    history.fixture.manager.abandon();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"FLIPPED", "CUT_SHORT", "EMPTY", "MISSING"})
+  void logThatNoCheckpointNamesYet_survivesHarmToItsTopicId(Harm harm) throws IOException {
+    LogFixture fixture = LogFixture.withoutJournal();
+    fixture.append("acknowledged");
+    fixture.disk.kill();
+    byte[] harmed = harm.of(AtomicFile.read(fixture.disk, TOPIC_ID), null);
+    fixture.disk.delete(TOPIC_ID);
+    if (harmed != null) {
+      AtomicFile.writeUnsynced(fixture.disk, TOPIC_ID, harmed);
+    }
+
+    fixture.reopenDirectory();
+    assertThatThrownBy(() -> fixture.manager.getOrCreate(ID, fixture.config, false))
+        .hasMessageContaining("could not be opened");
+
+    AtomicFile.writeUnsynced(fixture.disk, TOPIC_ID, topicIdFile(ID.topicId()));
+    fixture.killAndReopen();
+    assertThat(fixture.values()).containsExactly("acknowledged");
+  }
+
+  @Test
+  void directoryWithADamagedName_isNeverRemoved() throws IOException {
+    String kept = "deleted." + ID.topicId() + ".3.1.1.0.p-delete";
+    for (String name : List.of("orders-03", "orders-99999999999", kept)) {
+      LogFixture fixture = LogFixture.withoutJournal();
+      fixture.append("acknowledged");
+      fixture.disk.kill();
+      fixture.disk.rename(ID.directoryName(), name);
+
+      fixture.reopenDirectory();
+
+      assertThat(fixture.disk.list(name)).contains("00000000000000000000.log");
+    }
+  }
+
+  @Test
+  void markerOfAnEarlierStop_doesNotCancelTheJournal() throws IOException {
+    History history = new History(Ending.POWER_CUT);
+    history.put(MARKER, new byte[0]);
+
+    assertThat(history.start()).isNull();
+    history.fixture.manager.abandon();
+  }
+
+  /** As earlier releases and operators write it. */
+  private static byte[] topicIdFile(Uuid topicId) {
+    return ("version: 0\ntopic_id: " + topicId + "\n").getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static Map<String, byte[]> files(SimulatedStorage disk) throws IOException {
+    Map<String, byte[]> files = new TreeMap<>();
+    for (String directory : Arrays.asList("", ID.directoryName())) {
+      for (String name : disk.list(directory)) {
+        String path = AtomicFile.join(directory, name);
+        if (!disk.isDirectory(path)) {
+          files.put(path, AtomicFile.read(disk, path));
+        }
+      }
+    }
+    return files;
+  }
+}
